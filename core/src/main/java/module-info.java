@@ -1,5 +1,8 @@
-/** Machines, the environment they run in, encodings and identities. Knows no protocol and no world. */
-@SuppressWarnings("module") // the targets of the qualified export are built later
+/**
+ * Defines protocol state machines and their environment, encodings and identities. This module depends on no protocol
+ * and on neither the real nor the simulated world.
+ */
+@SuppressWarnings("module") // The modules named in the qualified export are built after this one.
 module dev.starling.core {
     requires static transitive org.jspecify;
     requires org.bouncycastle.provider;

@@ -6,11 +6,12 @@ import java.util.HexFormat;
 import java.util.Objects;
 
 /**
- * An immutable sequence of bytes with value equality, a hash that is the same in every JVM, and unsigned
- * lexicographic order. Usable as a map key; being comparable, it keeps hash maps safe from chosen collisions.
+ * An immutable byte string with value equality, unsigned lexicographic order and a hash code that is the same in every
+ * JVM. Instances are thread-safe and can be used as map keys. Because the class is comparable, hash maps withstand
+ * deliberately chosen collisions.
  */
 public final class Bytes implements Comparable<Bytes> {
-    /** No bytes. */
+    /** The empty byte string. */
     public static final Bytes EMPTY = new Bytes(new byte[0]);
 
     private static final HexFormat HEX = HexFormat.of();
@@ -22,42 +23,42 @@ public final class Bytes implements Comparable<Bytes> {
         this.array = array;
     }
 
-    /** A copy of {@code bytes}. */
+    /** Returns a copy of {@code bytes}. */
     public static Bytes of(byte... bytes) {
         return bytes.length == 0 ? EMPTY : new Bytes(bytes.clone());
     }
 
     /**
-     * A copy of {@code length} bytes from {@code offset}.
+     * Returns a copy of {@code length} bytes, starting at {@code offset}.
      *
-     * @throws IndexOutOfBoundsException when there are not so many
+     * @throws IndexOutOfBoundsException if the range is not within the array
      */
     public static Bytes of(byte[] bytes, int offset, int length) {
-        // copyOfRange would fill up with zeros.
+        // copyOfRange would pad a range that is too long with zeros.
         Objects.checkFromIndexSize(offset, length, bytes.length);
         return length == 0 ? EMPTY : new Bytes(Arrays.copyOfRange(bytes, offset, offset + length));
     }
 
-    /** {@code bytes} itself, without a copy: the caller gives it away and never writes to it again. */
+    /** Wraps {@code bytes} without copying them. The caller must not modify the array afterwards. */
     public static Bytes wrap(byte[] bytes) {
         return bytes.length == 0 ? EMPTY : new Bytes(bytes);
     }
 
-    /** The UTF-8 bytes of {@code text}. */
+    /** Returns the UTF-8 encoding of {@code text}. */
     public static Bytes utf8(String text) {
         return wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /**
-     * Parses hexadecimal digits of either case.
+     * Parses hexadecimal digits in upper or lower case.
      *
-     * @throws IllegalArgumentException when {@code hex} has an odd length or another character
+     * @throws IllegalArgumentException if {@code hex} has an odd length or contains any other character
      */
     public static Bytes fromHex(String hex) {
         return wrap(HEX.parseHex(hex));
     }
 
-    /** One sequence after another. */
+    /** Returns the concatenation of {@code parts}. */
     public static Bytes concat(Bytes... parts) {
         int length = 0;
         for (Bytes part : parts) {
@@ -80,37 +81,39 @@ public final class Bytes implements Comparable<Bytes> {
         return array.length == 0;
     }
 
-    /** The byte at {@code index}, signed. */
+    /** Returns the signed byte at {@code index}. */
     public byte at(int index) {
         return array[index];
     }
 
-    /** The hexadecimal digit (0…15) at {@code index}, counting two digits a byte, high one first. */
+    /**
+     * Returns the hexadecimal digit (0 to 15) at {@code index}. Each byte has two digits, and the high one comes first.
+     */
     public int nibble(int index) {
         int b = array[index >> 1];
         return (index & 1) == 0 ? (b >> 4) & 15 : b & 15;
     }
 
-    /** A copy of the bytes. */
+    /** Returns a copy of the bytes. */
     public byte[] toArray() {
         return array.clone();
     }
 
-    /** The bytes themselves, without a copy: the caller must not write to them. */
+    /** Returns the backing array without copying it. The caller must not modify it. */
     public byte[] shared() {
         return array;
     }
 
     /**
-     * Bytes {@code from} (inclusive) to {@code to} (exclusive).
+     * Returns the bytes from {@code from} (inclusive) to {@code to} (exclusive).
      *
-     * @throws IndexOutOfBoundsException when these are not positions of this sequence, in this order
+     * @throws IndexOutOfBoundsException if the range is not within this byte string
      */
     public Bytes slice(int from, int to) {
         return from == 0 && to == array.length ? this : of(array, from, to - from);
     }
 
-    /** Whether every byte is zero; true for no bytes. */
+    /** Returns whether every byte is zero, which is also true of the empty byte string. */
     public boolean isZero() {
         for (byte b : array) {
             if (b != 0) {
@@ -120,12 +123,12 @@ public final class Bytes implements Comparable<Bytes> {
         return true;
     }
 
-    /** Lower-case hexadecimal. */
+    /** Returns the bytes as lower-case hexadecimal digits. */
     public String hex() {
         return HEX.formatHex(array);
     }
 
-    /** The text these bytes are in UTF-8; malformed input becomes U+FFFD. */
+    /** Decodes the bytes as UTF-8. Malformed input becomes U+FFFD. */
     public String text() {
         return new String(array, StandardCharsets.UTF_8);
     }
@@ -150,7 +153,7 @@ public final class Bytes implements Comparable<Bytes> {
         return h;
     }
 
-    /** Hexadecimal, shortened beyond 32 bytes: for messages to people. */
+    /** Returns the bytes in hexadecimal for display, truncated after 32 bytes. */
     @Override
     public String toString() {
         return array.length <= 32 ? hex() : HEX.formatHex(array, 0, 32) + "…(" + array.length + " bytes)";

@@ -3,10 +3,11 @@ package dev.starling.core;
 import java.util.Arrays;
 
 /**
- * The timers of one machine: at most one deadline per name. Pulled, never pushed: {@link #nextNs()} is what {@link
- * Machine#deadlineNs()} returns, and on a tick the machine asks {@link #due} for each name that has come.
+ * The named timers of one state machine, with at most one deadline for each name. The timers are polled and have no
+ * callbacks: the machine returns {@link #nextNs()} from {@link Machine#deadlineNs()}, and on each tick it calls
+ * {@link #due} to find the timers that have expired. This class is not thread-safe.
  *
- * @param <T> the names
+ * @param <T> the enum that names the timers
  */
 public final class Deadlines<T extends Enum<T>> {
     private final T[] names;
@@ -18,12 +19,12 @@ public final class Deadlines<T extends Enum<T>> {
         Arrays.fill(atNs, Env.NEVER);
     }
 
-    /** Sets or moves a deadline, in the time of {@link Env#nowNs()}. */
+    /** Sets or moves a deadline, on the clock of {@link Env#nowNs()}. */
     public void set(T name, long deadlineNs) {
         atNs[name.ordinal()] = deadlineNs;
     }
 
-    /** Sets the deadline only if it comes earlier than the one that is set. */
+    /** Sets a deadline unless the timer already has an earlier one. */
     public void setNoLaterThan(T name, long deadlineNs) {
         atNs[name.ordinal()] = Math.min(atNs[name.ordinal()], deadlineNs);
     }
@@ -40,7 +41,7 @@ public final class Deadlines<T extends Enum<T>> {
         return atNs[name.ordinal()];
     }
 
-    /** Whether {@code name} has come; if so it is cleared. */
+    /** Returns whether the timer {@code name} has expired, and clears it if so. */
     public boolean due(T name, long nowNs) {
         if (atNs[name.ordinal()] > nowNs) {
             return false;
@@ -49,7 +50,7 @@ public final class Deadlines<T extends Enum<T>> {
         return true;
     }
 
-    /** The earliest deadline, or {@link Env#NEVER}. */
+    /** Returns the earliest deadline, or {@link Env#NEVER} if no timer is set. */
     public long nextNs() {
         long next = Env.NEVER;
         for (long at : atNs) {

@@ -1,22 +1,22 @@
 package dev.starling.core;
 
 /**
- * Where a datagram comes from or goes to.
+ * An IP address and a port.
  *
- * @param ip the address
- * @param port 0…65535; 0 only as a request for any port
+ * @param ip the IP address
+ * @param port the port, from 0 to 65535; 0 is used only to request any free port
  */
 public record Endpoint(IpAddress ip, int port) implements Comparable<Endpoint> {
     public Endpoint {
         if (port < 0 || port > 65535) {
-            throw new IllegalArgumentException("a port lies in 0…65535, not " + port);
+            throw new IllegalArgumentException("a port must be in the range 0…65535, not " + port);
         }
     }
 
     /**
-     * Parses {@code 192.0.2.7:9001} or {@code [2001:db8::7]:9001}.
+     * Parses {@code 192.0.2.7:9001} or {@code [2001:db8::7]:9001}. Host names are not resolved.
      *
-     * @throws IllegalArgumentException when either part is malformed; names are not resolved
+     * @throws IllegalArgumentException if the IP address or the port is malformed
      */
     public static Endpoint parse(String text) {
         int colon = text.lastIndexOf(':');
@@ -38,7 +38,7 @@ public record Endpoint(IpAddress ip, int port) implements Comparable<Endpoint> {
     private static int parsePort(String digits, String whole) {
         int port = digits.isEmpty() || digits.length() > 5 ? -1 : 0;
         for (int i = 0; i < digits.length() && port >= 0; i++) {
-            int digit = digits.charAt(i) - '0'; // not Character.digit: it reads the digits of every script
+            int digit = digits.charAt(i) - '0'; // Character.digit is not used because it also accepts non-ASCII digits.
             port = digit < 0 || digit > 9 ? -1 : port * 10 + digit;
         }
         if (port >= 0 && port <= 65535) {

@@ -4,33 +4,41 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * All that a machine may know or do beyond its own fields. Valid only during one {@link Machine#handle}.
+ * The environment of a {@link Machine}: its only access to time, randomness, tracing and output. An instance is valid
+ * only during one call of {@link Machine#handle}, and only on the calling thread.
  *
- * @param <O> what the machine puts out
+ * @param <O> the machine's output type
  */
 public interface Env<O> {
-    /** A deadline that never comes. */
+    /** The deadline value that means "no deadline". */
     long NEVER = Long.MAX_VALUE;
 
-    /** Monotonic time in nanoseconds since the world began; constant during one handle. */
+    /**
+     * Returns the monotonic time in nanoseconds since the world started. The value is constant during one call of
+     * {@link Machine#handle}.
+     */
     long nowNs();
 
     /**
-     * Calendar time in milliseconds since 1970-01-01T00:00Z, constant during one handle. For fields that the wire format
-     * defines as calendar time only; deadlines use {@link #nowNs()}.
+     * Returns the wall-clock time in milliseconds since 1970-01-01T00:00Z. The value is constant during one call of
+     * {@link Machine#handle}. Use it only for fields that the wire format defines as wall-clock time, and use
+     * {@link #nowNs()} for deadlines.
      */
     long epochMs();
 
-    /** The only source of randomness: cryptographically strong in the real world, seeded per peer in the simulated one. */
+    /**
+     * Returns the machine's only source of randomness. It is cryptographically strong in the real world and seeded per
+     * peer in the simulator.
+     */
     RandomGenerator random();
 
-    /** The trace span of this input, {@link Span#NONE} when nobody records. */
+    /** Returns the trace span of the current input, or {@link Span#NONE} if tracing is off. */
     Span span();
 
-    /** Hands out one output; the driver performs it after handle returns, in order. */
+    /** Emits one output. The driver performs the outputs in order after {@link Machine#handle} returns. */
     void out(O output);
 
-    /** Lends this environment to a child machine whose outputs are interpreted by {@code sink}. */
+    /** Returns a view of this environment for a child machine. The child's outputs are passed to {@code sink}. */
     default <C> Env<C> as(Consumer<? super C> sink) {
         Env<O> parent = this;
         return new Env<>() {

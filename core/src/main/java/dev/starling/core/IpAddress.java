@@ -3,20 +3,21 @@ package dev.starling.core;
 import java.util.Locale;
 
 /**
- * An IPv4 or IPv6 address as two longs; IPv4-mapped IPv6 (::ffff:a.b.c.d) is normalised to IPv4, so that limits per
- * address and prefix cannot be doubled by spelling (attack notes, rates). Never resolves a name.
+ * An IPv4 or IPv6 address, stored as two longs. An IPv4-mapped IPv6 address (::ffff:a.b.c.d) is normalised to IPv4, so
+ * that an attacker cannot double a per-address or per-prefix limit by using both notations. This class never resolves
+ * host names.
  *
- * @param high the upper 64 bits, 0 for IPv4
- * @param low the lower 64 bits; for IPv4 the 32-bit address
- * @param v4 whether this is IPv4
+ * @param high the upper 64 bits, or 0 for IPv4
+ * @param low the lower 64 bits, or the 32-bit address for IPv4
+ * @param v4 whether this is an IPv4 address
  */
 public record IpAddress(long high, long low, boolean v4) implements Comparable<IpAddress> {
     private static final long MAPPED = 0xffffL;
 
-    /** 127.0.0.1. */
+    /** The IPv4 loopback address, 127.0.0.1. */
     public static final IpAddress LOOPBACK = ofIpv4(0x7f000001);
 
-    /** 0.0.0.0. */
+    /** The IPv4 wildcard address, 0.0.0.0. */
     public static final IpAddress ANY = ofIpv4(0);
 
     public IpAddress {
@@ -29,15 +30,15 @@ public record IpAddress(long high, long low, boolean v4) implements Comparable<I
         }
     }
 
-    /** The IPv4 address with these 32 bits, first octet highest. */
+    /** Returns the IPv4 address with the given 32 bits. The first octet is the most significant. */
     public static IpAddress ofIpv4(int bits) {
         return new IpAddress(0, bits & 0xffffffffL, true);
     }
 
     /**
-     * From 4 or 16 network-order bytes.
+     * Returns the address given by 4 or 16 bytes in network byte order.
      *
-     * @throws IllegalArgumentException for any other length
+     * @throws IllegalArgumentException if the array has any other length
      */
     public static IpAddress of(byte[] bytes) {
         if (bytes.length == 4) {
@@ -58,9 +59,10 @@ public record IpAddress(long high, long low, boolean v4) implements Comparable<I
     }
 
     /**
-     * Parses dotted IPv4 or RFC 4291 §2.2 IPv6 text (without zone or brackets). Leading zeros in IPv4 are refused.
+     * Parses dotted IPv4 or IPv6 text (RFC 4291 §2.2) without a zone or brackets. Leading zeros in IPv4 are rejected,
+     * and host names are not resolved.
      *
-     * @throws IllegalArgumentException when {@code text} is not an address literal; names are not resolved
+     * @throws IllegalArgumentException if {@code text} is not an address literal
      */
     public static IpAddress parse(String text) {
         return text.indexOf(':') >= 0 ? parseV6(text) : ofIpv4(parseV4(text, text));
@@ -115,7 +117,7 @@ public record IpAddress(long high, long low, boolean v4) implements Comparable<I
         return new IpAddress(high, low, false);
     }
 
-    /** The groups of 16 bits in {@code text}; only the end of an address may be dotted IPv4 (RFC 4291 §2.2). */
+    /** Parses the 16-bit groups in {@code text}. Only the end of an address may be dotted IPv4 (RFC 4291 §2.2). */
     private static int[] groups(String text, String whole, boolean atEnd) {
         if (text.isEmpty()) {
             return new int[0];
@@ -155,12 +157,12 @@ public record IpAddress(long high, long low, boolean v4) implements Comparable<I
                 "not an IP address: \"" + text + "\"; expected e.g. 192.0.2.7 or 2001:db8::7");
     }
 
-    /** The 32 bits of an IPv4 address. */
+    /** Returns the 32 bits of an IPv4 address. */
     public int ipv4() {
         return (int) low;
     }
 
-    /** 4 or 16 network-order bytes. */
+    /** Returns the address as 4 or 16 bytes in network byte order. */
     public byte[] toArray() {
         byte[] out = new byte[v4 ? 4 : 16];
         long lower = low;
@@ -175,17 +177,20 @@ public record IpAddress(long high, long low, boolean v4) implements Comparable<I
         return out;
     }
 
-    /** 127/8 or ::1. */
+    /** Returns whether this is a loopback address (127/8 or ::1). */
     public boolean isLoopback() {
         return v4 ? (low >>> 24) == 127 : high == 0 && low == 1;
     }
 
-    /** 0.0.0.0 or ::. */
+    /** Returns whether this is a wildcard address (0.0.0.0 or ::). */
     public boolean isAny() {
         return high == 0 && low == 0;
     }
 
-    /** 10/8, 172.16/12, 192.168/16, 100.64/10, 169.254/16, fc00::/7 or fe80::/10. */
+    /**
+     * Returns whether this is a private, carrier-grade NAT or link-local address: 10/8, 172.16/12, 192.168/16,
+     * 100.64/10, 169.254/16, fc00::/7 or fe80::/10.
+     */
     public boolean isPrivate() {
         if (!v4) {
             return (high >>> 57) == 0x7e || (high >>> 54) == 0x3fa;
@@ -199,12 +204,18 @@ public record IpAddress(long high, long low, boolean v4) implements Comparable<I
                 || (a == 169 && b == 254);
     }
 
-    /** 224/4, 240/4 (with broadcast) or ff00::/8: never a peer. */
+    /**
+     * Returns whether this address is in 224/4, 240/4 (which includes broadcast) or ff00::/8. No peer has such an
+     * address.
+     */
     public boolean isMulticastOrReserved() {
         return v4 ? (low >>> 28) >= 14 : (high >>> 56) == 0xff;
     }
 
-    /** The IPv4 address inside one of NAT64 (RFC 6052) or 6to4 (RFC 3056), otherwise this one: what to judge before sending there. */
+    /**
+     * Returns the IPv4 address embedded in a NAT64 (RFC 6052) or 6to4 (RFC 3056) address, or this address otherwise.
+     * Address filters should check the result, because packets end up there.
+     */
     public IpAddress leadsTo() {
         if (high == 0x0064ff9b_00000000L && (low >>> 32) == 0) {
             return ofIpv4((int) low);
@@ -212,7 +223,10 @@ public record IpAddress(long high, long low, boolean v4) implements Comparable<I
         return (high >>> 48) == 0x2002 ? ofIpv4((int) (high >>> 16)) : this;
     }
 
-    /** The /24 of an IPv4 address or the /64 of an IPv6 one, as an address with the rest zero: the unit of limits. */
+    /**
+     * Returns the /24 prefix of an IPv4 address or the /64 prefix of an IPv6 address, with the remaining bits set to
+     * zero. Per-network limits use this prefix as their key.
+     */
     public IpAddress prefix() {
         return v4 ? new IpAddress(0, low & 0xffffff00L, true) : new IpAddress(high, 0, false);
     }
@@ -226,7 +240,7 @@ public record IpAddress(long high, long low, boolean v4) implements Comparable<I
         return order != 0 ? order : Long.compareUnsigned(low, other.low);
     }
 
-    /** Dotted IPv4, or IPv6 in the form of RFC 5952. */
+    /** Returns dotted IPv4 text, or IPv6 text in the form of RFC 5952. */
     @Override
     public String toString() {
         if (v4) {

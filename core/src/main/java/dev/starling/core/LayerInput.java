@@ -3,30 +3,32 @@ package dev.starling.core;
 import java.nio.ByteBuffer;
 
 /**
- * What comes into a machine that sits between two byte streams: a security handshake with its transport, or a negotiation.
+ * An input to a state machine that forms a layer between two byte streams, such as a secure channel or a protocol
+ * negotiation.
  *
- * <p>A buffer is lent: the machine reads it from position to limit and has taken or copied all of it when {@link
- * Machine#handle} returns.
+ * <p>Buffers are valid only during the call. The machine reads a buffer from its position to its limit and must have
+ * consumed or copied all of it when {@link Machine#handle} returns.
  */
 public sealed interface LayerInput {
-    /** The layers below are connected: begin. Comes once, before everything else. */
+    /** The lower layers are connected and this layer can start. This input is delivered once, before all others. */
     record Begin() implements LayerInput {}
 
-    /** Bytes from the other side, in order, cut anywhere. */
+    /** Bytes received from the remote peer. They arrive in order, but may be split at any position. */
     record FromBelow(ByteBuffer data) implements LayerInput {}
 
-    /** Bytes for the other side; only after {@link LayerOutput.Ready}. */
+    /** Bytes to send to the remote peer. This input is delivered only after {@link LayerOutput.Ready}. */
     record FromAbove(ByteBuffer data) implements LayerInput {}
 
-    /** The other side sends nothing more. */
+    /** The remote peer has finished sending. */
     record EndBelow() implements LayerInput {}
 
     /**
-     * Nothing comes from above any more; only after {@link LayerOutput.Ready}. A layer whose protocol announces an end
-     * does so, any other ignores it; bytes from below may still come.
+     * The upper layer has finished sending. This input is delivered only after {@link LayerOutput.Ready}. A layer sends
+     * its end-of-stream message if its protocol has one, and otherwise ignores this input. Bytes from the remote peer
+     * may still arrive.
      */
     record EndAbove() implements LayerInput {}
 
-    /** The deadline that the machine named has come. */
+    /** The deadline returned by {@link Machine#deadlineNs()} has been reached. */
     record Tick() implements LayerInput {}
 }

@@ -3,29 +3,29 @@ package dev.starling.core;
 import java.nio.ByteBuffer;
 
 /**
- * What a machine between two byte streams puts out. Unlike other outputs these are taken at once, inside {@link
- * Env#out}: the buffers are lent and are written again afterwards.
+ * An output of a state machine that forms a layer between two byte streams. Unlike other outputs, these are consumed
+ * immediately, inside {@link Env#out}, because the machine reuses its buffers afterwards.
  *
- * @param <R> what has been agreed on when the layer is ready
+ * @param <R> the result of the layer's handshake or negotiation
  */
 public sealed interface LayerOutput<R> {
-    /** Bytes for the other side. */
+    /** Bytes to send to the remote peer. */
     record Down<R>(ByteBuffer data) implements LayerOutput<R> {}
 
-    /** Bytes for the layer above; only after {@link Ready}. */
+    /** Bytes for the upper layer. This output is emitted only after {@link Ready}. */
     record Up<R>(ByteBuffer data) implements LayerOutput<R> {}
 
-    /** Agreed: bytes may pass. Comes at most once. */
+    /** The handshake or negotiation has succeeded, and data may flow. This output is emitted at most once. */
     record Ready<R>(R result) implements LayerOutput<R> {}
 
-    /** The other side has ended its stream in the way this layer's protocol wants it ended. */
+    /** The remote peer has ended its stream cleanly, as this layer's protocol requires. */
     record End<R>() implements LayerOutput<R> {}
 
     /**
-     * The layer has failed; nothing comes after this.
+     * The layer has failed. No output follows this one.
      *
-     * @param code a word for counters, lower case with dashes, e.g. {@code bad-signature}
-     * @param reason for people: what was wrong, and the value where it may be shown
+     * @param code an identifier for counters, in lower case with dashes, such as {@code bad-signature}
+     * @param reason a human-readable description, with the offending value if it is safe to show
      */
     record Fail<R>(String code, String reason) implements LayerOutput<R> {}
 }

@@ -1,23 +1,27 @@
 package dev.starling.core;
 
 /**
- * A protocol: state plus reactions. One thread at a time; no IO, no clock, no randomness of its own, no sleeping, no
- * logging. Input from a peer never makes {@link #handle} throw: it becomes a counted rejection. A broken invariant
- * does throw.
+ * A sans-IO protocol state machine. It performs no I/O, reads no clock, has no random source of its own, and never
+ * sleeps or logs. Invalid input from a peer must not make {@link #handle} throw; the machine rejects and counts it. A
+ * violated invariant does throw.
  *
- * <p>Order of calls by a driver: {@code handle(input)}, perform the outputs in order, ask {@link #deadlineNs()}, and
- * when that moment has come hand in a tick.
+ * <p>The driver calls a machine on its event loop, from one thread at a time. It calls {@code handle(input)}, performs
+ * the outputs in order, calls {@link #deadlineNs()}, and delivers a tick when that deadline is reached.
  *
- * @param <I> the vocabulary of inputs, a sealed interface
- * @param <O> the vocabulary of outputs, a sealed interface
+ * @param <I> the input type, a sealed interface
+ * @param <O> the output type, a sealed interface
  */
 public interface Machine<I, O> {
-    /** Reacts to one input. {@code env} is valid only until this method returns. */
+    /**
+     * Processes one input. This method runs on the driver's event loop and must not block. {@code env} is valid only
+     * until it returns.
+     */
     void handle(I input, Env<? super O> env);
 
     /**
-     * When this machine next wants a tick, in nanoseconds of {@link Env#nowNs()}, or {@link Env#NEVER}. May lie in the
-     * past: then the tick is due at once. The driver asks after each {@link #handle}.
+     * Returns the time at which this machine needs its next tick, in nanoseconds on the clock of {@link Env#nowNs()},
+     * or {@link Env#NEVER}. A time in the past makes the tick due immediately. The driver calls this method on its
+     * event loop after each {@link #handle}.
      */
     default long deadlineNs() {
         return Env.NEVER;

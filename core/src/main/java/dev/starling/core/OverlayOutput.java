@@ -1,15 +1,17 @@
 package dev.starling.core;
 
 /**
- * What a machine that exchanges whole messages with peers it knows by number puts out; see {@link OverlayInput}.
+ * An output of the state machine of an overlay protocol, which identifies peers by number. See {@link OverlayInput}.
  *
- * @param <M> the protocol's messages
- * @param <E> the machine's events
+ * @param <M> the protocol's message type
+ * @param <E> the machine's event type
  */
 public sealed interface OverlayOutput<M, E> {
-    /** Send one message. May be lost; messages are immutable, and one may be sent to several peers. */
+    /**
+     * Sends one message, which may be lost. Messages are immutable, so the same instance may be sent to several peers.
+     */
     record Send<M, E>(int to, M message) implements OverlayOutput<M, E> {}
 
-    /** Tell the application or the world. */
+    /** Delivers an event to the application or the driver. */
     record Notify<M, E>(E event) implements OverlayOutput<M, E> {}
 }

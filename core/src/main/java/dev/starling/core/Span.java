@@ -1,11 +1,12 @@
 package dev.starling.core;
 
 /**
- * The part of a trace that one input belongs to, as a machine sees it: a place to leave events. Machines never log;
- * the world turns events into logs, metrics and exported spans.
+ * The trace span of the input that a state machine is processing. Machines never log. They add events to the span, and
+ * the world turns these into logs, metrics and exported spans. Use a span only during {@link Machine#handle}, on the
+ * calling thread.
  */
 public interface Span {
-    /** Records nothing. */
+    /** A span that records nothing. */
     Span NONE = new Span() {
         @Override
         public boolean recording() {
@@ -16,9 +17,11 @@ public interface Span {
         public void event(String name, String detail) {}
     };
 
-    /** Whether anybody records; ask before building an expensive detail. */
+    /** Returns whether events are recorded. Check this before building an expensive detail string. */
     boolean recording();
 
-    /** Adds an event at the time of the current input. {@code name} is constant text, {@code detail} may vary. */
+    /**
+     * Adds an event at the time of the current input. {@code name} should be a constant, and {@code detail} may vary.
+     */
     void event(String name, String detail);
 }

@@ -7,14 +7,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A span that is over.
+ * An immutable record of a finished trace span.
  *
- * @param context the trace, and this span's id
- * @param parentSpanId 0 where it is the first of its trace
- * @param peer the label of the peer where it happened
- * @param name what was done; few different ones
- * @param startNs nanoseconds since 1970 in the world's time, as {@code endNs}
- * @param failed whether it came to nothing
+ * @param context the trace id and this span's id
+ * @param parentSpanId the id of the parent span, or 0 for a root span
+ * @param peer the label of the peer that recorded the span
+ * @param name the name of the operation, from a small fixed set
+ * @param startNs the start in nanoseconds since 1970 on the world's clock, which {@code endNs} also uses
+ * @param failed whether the operation failed
  */
 public record SpanRecord(
         TraceContext context,
@@ -29,19 +29,19 @@ public record SpanRecord(
         boolean failed) {
     /** OpenTelemetry's span kinds. */
     public enum Kind {
-        /** Within a peer. */
+        /** An operation within one peer. */
         INTERNAL,
-        /** Answers somebody's request. */
+        /** The handling of a remote peer's request. */
         SERVER,
-        /** Asks, and waits for the answer. */
+        /** A request that waits for a response. */
         CLIENT,
-        /** Sends what others take later. */
+        /** The sending of a message that others consume later. */
         PRODUCER,
-        /** Takes what somebody has sent. */
+        /** The processing of a message that another peer has sent. */
         CONSUMER
     }
 
-    /** Something that happened meanwhile. */
+    /** An event that occurred during a span. */
     public record Event(long atNs, String name, String detail) {}
 
     /** Copies the collections. */
@@ -50,7 +50,7 @@ public record SpanRecord(
         events = List.copyOf(events);
     }
 
-    /** Without events, and not failed. */
+    /** Returns a successful span without events. */
     public static SpanRecord of(
             TraceContext context,
             long parentSpanId,

@@ -1,9 +1,9 @@
 package dev.starling.core;
 
 /**
- * An own address and the addresses that are neighbours by it.
+ * A local IP address and the prefix length of its subnet.
  *
- * @param prefixBits 0…32 or 0…128
+ * @param prefixBits the prefix length: 0 to 32 for IPv4, or 0 to 128 for IPv6
  */
 public record Subnet(IpAddress own, int prefixBits) {
     public Subnet {
@@ -13,7 +13,7 @@ public record Subnet(IpAddress own, int prefixBits) {
         }
     }
 
-    /** Whether {@code ip} lies in the subnet. */
+    /** Returns whether {@code ip} is in this subnet. */
     public boolean contains(IpAddress ip) {
         if (ip.v4() != own.v4()) {
             return false;

@@ -4,25 +4,25 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * Where in a trace something happens: W3C Trace Context, version 00 (https://www.w3.org/TR/trace-context/).
+ * A position in a trace, as defined by W3C Trace Context, version 00 (https://www.w3.org/TR/trace-context/).
  *
- * @param traceHigh the first eight bytes of the trace's id
- * @param traceLow the last eight; both are not zero at once
- * @param spanId not zero, except that a trace that is about to begin has 0
- * @param sampled whether it is recorded
+ * @param traceHigh the first eight bytes of the trace id
+ * @param traceLow the last eight bytes of the trace id; the two halves are never both zero
+ * @param spanId the span id, which is 0 only for a trace that has no span yet
+ * @param sampled whether the trace is recorded
  */
 public record TraceContext(long traceHigh, long traceLow, long spanId, boolean sampled) {
     private static final HexFormat HEX = HexFormat.of();
     private static final int LENGTH = 55;
 
-    /** The context whose trace id is the first 16 bytes of a hash, such as a packet's id. */
+    /** Returns a context whose trace id is the first 16 bytes of a hash, such as a packet id. */
     public static TraceContext ofTrace(Bytes hash, long spanId, boolean sampled) {
         long high = number(hash, 0);
         long low = number(hash, 8);
         return new TraceContext(high, (high | low) == 0 ? 1 : low, spanId, sampled);
     }
 
-    /** A span's id out of the first eight bytes of a hash. */
+    /** Derives a non-zero span id from the first eight bytes of a hash. */
     public static long spanId(Bytes hash) {
         long id = number(hash, 0);
         return id == 0 ? 1 : id;
@@ -36,29 +36,29 @@ public record TraceContext(long traceHigh, long traceLow, long spanId, boolean s
         return value;
     }
 
-    /** Another span of this trace. */
+    /** Returns the context of another span in the same trace. */
     public TraceContext span(long id) {
         return new TraceContext(traceHigh, traceLow, id, sampled);
     }
 
-    /** 32 hexadecimal digits. */
+    /** Returns the trace id as 32 hexadecimal digits. */
     public String traceId() {
         return HEX.toHexDigits(traceHigh) + HEX.toHexDigits(traceLow);
     }
 
-    /** 16 hexadecimal digits. */
+    /** Formats a span id as 16 hexadecimal digits. */
     public static String hex(long spanId) {
         return HEX.toHexDigits(spanId);
     }
 
-    /** §3.2: {@code 00-TRACE-SPAN-FLAGS}. */
+    /** Returns the {@code traceparent} header value, {@code 00-TRACE-SPAN-FLAGS} (§3.2). */
     public String traceparent() {
         return "00-" + traceId() + "-" + hex(spanId) + (sampled ? "-01" : "-00");
     }
 
     /**
-     * Reads a {@code traceparent}; empty for what is none. §3.2.2: a version above 00 may be longer, ff is none, and ids that
-     * are all zero are none.
+     * Parses a {@code traceparent} header value, and returns empty if it is invalid. Following §3.2.2, versions above
+     * 00 may have additional fields, version ff is invalid, and all-zero ids are invalid.
      */
     public static Optional<TraceContext> parse(String text) {
         boolean shaped = text.length() >= LENGTH

@@ -1,8 +1,11 @@
 package dev.starling.core;
 
-/** Where spans go, and whether any are wanted. From any thread; nothing here blocks or throws. */
+/**
+ * A sink for trace spans, which also makes the sampling decisions. Its methods are called from any thread, including
+ * event loops, so an implementation must be thread-safe and must neither block nor throw.
+ */
 public interface Tracing {
-    /** Records nothing. */
+    /** A sink that records nothing. */
     Tracing NONE = new Tracing() {
         @Override
         public boolean on() {
@@ -33,19 +36,24 @@ public interface Tracing {
         public void record(SpanRecord span) {}
     };
 
-    /** Whether to record at all; asked once, when a peer is opened. */
+    /** Returns whether tracing is enabled. A peer calls this once, when it is opened. */
     boolean on();
 
-    /** Nanoseconds since 1970: wall clock, or virtual time. */
+    /** Returns the wall-clock or virtual time in nanoseconds since 1970. */
     long nowNs();
 
-    /** A trace that begins here, with span id 0; sampled at the rate set. */
+    /** Starts a new trace with span id 0, sampled at the configured rate. */
     TraceContext newTrace();
 
+    /** Returns a new, non-zero span id. */
     long newSpanId();
 
-    /** Whether a trace whose id came from elsewhere is to be recorded; the same answer at every peer with this rate. */
+    /**
+     * Returns whether to record a trace that started elsewhere. All peers with the same sampling rate make the same
+     * decision.
+     */
     boolean samples(TraceContext trace);
 
+    /** Records a finished span. */
     void record(SpanRecord span);
 }

@@ -1,10 +1,14 @@
 package dev.starling.core;
 
 /**
- * Of a datagram {@link Machine} that tells which datagrams can wait. Where more come than it handles, a world may hand in the others first, and drop these;
- * the kernel would delay and drop all alike, also those by which peers stay connected and slow each other down.
+ * A load-shedding classifier, implemented by a datagram {@link Machine} that can identify low-priority datagrams. When
+ * more datagrams arrive than the machine can handle, the driver may deliver the others first and drop the low-priority
+ * ones. The kernel would delay and drop all datagrams alike, including keep-alives and congestion signals.
  */
 public interface Triage {
-    /** Whether this datagram, of which nothing has been checked, can wait. Has to be quick, and to change nothing. */
+    /**
+     * Returns whether this datagram, which has not been validated, has low priority. The driver calls this on its event
+     * loop. It must be fast and have no side effects.
+     */
     boolean canWait(byte[] datagram);
 }

@@ -1,7 +1,13 @@
 /**
- * The abstractions that every protocol and both worlds share: {@link dev.starling.core.Machine}, the {@link
- * dev.starling.core.Env} it may use, the datagram vocabulary, deadlines, bytes and addresses. JDK only; nothing here
- * opens a socket, reads a clock or makes randomness.
+ * Defines the sans-IO state machine abstraction that all protocols implement and that both the real and the simulated
+ * world drive.
+ *
+ * <p>A protocol implements {@link dev.starling.core.Machine} and gets time, randomness and an output queue from its
+ * {@link dev.starling.core.Env}. The package also contains the input and output types for datagram, stream and overlay
+ * protocols, timers, byte strings, IP addresses and tracing types. It depends only on the JDK, and nothing in it opens
+ * a socket, reads a clock or generates randomness.
+ *
+ * <p>A driver calls a machine on its event loop, one input at a time, so a machine needs no locks and must never block.
  */
 @NullMarked
 package dev.starling.core;

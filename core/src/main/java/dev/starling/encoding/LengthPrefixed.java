@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages with their length before them as a {@link Varint}, as protocols of libp2p write them one after another into a stream.
- * One reader a stream.
+ * An incremental decoder for messages that are each prefixed with their length as a {@link Varint}, the framing that
+ * most libp2p protocols use. Use one instance for each stream. This class is not thread-safe.
  */
 public final class LengthPrefixed {
     private final int bytesMax;
@@ -15,12 +15,16 @@ public final class LengthPrefixed {
     private byte @Nullable [] message;
     private int messageBytes;
 
-    /** @param bytesMax the longest message taken */
+    /**
+     * Creates a decoder.
+     *
+     * @param bytesMax the maximum length of a message in bytes, excluding the prefix
+     */
     public LengthPrefixed(int bytesMax) {
         this.bytesMax = bytesMax;
     }
 
-    /** A message as it stands in the stream. */
+    /** Returns a buffer that contains the length prefix followed by {@code message}. */
     public static ByteBuffer framed(Bytes message) {
         byte[] length = Varint.encode(message.length());
         return ByteBuffer.allocate(length.length + message.length())
@@ -30,10 +34,10 @@ public final class LengthPrefixed {
     }
 
     /**
-     * Reads on. What follows a whole message stays in the buffer.
+     * Consumes bytes from {@code data} until a message is complete. Any bytes after that message remain in the buffer.
      *
-     * @return the message, or null when it goes on in what is still to come
-     * @throws IllegalArgumentException when the length is none, or more than is taken
+     * @return the message, or null if more bytes are needed
+     * @throws IllegalArgumentException if the length prefix is malformed or exceeds the maximum
      */
     public @Nullable Bytes read(ByteBuffer data) {
         while (message == null) {
@@ -43,8 +47,7 @@ public final class LengthPrefixed {
             length[lengthBytes++] = data.get();
             long bytes = Varint.tryDecode(length, 0, lengthBytes);
             if (bytes > bytesMax) {
-                throw new IllegalArgumentException(
-                        "a message of " + bytes + " bytes; at most " + bytesMax + " are taken");
+                throw new IllegalArgumentException("a message of " + bytes + " bytes exceeds the limit of " + bytesMax);
             }
             if (bytes != Varint.INCOMPLETE) {
                 lengthBytes = 0;

@@ -8,28 +8,35 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A self-describing network address (multiformats multiaddr) such as {@code /ip4/192.0.2.7/udp/9001}: one or more
- * components, outermost transport first. Immutable. What parses formats to text and bytes that parse to an equal
- * address; equality is that of the bytes. Names are never resolved.
+ * A self-describing network address (multiformats multiaddr), such as {@code /ip4/192.0.2.7/udp/9001}. It has one or
+ * more components, starting with the outermost transport.
+ *
+ * <p>Two addresses are equal if their binary forms are equal, and both the text and the binary form parse back to an
+ * equal address. Host names are never resolved. Instances are immutable and thread-safe.
  */
 public final class Multiaddr implements Comparable<Multiaddr> {
-    /** The longest binary form accepted. */
+    /** The maximum length of the binary form, in bytes. */
     public static final int BYTES_MAX = 1024;
-    /** The longest text accepted; any address within the other limits has a shorter one. */
+    /** The maximum length of the text form, in characters. Any address within the other limits is shorter. */
     public static final int TEXT_CHARS_MAX = 4096;
-    /** The largest number of components accepted. */
+    /** The maximum number of components. */
     public static final int COMPONENTS_MAX = 32;
 
     private final List<Component> components;
     private final Bytes bytes;
 
     /**
-     * One step of an address.
+     * One component of an address, such as {@code /tcp/4001}. Instances are immutable and thread-safe.
      *
-     * @param protocol what it is
-     * @param value its binary value; empty where the protocol has none
+     * @param protocol the component's protocol
+     * @param value the binary value, which is empty if the protocol takes no value
      */
     public record Component(MultiaddrProtocol protocol, Bytes value) {
+        /**
+         * Creates a component.
+         *
+         * @throws IllegalArgumentException if the value is not valid for the protocol
+         */
         public Component {
             try {
                 protocol.value.check(value);
@@ -40,9 +47,9 @@ public final class Multiaddr implements Comparable<Multiaddr> {
         }
 
         /**
-         * From the text of its value; empty text where the protocol has none.
+         * Parses a component from the text of its value. Pass an empty string if the protocol takes no value.
          *
-         * @throws IllegalArgumentException when the value is not one of this protocol
+         * @throws IllegalArgumentException if the value is not valid for the protocol
          */
         public static Component parse(MultiaddrProtocol protocol, String value) {
             try {
@@ -53,7 +60,7 @@ public final class Multiaddr implements Comparable<Multiaddr> {
             }
         }
 
-        /** The value as text; empty where the protocol has none. */
+        /** Returns the value as text, or an empty string if the protocol takes no value. */
         public String text() {
             return protocol.value.format(value);
         }
@@ -63,7 +70,7 @@ public final class Multiaddr implements Comparable<Multiaddr> {
             return Varint.length(protocol.code()) + prefix + value.length();
         }
 
-        /** As in an address's text, beginning with a slash. */
+        /** Returns the component as it appears in an address, starting with a slash. */
         @Override
         public String toString() {
             if (!protocol.hasValue()) {
@@ -89,8 +96,8 @@ public final class Multiaddr implements Comparable<Multiaddr> {
         }
         for (Component component : components.subList(0, components.size() - 1)) {
             if (component.protocol.value == MultiaddrValue.PATH) {
-                throw new IllegalArgumentException(
-                        "nothing can follow " + component.protocol + ", whose path reaches to the end of the text");
+                throw new IllegalArgumentException("nothing can follow " + component.protocol
+                        + ", because its path extends to the end of the address");
             }
         }
         this.components = List.copyOf(components);
@@ -104,18 +111,18 @@ public final class Multiaddr implements Comparable<Multiaddr> {
     }
 
     /**
-     * From its components, outermost transport first.
+     * Returns the address with the given components, starting with the outermost transport.
      *
-     * @throws IllegalArgumentException when there are none, or more than the limits permit
+     * @throws IllegalArgumentException if the list is empty, exceeds a limit, or continues after a {@code /unix} path
      */
     public static Multiaddr of(List<Component> components) {
         return new Multiaddr(components);
     }
 
     /**
-     * From exactly its binary form.
+     * Decodes the binary form of an address.
      *
-     * @throws IllegalArgumentException when malformed, over a limit, or of a protocol not known here
+     * @throws IllegalArgumentException if it is malformed, exceeds a limit, or uses an unknown protocol
      */
     public static Multiaddr of(Bytes binary) {
         if (binary.length() > BYTES_MAX) {
@@ -149,10 +156,10 @@ public final class Multiaddr implements Comparable<Multiaddr> {
     }
 
     /**
-     * The address of an endpoint.
+     * Returns the address of an IP endpoint.
      *
-     * @param transport the name of a protocol whose value is a port: {@code udp} or {@code tcp}
-     * @throws IllegalArgumentException for any other transport
+     * @param transport the name of a protocol whose value is a port, such as {@code udp} or {@code tcp}
+     * @throws IllegalArgumentException if {@code transport} is not such a protocol
      */
     public static Multiaddr of(Endpoint endpoint, String transport) {
         MultiaddrProtocol protocol = MultiaddrProtocol.ofName(transport);
@@ -168,9 +175,10 @@ public final class Multiaddr implements Comparable<Multiaddr> {
     }
 
     /**
-     * Parses text such as {@code /dns4/example.com/tcp/443/tls/ws}; one slash at the end is permitted.
+     * Parses text such as {@code /dns4/example.com/tcp/443/tls/ws}. One trailing slash is allowed.
      *
-     * @throws IllegalArgumentException naming the component and the value that are wrong
+     * @throws IllegalArgumentException if the text is not a valid address; the message names the invalid component and
+     *     value
      */
     public static Multiaddr parse(String text) {
         try {
@@ -210,7 +218,7 @@ public final class Multiaddr implements Comparable<Multiaddr> {
         return components;
     }
 
-    /** Where the segment that begins with the slash at {@code slash} ends. */
+    /** Returns the end index of the segment that starts with the slash at index {@code slash}. */
     private static int end(String text, int slash) {
         int next = text.indexOf('/', slash + 1);
         return next < 0 ? text.length() : next;
@@ -231,22 +239,22 @@ public final class Multiaddr implements Comparable<Multiaddr> {
         return Bytes.wrap(out);
     }
 
-    /** The components, outermost transport first; never empty. */
+    /** Returns the components, starting with the outermost transport. The list is unmodifiable and never empty. */
     public List<Component> components() {
         return components;
     }
 
-    /** The binary form. */
+    /** Returns the binary form. */
     public Bytes bytes() {
         return bytes;
     }
 
-    /** Whether a component is of this protocol. */
+    /** Returns whether this address has a component with the given protocol. */
     public boolean has(MultiaddrProtocol protocol) {
         return first(protocol).isPresent();
     }
 
-    /** The first component of this protocol. */
+    /** Returns the first component with the given protocol, or empty if the address has no such component. */
     public Optional<Component> first(MultiaddrProtocol protocol) {
         for (Component component : components) {
             if (component.protocol == protocol) {
@@ -257,8 +265,9 @@ public final class Multiaddr implements Comparable<Multiaddr> {
     }
 
     /**
-     * The endpoint this address begins with: {@code /ip4|ip6/…/udp|tcp/PORT}, whatever follows. Empty for names, which
-     * have to be resolved, and for scoped IPv6 addresses, whose zone an endpoint cannot carry.
+     * Returns the IP endpoint of an address that starts with {@code /ip4|ip6/…/udp|tcp/PORT}, ignoring later
+     * components. The result is empty for any other address. That includes host names, which must be resolved first,
+     * and scoped IPv6 addresses, because an endpoint cannot hold a zone.
      */
     public Optional<Endpoint> endpoint() {
         if (components.size() < 2) {
@@ -275,16 +284,16 @@ public final class Multiaddr implements Comparable<Multiaddr> {
         return Optional.of(new Endpoint(IpAddress.of(host.value.shared()), number));
     }
 
-    /** The peer that this address leads to: its last component's id if that is a {@code /p2p}. */
+    /** Returns the id of the destination peer if the last component is {@code /p2p}, and empty otherwise. */
     public Optional<PeerId> peerId() {
         Component last = components.getLast();
         return last.protocol == MultiaddrProtocol.P2P ? Optional.of(PeerId.of(last.value)) : Optional.empty();
     }
 
     /**
-     * This address followed by {@code inner}.
+     * Returns this address followed by {@code inner}.
      *
-     * @throws IllegalArgumentException when the result is over a limit
+     * @throws IllegalArgumentException if the result exceeds a limit
      */
     public Multiaddr encapsulate(Multiaddr inner) {
         List<Component> all = new ArrayList<>(components);
@@ -293,22 +302,25 @@ public final class Multiaddr implements Comparable<Multiaddr> {
     }
 
     /**
-     * This address followed by {@code /p2p/ID}; itself when it already ends so.
+     * Returns this address followed by {@code /p2p/ID}, or this address if it already ends with that id.
      *
-     * @throws IllegalArgumentException when it leads to another peer, or the result is over a limit
+     * @throws IllegalArgumentException if the address ends with a different peer id, or the result exceeds a limit
      */
     public Multiaddr withPeerId(PeerId id) {
         Optional<PeerId> present = peerId();
         if (present.isPresent()) {
             if (!present.get().equals(id)) {
-                throw new IllegalArgumentException(this + " leads to another peer than " + id);
+                throw new IllegalArgumentException(this + " already ends with a peer id other than " + id);
             }
             return this;
         }
         return encapsulate(new Multiaddr(List.of(new Component(MultiaddrProtocol.P2P, id.bytes()))));
     }
 
-    /** This address without the {@code /p2p} it ends with; empty when it is nothing else. */
+    /**
+     * Returns this address without its trailing {@code /p2p} component, if it has one. The result is empty if that is
+     * the only component.
+     */
     public Optional<Multiaddr> withoutPeerId() {
         if (peerId().isEmpty()) {
             return Optional.of(this);

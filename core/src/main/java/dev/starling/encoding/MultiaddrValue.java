@@ -8,10 +8,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * How the value of a component is written as text and as bytes. Each kind refuses, with an {@link
- * IllegalArgumentException}, bytes whose text would not parse to the same bytes.
+ * The text and binary codecs for the values of multiaddr components. Each codec throws an
+ * {@link IllegalArgumentException} for bytes whose text form would not parse back to the same bytes.
  */
-@SuppressWarnings("ImmutableEnumChecker") // the functions hold no state
+@SuppressWarnings("ImmutableEnumChecker") // The functions are stateless.
 enum MultiaddrValue {
     NONE(0, text -> Bytes.EMPTY, bytes -> "", bytes -> {}),
     IPV4(4, MultiaddrValue::parseIpv4, bytes -> IpAddress.of(bytes.shared()).toString(), bytes -> {}),
@@ -22,7 +22,7 @@ enum MultiaddrValue {
             text -> bigEndian(decimal(text, 128), 1),
             bytes -> Long.toString(number(bytes, 0, 1)),
             MultiaddrValue::checkPrefixLength),
-    /** A number of 64 bits, unsigned. */
+    /** An unsigned 64-bit number. */
     NUMBER(8, MultiaddrValue::parseNumber, bytes -> Long.toUnsignedString(number(bytes, 0, 8)), bytes -> {}),
     TEXT(MultiaddrValue.VARIABLE, MultiaddrValue::utf8, Bytes::text, MultiaddrValue::checkText),
     DOMAIN(MultiaddrValue.VARIABLE, MultiaddrValue::utf8, Bytes::text, MultiaddrValue::checkDomain),
@@ -38,9 +38,9 @@ enum MultiaddrValue {
             MultiaddrValue::parsePercentCoded,
             MultiaddrValue::formatPercentCoded,
             MultiaddrValue::checkNotEmpty),
-    /** 10 bytes of host and 2 of port. */
+    /** A 10-byte host and a 2-byte port. */
     ONION2(12, text -> parseOnion(text, 16), MultiaddrValue::formatOnion, MultiaddrValue::checkOnion),
-    /** 35 bytes of host and 2 of port. */
+    /** A 35-byte host and a 2-byte port. */
     ONION3(37, text -> parseOnion(text, 56), MultiaddrValue::formatOnion, MultiaddrValue::checkOnion),
     GARLIC64(
             MultiaddrValue.VARIABLE,
@@ -53,16 +53,16 @@ enum MultiaddrValue {
             Multibase.BASE32::encodeDigits,
             MultiaddrValue::checkGarlic32);
 
-    /** The size of a value that carries its length in front. */
+    /** The {@code size} of a value that is prefixed with its length. */
     static final int VARIABLE = -1;
 
     private static final Bytes MAPPED_PREFIX = Bytes.fromHex("00000000000000000000ffff");
     private static final int DOMAIN_BYTES_MAX = 253;
     private static final int GARLIC64_BYTES_MIN = 386;
-    /** RFC 3986 §2.3. */
+    /** The unreserved characters of RFC 3986 §2.3. */
     private static final String UNRESERVED = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
 
-    /** The number of bytes, or {@link #VARIABLE}. */
+    /** The length of the value in bytes, or {@link #VARIABLE}. */
     final int size;
 
     private final Function<String, Bytes> parse;
@@ -82,7 +82,7 @@ enum MultiaddrValue {
         return bytes;
     }
 
-    /** The text of bytes that have been checked. */
+    /** Formats bytes that have already passed {@link #check}. */
     String format(Bytes bytes) {
         return format.apply(bytes);
     }
@@ -100,18 +100,18 @@ enum MultiaddrValue {
 
     private static Bytes utf8(String text) {
         Bytes bytes = Bytes.utf8(text);
-        // Half a surrogate pair has no bytes in UTF-8 and would become a question mark.
-        require(bytes.text().equals(text), "contains half a character");
+        // An unpaired surrogate has no UTF-8 encoding and would become a question mark.
+        require(bytes.text().equals(text), "contains an unpaired surrogate");
         return bytes;
     }
 
     private static Bytes parseIpv4(String text) {
-        require(text.indexOf(':') < 0, "an IPv6 address belongs behind /ip6/");
+        require(text.indexOf(':') < 0, "an IPv6 address must follow /ip6/");
         return Bytes.wrap(IpAddress.parse(text).toArray());
     }
 
     private static Bytes parseIpv6(String text) {
-        require(text.indexOf(':') >= 0, "not an IPv6 address; an IPv4 address belongs behind /ip4/");
+        require(text.indexOf(':') >= 0, "not an IPv6 address; an IPv4 address must follow /ip4/");
         IpAddress ip = IpAddress.parse(text);
         // IpAddress reads ::ffff:a.b.c.d as IPv4, but the component is still sixteen bytes.
         return ip.v4() ? Bytes.concat(MAPPED_PREFIX, Bytes.wrap(ip.toArray())) : Bytes.wrap(ip.toArray());
@@ -122,7 +122,7 @@ enum MultiaddrValue {
         return ip.v4() ? "::ffff:" + ip : ip.toString();
     }
 
-    /** Digits only: no sign, no space, no other script's digits. */
+    /** Parses a number that consists of ASCII digits only, without a sign or spaces. */
     private static long decimal(String text, int max) {
         long value = -1;
         if (!text.isEmpty() && text.length() <= 5) {
@@ -186,7 +186,7 @@ enum MultiaddrValue {
                 "a path begins with a slash and does not end in one");
     }
 
-    /** UTF-8 that a person can read and that becomes the same bytes again. */
+    /** Checks that the bytes are non-empty, valid UTF-8 without white space or control characters. */
     private static void checkPlain(Bytes bytes) {
         checkNotEmpty(bytes);
         String text = bytes.text();
@@ -242,7 +242,7 @@ enum MultiaddrValue {
     }
 
     private static void checkOnion(Bytes bytes) {
-        require(number(bytes, bytes.length() - 2, bytes.length()) > 0, "an onion port is not 0");
+        require(number(bytes, bytes.length() - 2, bytes.length()) > 0, "an onion port must not be 0");
     }
 
     // I2P writes base64 with - and ~ where RFC 4648 has + and /.
@@ -262,7 +262,7 @@ enum MultiaddrValue {
     }
 
     private static void checkGarlic32(Bytes bytes) {
-        // A hash, or the longer address of an encrypted lease set.
-        require(bytes.length() == 32 || bytes.length() >= 35, "an I2P address has 32 bytes, or 35 and more");
+        // The value is a 32-byte hash, or the longer address of an encrypted lease set.
+        require(bytes.length() == 32 || bytes.length() >= 35, "an I2P address has 32 bytes, or at least 35");
     }
 }

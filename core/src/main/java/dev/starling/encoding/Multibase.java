@@ -5,27 +5,41 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * Binary data as text (multiformats multibase): a character that names the base, then the digits. The bases with one
- * case of letters are read in either case. Everything else is read strictly: no missing or superfluous padding, no
- * bits set beyond the last byte. The identity base is left out, as it cannot carry bytes in a Java string.
+ * The text encodings of multiformats multibase, in which a prefix character identifies the base of the digits that
+ * follow.
+ *
+ * <p>Bases whose alphabet has only one letter case are decoded case-insensitively. Otherwise decoding is strict:
+ * missing or extra padding and non-zero trailing bits are rejected. The identity base is not supported, because a Java
+ * string cannot hold arbitrary bytes. The constants are immutable and thread-safe.
  */
 public enum Multibase {
+    /** Lower-case hexadecimal, with the prefix {@code f}. */
     BASE16('f', "base16", 4, Alphabet.HEX),
+    /** Upper-case hexadecimal, with the prefix {@code F}. */
     BASE16_UPPER('F', "base16upper", 4, Alphabet.upper(Alphabet.HEX)),
+    /** Lower-case base32 (RFC 4648) without padding, with the prefix {@code b}. */
     BASE32('b', "base32", 5, Alphabet.LETTERS + "234567"),
+    /** Upper-case base32 (RFC 4648) without padding, with the prefix {@code B}. */
     BASE32_UPPER('B', "base32upper", 5, Alphabet.upper(Alphabet.LETTERS) + "234567"),
+    /** Lower-case base36, with the prefix {@code k}. */
     BASE36('k', "base36", 0, Alphabet.DIGITS + Alphabet.LETTERS),
+    /** Upper-case base36, with the prefix {@code K}. */
     BASE36_UPPER('K', "base36upper", 0, Alphabet.DIGITS + Alphabet.upper(Alphabet.LETTERS)),
+    /** Base58 with the Bitcoin alphabet, with the prefix {@code z}. */
     BASE58_BTC('z', "base58btc", 0, "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz"),
+    /** Base64 (RFC 4648) without padding, with the prefix {@code m}. */
     BASE64('m', "base64", 6, Alphabet.CASES + Alphabet.DIGITS + "+/"),
+    /** Base64 (RFC 4648) with padding, with the prefix {@code M}. */
     BASE64_PAD('M', "base64pad", 6, Alphabet.CASES + Alphabet.DIGITS + "+/"),
+    /** URL-safe base64 (RFC 4648) without padding, with the prefix {@code u}. */
     BASE64_URL('u', "base64url", 6, Alphabet.CASES + Alphabet.DIGITS + "-_"),
+    /** URL-safe base64 (RFC 4648) with padding, with the prefix {@code U}. */
     BASE64_URL_PAD('U', "base64urlpad", 6, Alphabet.CASES + Alphabet.DIGITS + "-_");
 
-    /** How many digits base 36 and base 58 take at most: their conversion costs the square of the length. */
+    /** The maximum number of digits in base 36 and base 58, whose conversion takes quadratic time. */
     public static final int POSITIONAL_DIGITS_MAX = 2048;
 
-    /** So many digits of base 58 fit into an int, and take one division. */
+    /** The number of base 58 digits that fit into an int, and so need only one division. */
     private static final int GROUP_DIGITS = 5;
 
     private static final int QUOTED_MAX = 80;
@@ -39,13 +53,13 @@ public enum Multibase {
 
     private final char prefix;
     private final String label;
-    /** Bits a digit, or 0 for a base that is no power of two and treats the data as one big number. */
+    /** The bits per digit, or 0 if the base is not a power of two and treats the data as one big number. */
     private final int bits;
 
     private final String alphabet;
     private final boolean padded;
 
-    @SuppressWarnings("ImmutableEnumChecker") // written by the constructor only
+    @SuppressWarnings("ImmutableEnumChecker") // Only the constructor writes to the array.
     private final byte[] values = new byte[128];
 
     Multibase(char prefix, String label, int bits, String alphabet) {
@@ -66,29 +80,29 @@ public enum Multibase {
         }
     }
 
-    /** The character that names this base. */
+    /** Returns the prefix character that identifies this base. */
     public char prefix() {
         return prefix;
     }
 
-    /** The name in the multibase table, such as {@code base58btc}. */
+    /** Returns the name in the multibase table, such as {@code base58btc}. */
     public String label() {
         return label;
     }
 
     /**
-     * The bytes of {@code text}, whose first character names the base.
+     * Decodes {@code text}, whose first character identifies the base.
      *
-     * @throws IllegalArgumentException when the base is unknown or the digits are not of it
+     * @throws IllegalArgumentException if the prefix is unknown or the digits are not valid in that base
      */
     public static Bytes decode(String text) {
         return of(text).decodeDigits(text.substring(1));
     }
 
     /**
-     * The base that the first character of {@code text} names.
+     * Returns the base that the first character of {@code text} identifies.
      *
-     * @throws IllegalArgumentException when it names none
+     * @throws IllegalArgumentException if the text is empty or the prefix is unknown
      */
     public static Multibase of(String text) {
         char first = text.isEmpty() ? 0 : text.charAt(0);
@@ -101,27 +115,27 @@ public enum Multibase {
     }
 
     /**
-     * {@code data} as text with the prefix.
+     * Encodes {@code data} with the prefix.
      *
-     * @throws IllegalArgumentException when it takes more than {@link #POSITIONAL_DIGITS_MAX} digits of base 36 or 58
+     * @throws IllegalArgumentException if base 36 or 58 would need more than {@link #POSITIONAL_DIGITS_MAX} digits
      */
     public String encode(Bytes data) {
         return prefix + encodeDigits(data);
     }
 
     /**
-     * {@code data} as text without the prefix.
+     * Encodes {@code data} without the prefix.
      *
-     * @throws IllegalArgumentException when it takes more than {@link #POSITIONAL_DIGITS_MAX} digits of base 36 or 58
+     * @throws IllegalArgumentException if base 36 or 58 would need more than {@link #POSITIONAL_DIGITS_MAX} digits
      */
     public String encodeDigits(Bytes data) {
         return bits == 0 ? encodePositional(data.shared()) : encodeBits(data.shared());
     }
 
     /**
-     * The bytes of text without the prefix.
+     * Decodes text that has no prefix.
      *
-     * @throws IllegalArgumentException when {@code digits} is not of this base
+     * @throws IllegalArgumentException if {@code digits} is not valid in this base
      */
     public Bytes decodeDigits(String digits) {
         return Bytes.wrap(bits == 0 ? decodePositional(digits) : decodeBits(digits));
@@ -166,7 +180,7 @@ public enum Multibase {
         }
         if (held >= bits || pending != 0) {
             throw new IllegalArgumentException("the last character of " + label + " text " + quote(text)
-                    + " carries bits of no byte; is the end cut off?");
+                    + " has leftover bits; is the end cut off?");
         }
         return out;
     }
@@ -182,7 +196,7 @@ public enum Multibase {
         return length;
     }
 
-    /** Leading zero bytes become leading zero digits, one for one; the rest is one big number, converted by division. */
+    /** Encodes each leading zero byte as one zero digit, and the remaining bytes as one big number. */
     private String encodePositional(byte[] data) {
         int zeros = 0;
         while (zeros < data.length && data[zeros] == 0) {
@@ -196,7 +210,7 @@ public enum Multibase {
         for (int i = 0; i < GROUP_DIGITS; i++) {
             groupBase *= base;
         }
-        // The least first; each holds more than three bytes.
+        // The least significant group comes first. Each group holds more than three bytes.
         int[] groups = new int[data.length / 3 + 1];
         int used = 0;
         for (int i = zeros; i < data.length; i++) {
@@ -265,14 +279,14 @@ public enum Multibase {
         return new IllegalArgumentException(label + " is limited to " + POSITIONAL_DIGITS_MAX + " digits");
     }
 
-    /** {@code text} in quotation marks, shortened when long: for messages to people. */
+    /** Returns {@code text} in quotation marks for an error message, truncated if it is long. */
     static String quote(String text) {
         return text.length() <= QUOTED_MAX
                 ? '"' + text + '"'
                 : '"' + text.substring(0, QUOTED_MAX) + "…\" (" + text.length() + " characters)";
     }
 
-    /** Enum constants may not use static fields of their own enum. */
+    /** Holds the alphabets, because enum constants cannot use static fields of their own enum. */
     private static final class Alphabet {
         static final String DIGITS = "0123456789";
         static final String HEX = DIGITS + "abcdef";

@@ -4,27 +4,43 @@ import dev.starling.core.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A digest that says which function made it (multiformats multihash): varint code, varint length, digest. Codes that
- * are not known here are kept as they are; of known ones the length is checked. Computes no hash itself.
+ * A self-describing hash (multiformats multihash): the code of a hash function and a digest. The binary form is the
+ * code and the digest length as varints, followed by the digest.
  *
- * @param code the function's code in the multicodec table
- * @param digest at most {@link #DIGEST_BYTES_MAX} bytes; for {@link #IDENTITY} the data itself
+ * <p>Unknown codes are preserved. For known codes, the digest length is checked. This class does not compute hashes.
+ * Instances are immutable and thread-safe.
+ *
+ * @param code the hash function's code in the multicodec table
+ * @param digest the digest of at most {@link #DIGEST_BYTES_MAX} bytes, or the data itself for {@link #IDENTITY}
  */
 public record Multihash(long code, Bytes digest) {
+    /** The code of the identity function, whose digest is the data itself. */
     public static final long IDENTITY = 0x00;
+    /** The code of SHA-1. */
     public static final long SHA1 = 0x11;
+    /** The code of SHA-256. */
     public static final long SHA2_256 = 0x12;
+    /** The code of SHA-512. */
     public static final long SHA2_512 = 0x13;
+    /** The code of BLAKE2b with a 256-bit digest. */
     public static final long BLAKE2B_256 = 0xb220;
 
-    /** The longest digest accepted: twice that of the longest function in use, and room for small identity data. */
+    /**
+     * The maximum digest length in bytes. It is twice the longest digest in use, and leaves room for small identity
+     * data.
+     */
     public static final int DIGEST_BYTES_MAX = 128;
 
+    /**
+     * Creates a multihash.
+     *
+     * @throws IllegalArgumentException if the code is negative or the digest is too long for the hash function
+     */
     public Multihash {
         if (code < 0) {
-            throw new IllegalArgumentException("a multihash code is 0 or more, not " + code);
+            throw new IllegalArgumentException("a multihash code must not be negative: " + code);
         }
-        // A shorter digest is a truncated one, which the specification allows.
+        // The specification allows truncated digests, so only the maximum is checked.
         int max = digestBytesMax(code);
         if (digest.length() > max) {
             throw new IllegalArgumentException(
@@ -32,35 +48,43 @@ public record Multihash(long code, Bytes digest) {
         }
     }
 
-    /** The multihash whose digest is {@code data} itself. */
+    /**
+     * Returns the identity multihash, whose digest is {@code data} itself.
+     *
+     * @throws IllegalArgumentException if the data is longer than {@link #DIGEST_BYTES_MAX} bytes
+     */
     public static Multihash identity(Bytes data) {
         return new Multihash(IDENTITY, data);
     }
 
-    /** The multihash of a SHA-256 digest. */
+    /**
+     * Wraps a SHA-256 digest that the caller has computed.
+     *
+     * @throws IllegalArgumentException if the digest is longer than 32 bytes
+     */
     public static Multihash sha2_256(Bytes digest) {
         return new Multihash(SHA2_256, digest);
     }
 
     /**
-     * From exactly its binary form.
+     * Decodes the binary form of a multihash.
      *
-     * @throws IllegalArgumentException when malformed, too long, or followed by other bytes
+     * @throws IllegalArgumentException if it is malformed, is too long, or has trailing bytes
      */
     public static Multihash of(Bytes binary) {
         Multihash hash = decode(binary.shared(), 0, binary.length());
         if (hash.length() != binary.length()) {
-            throw new IllegalArgumentException(
-                    "after a multihash of " + hash.length() + " bytes follow " + (binary.length() - hash.length()));
+            throw new IllegalArgumentException("a multihash of " + hash.length() + " bytes is followed by "
+                    + (binary.length() - hash.length()) + " extra bytes");
         }
         return hash;
     }
 
     /**
-     * The multihash that begins at position {@code from} and ends at or before {@code to}; {@link #length} is how many
-     * bytes it took.
+     * Decodes the multihash that starts at index {@code from} and ends at or before index {@code to}. The result's
+     * {@link #length} is the number of bytes consumed.
      *
-     * @throws IllegalArgumentException when malformed or too long
+     * @throws IllegalArgumentException if it is malformed or too long
      */
     public static Multihash decode(byte[] in, int from, int to) {
         long code = Varint.decode(in, from, to);
@@ -75,15 +99,15 @@ public record Multihash(long code, Bytes digest) {
     }
 
     /**
-     * From base58btc without a prefix, the text of old CIDs and of peer ids.
+     * Parses base58btc without a multibase prefix, the text form of version 0 CIDs and of peer ids.
      *
-     * @throws IllegalArgumentException when it is not base58btc or no multihash
+     * @throws IllegalArgumentException if the text is not a multihash in base58btc
      */
     public static Multihash ofBase58(String text) {
         return of(Multibase.BASE58_BTC.decodeDigits(text));
     }
 
-    /** The binary form. */
+    /** Returns the binary form. */
     public Bytes bytes() {
         byte[] out = new byte[length()];
         int at = Varint.encode(code, out, 0);
@@ -92,17 +116,17 @@ public record Multihash(long code, Bytes digest) {
         return Bytes.wrap(out);
     }
 
-    /** The length of the binary form, in bytes. */
+    /** Returns the length of the binary form, in bytes. */
     public int length() {
         return Varint.length(code) + Varint.length(digest.length()) + digest.length();
     }
 
-    /** The binary form in base58btc without a prefix. */
+    /** Returns the binary form in base58btc, without a multibase prefix. */
     public String base58() {
         return Multibase.BASE58_BTC.encodeDigits(bytes());
     }
 
-    /** The function's name in the multicodec table; the hexadecimal code for one not known here. */
+    /** Returns the hash function's name in the multicodec table, or its code in hexadecimal if it is unknown. */
     public String name() {
         return name(code);
     }
@@ -122,7 +146,7 @@ public record Multihash(long code, Bytes digest) {
         return name() + ":" + digest.hex();
     }
 
-    /** The functions known by name. */
+    /** The hash functions whose names and digest lengths are known. */
     private enum Function {
         IDENTITY_DATA(IDENTITY, "identity", DIGEST_BYTES_MAX),
         SHA1_160(SHA1, "sha1", 20),

@@ -4,12 +4,12 @@ import dev.starling.core.Bytes;
 import java.util.Optional;
 
 /**
- * The name of a libp2p peer (libp2p specs, peer-ids): a multihash of its encoded public key. Keys of at most {@link
- * #INLINE_KEY_BYTES_MAX} bytes, such as Ed25519 ones, are contained in the id (hash function identity); longer ones
- * are represented by their SHA-256.
+ * The identifier of a libp2p peer (libp2p specs, peer-ids): a multihash of its encoded public key. Keys of at most
+ * {@link #INLINE_KEY_BYTES_MAX} bytes, such as Ed25519 keys, are embedded in the id with the identity hash function.
+ * Longer keys are represented by their SHA-256 hash. Instances are immutable and thread-safe.
  */
 public final class PeerId implements Comparable<PeerId> {
-    /** The longest encoded public key that an id contains as it is. */
+    /** The maximum length in bytes of an encoded public key that is embedded in an id. */
     public static final int INLINE_KEY_BYTES_MAX = 42;
 
     private final Multihash hash;
@@ -21,18 +21,19 @@ public final class PeerId implements Comparable<PeerId> {
     }
 
     /**
-     * From its multihash.
+     * Returns the peer id with the given multihash.
      *
-     * @throws IllegalArgumentException unless it is an identity one of 1…42 bytes or a whole SHA-256
+     * @throws IllegalArgumentException unless it is an identity multihash of 1 to 42 bytes or an untruncated SHA-256
+     *     multihash
      */
     public static PeerId of(Multihash hash) {
         return of(hash, hash.bytes());
     }
 
     /**
-     * From its binary form.
+     * Decodes the binary form of a peer id.
      *
-     * @throws IllegalArgumentException when it is not a multihash of the permitted kinds
+     * @throws IllegalArgumentException if it is not a multihash that {@link #of(Multihash)} accepts
      */
     public static PeerId of(Bytes binary) {
         return of(Multihash.of(binary), binary);
@@ -50,10 +51,10 @@ public final class PeerId implements Comparable<PeerId> {
     }
 
     /**
-     * Parses {@code 12D3Koo…}, {@code 16Uiu2…} or {@code Qm…} (base58btc of the multihash), or a CID of codec
+     * Parses {@code 12D3Koo…}, {@code 16Uiu2…} or {@code Qm…} (the multihash in base58btc), or a CID with the codec
      * libp2p-key in any multibase, such as {@code bafz…}.
      *
-     * @throws IllegalArgumentException when {@code text} is neither
+     * @throws IllegalArgumentException if {@code text} is not a valid peer id
      */
     public static PeerId parse(String text) {
         if (text.length() > Cid.TEXT_CHARS_MAX) {
@@ -76,21 +77,22 @@ public final class PeerId implements Comparable<PeerId> {
         }
     }
 
+    /** Returns the multihash of the peer's public key. */
     public Multihash hash() {
         return hash;
     }
 
-    /** The binary form, the multihash. */
+    /** Returns the binary form, which is the encoded multihash. */
     public Bytes bytes() {
         return bytes;
     }
 
-    /** The encoded public key, if this id contains it. It is whatever the id's author put there: not checked. */
+    /** Returns the encoded public key if it is embedded in this id. The bytes are not validated as a key. */
     public Optional<Bytes> inlineKey() {
         return hash.code() == Multihash.IDENTITY ? Optional.of(hash.digest()) : Optional.empty();
     }
 
-    /** This id as a CID of version 1, whose text begins with {@code bafz}. */
+    /** Returns this id as a version 1 CID, whose text starts with {@code bafz}. */
     public Cid toCid() {
         return Cid.v1(Cid.LIBP2P_KEY, hash);
     }
@@ -110,7 +112,7 @@ public final class PeerId implements Comparable<PeerId> {
         return bytes.hashCode();
     }
 
-    /** Base58btc of the multihash, the text that libp2p prints. */
+    /** Returns the multihash in base58btc, which is the form that libp2p implementations print. */
     @Override
     public String toString() {
         return hash.base58();

@@ -3,22 +3,25 @@ package dev.starling.encoding;
 import dev.starling.core.Bytes;
 
 /**
- * Reads a message in the protobuf wire format (protobuf.dev, Encoding), field by field, without a schema:
+ * Reads a message in the protobuf wire format (protobuf.dev, Encoding) field by field, without a schema:
  *
  * <pre>{@code
  * ProtoReader in = ProtoReader.of(data);
  * while (in.next()) {
  *     switch (in.field()) {
  *         case 1 -> key = in.bytes(4096);
- *         case 2 -> in.skip();
+ *         case 2 -> sequence = in.number();
  *         default -> in.skip();
  *     }
  * }
  * }</pre>
  *
- * A field that is not read is skipped. Nothing is allocated before its length is known to be there. Groups (wire types 3
- * and 4) are refused, as are field numbers above 2^29 − 1 and varints that are unterminated. Numbers above 2^63 − 1 read
- * as negative longs; over-long forms are accepted up to ten bytes, as protobuf has it.
+ * <p>Fields that the caller does not read are skipped. The reader allocates memory only for data that is actually
+ * present. It rejects groups (wire types 3 and 4), field numbers above 2^29 − 1 and unterminated varints. Like
+ * protobuf, it accepts non-minimal varints of up to ten bytes. Numbers above 2^63 − 1 are returned as negative longs.
+ *
+ * <p>The methods that read or skip a value throw {@link IllegalArgumentException} if the field is malformed or has
+ * another wire type, and {@link IllegalStateException} if it has already been read. This class is not thread-safe.
  */
 public final class ProtoReader {
     /** The largest field number. */
@@ -42,21 +45,23 @@ public final class ProtoReader {
         this.end = end;
     }
 
-    /** Reads these bytes, which are not copied. */
+    /**
+     * Returns a reader for {@code message}. The array is not copied, so the caller must not modify it while reading.
+     */
     public static ProtoReader of(byte[] message) {
         return new ProtoReader(message, 0, message.length);
     }
 
-    /** Reads these bytes. */
+    /** Returns a reader for {@code message}. */
     public static ProtoReader of(Bytes message) {
         return of(message.shared());
     }
 
     /**
-     * Goes to the next field, past the present one if that was not read.
+     * Advances to the next field, skipping the current one if it has not been read.
      *
-     * @return false at the end
-     * @throws IllegalArgumentException for bytes that are no message
+     * @return false at the end of the message
+     * @throws IllegalArgumentException if the message is malformed
      */
     public boolean next() {
         if (pending) {
@@ -69,7 +74,7 @@ public final class ProtoReader {
         wireType = (int) (key & 7);
         long number = key >>> 3;
         if (number < 1 || number > FIELD_MAX) {
-            throw new IllegalArgumentException("no field has number " + number);
+            throw new IllegalArgumentException("invalid field number " + number);
         }
         if (wireType != VARINT && wireType != FIXED64 && wireType != BYTES && wireType != FIXED32) {
             throw new IllegalArgumentException("field " + number + " has the wire type " + wireType);
@@ -79,14 +84,14 @@ public final class ProtoReader {
         return true;
     }
 
-    /** The number of the present field. */
+    /** Returns the number of the current field. */
     public int field() {
         return field;
     }
 
     private void take(int wanted) {
         if (!pending) {
-            throw new IllegalStateException("field " + field + " has been read");
+            throw new IllegalStateException("field " + field + " has already been read");
         }
         if (wireType != wanted) {
             throw new IllegalArgumentException(
@@ -95,18 +100,18 @@ public final class ProtoReader {
         pending = false;
     }
 
-    /** The present field as an unsigned number. */
+    /** Reads the current field as an unsigned varint. */
     public long number() {
         take(VARINT);
         return varint();
     }
 
-    /** The present field as a boolean. */
+    /** Reads the current field as a boolean. */
     public boolean bool() {
         return number() != 0;
     }
 
-    /** The present field as a fixed64. */
+    /** Reads the current field as a fixed64. */
     public long fixed64() {
         take(FIXED64);
         need(8);
@@ -119,9 +124,10 @@ public final class ProtoReader {
     }
 
     /**
-     * The present field as bytes, copied.
+     * Reads the current field as bytes and returns a copy.
      *
-     * @param lengthMax more is refused
+     * @param lengthMax the maximum length in bytes
+     * @throws IllegalArgumentException if the field is longer
      */
     public Bytes bytes(int lengthMax) {
         take(BYTES);
@@ -131,12 +137,17 @@ public final class ProtoReader {
         return value;
     }
 
-    /** The present field as UTF-8 text; malformed input becomes U+FFFD. */
+    /**
+     * Reads the current field as UTF-8 text. Malformed input becomes U+FFFD.
+     *
+     * @param lengthMax the maximum length in bytes
+     * @throws IllegalArgumentException if the field is longer
+     */
     public String text(int lengthMax) {
         return bytes(lengthMax).text();
     }
 
-    /** The present field as a message, read in place. */
+    /** Returns a reader for the current field as a nested message, without copying it. */
     public ProtoReader message() {
         take(BYTES);
         int length = length(end - at);
@@ -145,7 +156,7 @@ public final class ProtoReader {
         return nested;
     }
 
-    /** Passes over the present field. */
+    /** Skips the current field. */
     public void skip() {
         take(wireType);
         switch (wireType) {
@@ -168,12 +179,12 @@ public final class ProtoReader {
     private int length(int lengthMax) {
         long length = varint();
         if (length < 0 || length > end - at) {
-            throw new IllegalArgumentException("field " + field + " says it has " + Long.toUnsignedString(length)
+            throw new IllegalArgumentException("field " + field + " declares " + Long.toUnsignedString(length)
                     + " bytes but " + (end - at) + " follow");
         }
         if (length > lengthMax) {
             throw new IllegalArgumentException(
-                    "field " + field + " has " + length + " bytes; at most " + lengthMax + " are taken");
+                    "field " + field + " has " + length + " bytes, more than the limit of " + lengthMax);
         }
         return (int) length;
     }

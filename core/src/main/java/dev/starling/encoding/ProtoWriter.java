@@ -5,13 +5,16 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Writes a message in the protobuf wire format (protobuf.dev, Encoding), fields in the order of the calls. What deterministic
- * encodings need follows from that: call in ascending order of numbers.
+ * Writes a message in the protobuf wire format (protobuf.dev, Encoding). Fields appear in the order of the calls, so
+ * write them in ascending order of field number for a deterministic encoding.
+ *
+ * <p>The methods that write a field return this writer. They throw {@link IllegalArgumentException} if the field number
+ * is not between 1 and {@link ProtoReader#FIELD_MAX}. This class is not thread-safe.
  */
 public final class ProtoWriter {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream(64);
 
-    /** An empty message. */
+    /** Creates a writer with an empty message. */
     public ProtoWriter() {}
 
     private void key(int field, int wireType) {
@@ -22,9 +25,10 @@ public final class ProtoWriter {
     }
 
     /**
-     * An unsigned number, enum or boolean.
+     * Writes an unsigned number or an enum value as a varint.
      *
-     * @param value 0 … 2^63 − 1
+     * @param value the value, from 0 to 2^63 − 1
+     * @throws IllegalArgumentException if {@code value} is negative
      */
     public ProtoWriter number(int field, long value) {
         key(field, ProtoReader.VARINT);
@@ -32,12 +36,12 @@ public final class ProtoWriter {
         return this;
     }
 
-    /** A boolean. */
+    /** Writes a boolean. */
     public ProtoWriter bool(int field, boolean value) {
         return number(field, value ? 1 : 0);
     }
 
-    /** A fixed64: eight bytes, little-endian. */
+    /** Writes a fixed64, which is eight bytes in little-endian order. */
     public ProtoWriter fixed64(int field, long value) {
         key(field, ProtoReader.FIXED64);
         for (int i = 0; i < 64; i += 8) {
@@ -46,7 +50,7 @@ public final class ProtoWriter {
         return this;
     }
 
-    /** Bytes, or a message written apart. */
+    /** Writes bytes, or a nested message that is already encoded. */
     public ProtoWriter bytes(int field, byte[] value) {
         key(field, ProtoReader.BYTES);
         out.writeBytes(Varint.encode(value.length));
@@ -54,32 +58,32 @@ public final class ProtoWriter {
         return this;
     }
 
-    /** Bytes. */
+    /** Writes bytes, or a nested message that is already encoded. */
     public ProtoWriter bytes(int field, Bytes value) {
         return bytes(field, value.shared());
     }
 
-    /** Text in UTF-8. */
+    /** Writes text in UTF-8. */
     public ProtoWriter text(int field, String value) {
         return bytes(field, value.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A nested message. */
+    /** Writes a nested message. */
     public ProtoWriter message(int field, ProtoWriter nested) {
         return bytes(field, nested.toArray());
     }
 
-    /** How many bytes have been written. */
+    /** Returns the number of bytes written so far. */
     public int length() {
         return out.size();
     }
 
-    /** The message. */
+    /** Returns the encoded message in a new array. */
     public byte[] toArray() {
         return out.toByteArray();
     }
 
-    /** The message. */
+    /** Returns the encoded message. */
     public Bytes toBytes() {
         return Bytes.wrap(out.toByteArray());
     }

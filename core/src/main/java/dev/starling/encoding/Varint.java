@@ -1,22 +1,23 @@
 package dev.starling.encoding;
 
 /**
- * Unsigned varints (multiformats unsigned-varint): 7 bits a byte, low ones first, at most 9 bytes and so 0…2⁶³−1,
- * minimal form. Because only the minimal form is read, {@link #length} of a decoded value is how many bytes it took.
+ * Encodes and decodes unsigned varints (multiformats unsigned-varint). Each byte holds 7 bits, least significant first.
+ * A varint has at most 9 bytes, so values range from 0 to 2⁶³−1. Only the minimal form is accepted, so the
+ * {@link #length} of a decoded value is the number of bytes consumed. All methods are thread-safe.
  */
 public final class Varint {
-    /** The longest varint, in bytes. */
+    /** The maximum length of a varint, in bytes. */
     public static final int BYTES_MAX = 9;
 
-    /** What {@link #tryDecode} answers when the bytes end before the varint does. */
+    /** The result of {@link #tryDecode} when the input ends before the varint does. */
     public static final long INCOMPLETE = -1;
 
     private Varint() {}
 
     /**
-     * How many bytes {@code value} takes, 1…9.
+     * Returns the encoded length of {@code value}, from 1 to 9 bytes.
      *
-     * @throws IllegalArgumentException when {@code value} is negative
+     * @throws IllegalArgumentException if {@code value} is negative
      */
     public static int length(long value) {
         if (value < 0) {
@@ -26,9 +27,9 @@ public final class Varint {
     }
 
     /**
-     * The bytes of {@code value}.
+     * Encodes {@code value} into a new array.
      *
-     * @throws IllegalArgumentException when {@code value} is negative
+     * @throws IllegalArgumentException if {@code value} is negative
      */
     public static byte[] encode(long value) {
         byte[] out = new byte[length(value)];
@@ -37,11 +38,11 @@ public final class Varint {
     }
 
     /**
-     * Writes {@code value} to {@code out} from position {@code at}.
+     * Writes {@code value} to {@code out}, starting at index {@code at}.
      *
-     * @return the position after it
-     * @throws IllegalArgumentException when {@code value} is negative
-     * @throws IndexOutOfBoundsException when {@code out} has no room
+     * @return the index after the last byte written
+     * @throws IllegalArgumentException if {@code value} is negative
+     * @throws IndexOutOfBoundsException if {@code out} is too short
      */
     public static int encode(long value, byte[] out, int at) {
         int end = at + length(value);
@@ -55,9 +56,9 @@ public final class Varint {
     }
 
     /**
-     * The varint that begins at position {@code from}; it must end before position {@code to}.
+     * Decodes the varint that starts at index {@code from} and must end before index {@code to}.
      *
-     * @throws IllegalArgumentException when it is cut off, longer than 9 bytes or not in minimal form
+     * @throws IllegalArgumentException if it is truncated, longer than 9 bytes or not in minimal form
      */
     public static long decode(byte[] in, int from, int to) {
         long value = tryDecode(in, from, to);
@@ -68,9 +69,10 @@ public final class Varint {
     }
 
     /**
-     * As {@link #decode}, but {@link #INCOMPLETE} when more bytes are needed: for streams.
+     * Decodes a varint like {@link #decode}, but returns {@link #INCOMPLETE} if more bytes are needed. Use this when
+     * reading from a stream.
      *
-     * @throws IllegalArgumentException when it is longer than 9 bytes or not in minimal form
+     * @throws IllegalArgumentException if it is longer than 9 bytes or not in minimal form
      */
     public static long tryDecode(byte[] in, int from, int to) {
         long value = 0;

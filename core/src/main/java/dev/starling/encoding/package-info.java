@@ -1,7 +1,21 @@
 /**
- * The multiformats specifications, which libp2p builds upon: varint, multibase, multihash, CID and multiaddr, and the
- * peer ids made of them. Pure functions and immutable values; what is malformed is refused with an {@link
- * java.lang.IllegalArgumentException} that says where, and every length has a limit.
+ * Provides peer ids, addresses and the other <a href="https://multiformats.io">multiformats</a> on which libp2p is
+ * built, and a small protobuf codec.
+ *
+ * <p>Most applications need only {@link dev.starling.encoding.PeerId}, which identifies a peer,
+ * {@link dev.starling.encoding.Multiaddr}, which is a network address, and {@link dev.starling.encoding.Cid}, which
+ * identifies content. To define your own messages, use {@link dev.starling.encoding.ProtoWriter},
+ * {@link dev.starling.encoding.ProtoReader} and {@link dev.starling.encoding.LengthPrefixed}.
+ *
+ * <p>No method in this package blocks or resolves a host name. Every length has a limit, and malformed input is
+ * rejected with an {@link java.lang.IllegalArgumentException} that describes the problem.
+ *
+ * <pre>{@code
+ * Multiaddr server = Multiaddr.parse("/ip4/192.0.2.7/tcp/4001").withPeerId(peerId);
+ * Endpoint endpoint = server.endpoint().orElseThrow(); // 192.0.2.7:4001
+ * PeerId remote = server.peerId().orElseThrow();
+ * System.out.println(remote + " listens on port " + endpoint.port());
+ * }</pre>
  */
 @NullMarked
 package dev.starling.encoding;

@@ -10,18 +10,18 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * AES-128-GCM under one key, with nonces as TLS 1.3 makes them (RFC 8446 §5.3): the sequence number, big-endian, added
- * bit by bit to a secret IV. The JDK's cipher is set up at first use and then given a new nonce a message; {@link
- * #rest()} gives its tables back while a connection is quiet. For one thread at a time.
+ * AES-128-GCM with a fixed key and TLS 1.3 nonces (RFC 8446 §5.3): the big-endian sequence number XORed with a secret
+ * IV. The JDK cipher is created on first use and reinitialised with a new nonce for each message. {@link #rest()}
+ * releases its tables while a connection is idle. This class is not thread-safe.
  */
 public final class AesGcm {
     /** The length of a key, in bytes. */
     public static final int KEY_BYTES = 16;
 
-    /** The length of the IV that nonces are made of, in bytes. */
+    /** The length of the IV from which nonces are derived, in bytes. */
     public static final int IV_BYTES = 12;
 
-    /** How many bytes a sealed message is longer than its plaintext. */
+    /** The length of the authentication tag that follows each ciphertext, in bytes. */
     public static final int TAG_BYTES = 16;
 
     private final byte[] key;
@@ -30,9 +30,9 @@ public final class AesGcm {
     private @Nullable SecretKeySpec secret;
 
     /**
-     * Under this key and IV, which are copied.
+     * Creates a cipher with copies of the given key and IV.
      *
-     * @throws IllegalArgumentException when they have not {@link #KEY_BYTES} and {@link #IV_BYTES}
+     * @throws IllegalArgumentException if their lengths are not {@link #KEY_BYTES} and {@link #IV_BYTES}
      */
     public AesGcm(byte[] key, byte[] iv) {
         if (key.length != KEY_BYTES || iv.length != IV_BYTES) {
@@ -44,17 +44,19 @@ public final class AesGcm {
     }
 
     /**
-     * Encrypts {@code length} bytes of {@code in} to {@code out}, followed by the tag. The two may be one array when
-     * {@code from} and {@code to} are the same. A sequence number must never be used twice for sealing.
+     * Encrypts {@code length} bytes of {@code in}, starting at index {@code from}, and writes the ciphertext and the
+     * tag to {@code out} at index {@code to}. Both may be the same array if {@code from} equals {@code to}. Never
+     * encrypt twice with the same sequence number.
      *
-     * @param adFrom where in {@code ad} the additional data begin
-     * @return {@code length + TAG_BYTES}
-     * @throws IndexOutOfBoundsException when an array is too short
+     * @param adFrom the index in {@code ad} at which the associated data starts
+     * @return the number of bytes written, {@code length + TAG_BYTES}
+     * @throws IndexOutOfBoundsException if an array is too short
      */
     public int seal(
             long sequence, byte[] ad, int adFrom, int adLength, byte[] in, int from, int length, byte[] out, int to) {
         if (to < 0 || out.length - to < length + TAG_BYTES) {
-            throw new IndexOutOfBoundsException(length + TAG_BYTES + " bytes do not fit behind " + to);
+            throw new IndexOutOfBoundsException(
+                    length + TAG_BYTES + " bytes do not fit in the output array at offset " + to);
         }
         try {
             Cipher ready = init(Cipher.ENCRYPT_MODE, sequence);
@@ -66,12 +68,12 @@ public final class AesGcm {
     }
 
     /**
-     * Decrypts {@code length} bytes of {@code in}, the last of which are the tag, to {@code out}, another array with room
-     * for the plaintext.
+     * Decrypts {@code length} bytes of {@code in}, which end with the tag, and writes the plaintext to {@code out} at
+     * index {@code to}. {@code out} must be a different array with room for the plaintext.
      *
-     * @param adFrom where in {@code ad} the additional data begin
-     * @return the length of the plaintext, or −1 when it was not sealed under this key, sequence number and additional
-     *     data, or has been altered; what {@code out} holds then is not to be used
+     * @param adFrom the index in {@code ad} at which the associated data starts
+     * @return the length of the plaintext, or −1 if authentication fails, in which case the content of {@code out} must
+     *     not be used
      */
     public int open(
             long sequence, byte[] ad, int adFrom, int adLength, byte[] in, int from, int length, byte[] out, int to) {
@@ -87,7 +89,7 @@ public final class AesGcm {
         }
     }
 
-    /** Gives back what can be made again from the key; the next message makes it. */
+    /** Releases the JDK cipher to save memory. The next message creates it again from the key. */
     public void rest() {
         cipher = null;
         secret = null;

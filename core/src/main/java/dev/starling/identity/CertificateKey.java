@@ -12,9 +12,9 @@ import org.bouncycastle.crypto.params.ECPublicKeyParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key of a certificate, known by its whole SubjectPublicKeyInfo: P-256, P-384, Ed25519, or RSA of 2048 to 8192 bits.
- * P-256 and Ed25519, which peers have, are verified by BouncyCastle's low-level classes, several times faster than the
- * JDK's; the rest by the JDK.
+ * The public key of a certificate, given as a complete SubjectPublicKeyInfo: P-256, P-384, Ed25519, or RSA with 2048 to
+ * 8192 bits. Peers normally use P-256 and Ed25519, so these are verified with BouncyCastle's low-level classes, which
+ * are several times faster than the JDK's. The JDK verifies the others.
  */
 final class CertificateKey {
     @SuppressWarnings("ImmutableEnumChecker") // Bytes is immutable, but not annotated so
@@ -24,7 +24,7 @@ final class CertificateKey {
         ED25519(Bytes.fromHex("302a300506032b6570032100"), 32),
         RSA(Bytes.EMPTY, 0);
 
-        /** What comes before the key itself; these kinds have one form only. */
+        /** The bytes that precede the key itself. Except for RSA, each kind has only one encoding. */
         final Bytes prefix;
 
         final int keyBytes;
@@ -42,7 +42,7 @@ final class CertificateKey {
 
     private final Kind kind;
     private final Bytes spki;
-    /** Kept, as such a key signs twice: its certificate and the handshake. */
+    /** The decoded P-256 key, cached because it verifies two signatures: the certificate's and the handshake's. */
     private final @Nullable ECPublicKeyParameters p256;
 
     private CertificateKey(Kind kind, Bytes spki, @Nullable ECPublicKeyParameters p256) {
@@ -51,7 +51,7 @@ final class CertificateKey {
         this.p256 = p256;
     }
 
-    /** The key, or null for a kind or size that is not accepted. The size is judged before any arithmetic. */
+    /** Returns the key, or null if its type or size is not accepted. The size is checked before any arithmetic. */
     static @Nullable CertificateKey of(Bytes spki) {
         for (Kind kind : Kind.values()) {
             boolean fits = kind == Kind.RSA ? Rsa.accepts(spki) : kind.fits(spki);
@@ -63,7 +63,9 @@ final class CertificateKey {
         return null;
     }
 
-    /** Whether {@code signature} is one of {@code message}; false for a scheme of another kind and for what is malformed. */
+    /**
+     * Verifies a signature of {@code message}. Returns false if it is malformed or the scheme does not match the key.
+     */
     boolean verify(SignatureScheme scheme, byte[] message, byte[] signature) {
         return switch (scheme) {
             case ECDSA_SECP256R1_SHA256 -> p256 != null && Ecdsa.verify(p256, message, signature);

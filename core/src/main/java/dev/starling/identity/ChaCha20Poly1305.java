@@ -11,38 +11,41 @@ import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The AEAD of RFC 8439 under one key, with nonces that are counters as Noise has them: four zero bytes, then the counter
- * in eight bytes, little-endian (Noise revision 34, §12.3). It works in the JDK's ciphers, of which each thread has its own, so that
- * long streams cost no more garbage than the nonce. The JDK authenticates fast only with vector instructions that many processors do
- * not have; there its ChaCha20 is used with our {@link Poly1305} (see {@link #processor}).
+ * The ChaCha20-Poly1305 AEAD (RFC 8439) with a fixed key and Noise nonces: four zero bytes followed by a 64-bit
+ * little-endian counter (Noise revision 34, §12.3).
+ *
+ * <p>This class is thread-safe. It uses thread-local JDK ciphers, so a message allocates little more than its nonce.
+ * The JDK's Poly1305 is fast only with vector instructions that many processors lack. On those processors, this class
+ * combines the JDK's ChaCha20 with its own {@link Poly1305} (see {@link #processor}).
  */
 public final class ChaCha20Poly1305 {
     /** The length of a key, in bytes. */
     public static final int KEY_BYTES = 32;
 
-    /** How many bytes a sealed message is longer than its plaintext. */
+    /** The length of the authentication tag that follows each ciphertext, in bytes. */
     public static final int TAG_BYTES = 16;
 
     private static final int NONCE_BYTES = 12;
     private static final int COUNTER_AT = 4;
 
     /**
-     * One for all keys of a thread, since each message sets it up anew anyway: it is larger than all that an idle
-     * connection holds besides. One a direction, since it refuses the key and nonce that it had just before.
+     * All keys on a thread share one cipher, because each message reinitialises it anyway and it is larger than all
+     * other state of an idle connection. Each direction has its own, because a JDK cipher rejects the key and nonce
+     * that it used last.
      */
     private static final ThreadLocal<Cipher> SEALING = ThreadLocal.withInitial(ChaCha20Poly1305::cipher);
 
     private static final ThreadLocal<Cipher> OPENING = ThreadLocal.withInitial(ChaCha20Poly1305::cipher);
-    private static final IvParameterSpec ANOTHER_NONCE =
-            new IvParameterSpec(new byte[] {1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1 // ours begin with four zeros
+    private static final IvParameterSpec ANOTHER_NONCE = new IvParameterSpec(
+            new byte[] {1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1 // Real nonces start with four zero bytes.
             });
 
     private final SecretKeySpec key;
 
     /**
-     * Under this key, which is copied.
+     * Creates a cipher with a copy of the given key.
      *
-     * @throws IllegalArgumentException when it has not {@link #KEY_BYTES} bytes
+     * @throws IllegalArgumentException if the key is not {@link #KEY_BYTES} bytes long
      */
     public ChaCha20Poly1305(byte[] key) {
         if (key.length != KEY_BYTES) {
@@ -51,17 +54,19 @@ public final class ChaCha20Poly1305 {
         this.key = new SecretKeySpec(key, "ChaCha20");
     }
 
-    /** The same without authentication. */
+    /** The ChaCha20 stream cipher without authentication. */
     private static final ThreadLocal<Cipher> STREAM = ThreadLocal.withInitial(() -> cipher("ChaCha20"));
 
-    /** ChaCha20's first block, of which half is the authenticator's key (RFC 8439 §2.6). */
+    /** Zeros that yield ChaCha20's first block, half of which is the Poly1305 key (RFC 8439 §2.6). */
     private static final byte[] NO_BYTES = new byte[64];
 
     private static volatile boolean multipliesVectors = true;
 
     /**
-     * Says once what whoever may look has found out about this machine: whether the JDK's cipher authenticates by its vector
-     * instructions. The bytes are the same either way.
+     * Selects the Poly1305 implementation for the whole process. Code that can inspect the processor calls this once at
+     * startup. The output is the same with either implementation.
+     *
+     * @param multiplies whether the processor has the vector instructions that make the JDK's Poly1305 fast
      */
     public static void processor(boolean multiplies) {
         multipliesVectors = multiplies;
@@ -80,15 +85,18 @@ public final class ChaCha20Poly1305 {
     }
 
     /**
-     * Encrypts {@code length} bytes of {@code in} to {@code out}, followed by the tag. The two may be one array when
-     * {@code from} and {@code to} are the same. A counter must never be used twice for sealing.
+     * Encrypts {@code length} bytes of {@code in}, starting at index {@code from}, and writes the ciphertext and the
+     * tag to {@code out} at index {@code to}. Both may be the same array if {@code from} equals {@code to}. Never
+     * encrypt twice with the same counter.
      *
-     * @return {@code length + TAG_BYTES}
-     * @throws IndexOutOfBoundsException when an array is too short
+     * @param ad the associated data, which is authenticated but not encrypted
+     * @return the number of bytes written, {@code length + TAG_BYTES}
+     * @throws IndexOutOfBoundsException if an array is too short
      */
     public int seal(long counter, byte[] ad, byte[] in, int from, int length, byte[] out, int to) {
         if (to < 0 || out.length - to < length + TAG_BYTES) {
-            throw new IndexOutOfBoundsException(length + TAG_BYTES + " bytes do not fit behind " + to);
+            throw new IndexOutOfBoundsException(
+                    length + TAG_BYTES + " bytes do not fit in the output array at offset " + to);
         }
         if (!multipliesVectors) {
             return sealWithOurs(counter, ad, in, from, length, out, to);
@@ -103,11 +111,11 @@ public final class ChaCha20Poly1305 {
     }
 
     /**
-     * Decrypts {@code length} bytes of {@code in}, the last of which are the tag, to {@code out}, which has room for the
-     * plaintext.
+     * Decrypts {@code length} bytes of {@code in}, which end with the tag, and writes the plaintext to {@code out} at
+     * index {@code to}. {@code out} must have room for the plaintext.
      *
-     * @return the length of the plaintext, or −1 when it was not sealed under this key, counter and {@code ad}, or has
-     *     been altered; then nothing has been written
+     * @param ad the associated data that was passed to {@link #seal}
+     * @return the length of the plaintext, or −1 if authentication fails, in which case nothing has been written
      */
     public int open(long counter, byte[] ad, byte[] in, int from, int length, byte[] out, int to) {
         if (length < TAG_BYTES) {
@@ -122,7 +130,7 @@ public final class ChaCha20Poly1305 {
             try {
                 init(cipher, Cipher.DECRYPT_MODE, nonce, ad);
             } catch (InvalidKeyException asJustBefore) {
-                // The same message again, as somebody on the line may send it to two connections.
+                // The key and nonce repeat if an on-path attacker replays a message to two connections.
                 cipher.init(Cipher.DECRYPT_MODE, key, ANOTHER_NONCE);
                 init(cipher, Cipher.DECRYPT_MODE, nonce, ad);
             }
@@ -148,7 +156,7 @@ public final class ChaCha20Poly1305 {
     private int openWithOurs(long counter, byte[] ad, byte[] in, int from, int length, byte[] out, int to) {
         int plain = length - TAG_BYTES;
         if (to < 0 || out.length - to < plain) {
-            throw new IndexOutOfBoundsException(plain + " bytes do not fit behind " + to);
+            throw new IndexOutOfBoundsException(plain + " bytes do not fit in the output array at offset " + to);
         }
         try {
             Cipher stream = STREAM.get();
@@ -163,13 +171,16 @@ public final class ChaCha20Poly1305 {
         }
     }
 
-    /** Sets the stream to where the message begins. */
+    /**
+     * Initialises the stream cipher, derives the Poly1305 key, and leaves the key stream at the start of the message.
+     */
     private Poly1305 begin(Cipher stream, long counter) throws GeneralSecurityException {
         ChaCha20ParameterSpec start = new ChaCha20ParameterSpec(nonceBytes(counter), 0);
         try {
             stream.init(Cipher.ENCRYPT_MODE, key, start);
         } catch (InvalidKeyException asJustBefore) {
-            // It refuses the key and nonce that it had last; sealing never repeats them, and opening may.
+            // The JDK cipher rejects the key and nonce that it used last. Encryption never repeats them, but decryption
+            // may.
             stream.init(Cipher.ENCRYPT_MODE, key, new ChaCha20ParameterSpec(ANOTHER_NONCE.getIV(), 0));
             stream.init(Cipher.ENCRYPT_MODE, key, start);
         }

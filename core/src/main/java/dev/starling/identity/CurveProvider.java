@@ -14,11 +14,12 @@ import javax.crypto.KeyAgreement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A faster way to agree by X25519 and to verify by Ed25519, for the whole process. Only its successes count: whatever it refuses is decided by
- * BouncyCastle. So no answer depends on whether it is there, and a seed gives the same run (docs/adr/0003).
+ * An optional, process-wide security provider that speeds up X25519 key agreement and Ed25519 verification. Only its
+ * successful results are used, and BouncyCastle decides every case that it rejects. Results therefore do not depend on
+ * the provider, and simulations remain reproducible (docs/adr/0003). All methods are thread-safe.
  */
 public final class CurveProvider {
-    /** So many operations take about as long as loading a native library. */
+    /** This many operations take about as long as loading a native library. */
     private static final int BUSY_AFTER = 1_000;
 
     private static final int AUTHORS = 1 << 10;
@@ -41,7 +42,7 @@ public final class CurveProvider {
 
     private final Provider provider;
 
-    /** Keys that were checked lately, each at the place of its hash. */
+    /** A cache of recently validated keys, indexed by hash code. */
     private final AtomicReferenceArray<@Nullable Author> authors = new AtomicReferenceArray<>(AUTHORS);
 
     CurveProvider(Provider provider) {
@@ -49,9 +50,10 @@ public final class CurveProvider {
     }
 
     /**
-     * Uses a provider from now on, such as {@code Conscrypt.newProvider()}. It need not be registered.
+     * Uses the given provider from now on, for example {@code Conscrypt.newProvider()}. It does not need to be
+     * registered with the JDK.
      *
-     * @throws IllegalArgumentException unless it has XDH and Ed25519, and takes keys in the format "raw"
+     * @throws IllegalArgumentException unless it supports XDH and Ed25519 with keys in the "raw" format
      */
     public static void use(Provider provider) {
         CurveProvider tried = new CurveProvider(provider);
@@ -59,23 +61,27 @@ public final class CurveProvider {
         if (!tried.confirms(Ed25519.publicKey(any), any, Ed25519.sign(any, any))
                 || !tried.agrees(any, X25519.publicKey(any), new byte[X25519.KEY_BYTES])) {
             throw new IllegalArgumentException(
-                    provider.getName() + " does not do XDH and Ed25519 with raw keys; Conscrypt does");
+                    provider.getName() + " does not support XDH and Ed25519 with raw keys; use Conscrypt");
         }
         inUse = tried;
     }
 
-    /** The name of the one in use. */
+    /** Returns the name of the provider in use, or empty if no provider has been set. */
     public static Optional<String> name() {
         return Optional.ofNullable(inUse).map(used -> used.provider.getName());
     }
 
-    /** Told once, when the process has done so much without one that it pays; on whichever thread that is, so it does not block. */
+    /**
+     * Sets a callback that runs once, when the process has performed enough operations without a provider that loading
+     * one is worthwhile. The callback runs on the thread that performs that operation, which may be an event loop, so
+     * it must not block.
+     */
     public static void whenBusy(Runnable told) {
         whenBusy = told;
         OPERATIONS.set(0);
     }
 
-    /** For one operation. */
+    /** Counts one operation and returns the provider in use, or null if no provider has been set. */
     static @Nullable CurveProvider take() {
         CurveProvider present = inUse;
         Runnable told = whenBusy;
@@ -103,7 +109,7 @@ public final class CurveProvider {
             int place = Arrays.hashCode(publicKey) & (AUTHORS - 1);
             Author author = authors.get(place);
             if (author == null || !Arrays.equals(author.raw.shared(), publicKey)) {
-                // BoringSSL takes keys of small order, under which anybody signs.
+                // BoringSSL accepts small-order keys, for which anyone can forge signatures.
                 if (!org.bouncycastle.math.ec.rfc8032.Ed25519.validatePublicKeyPartial(publicKey, 0)) {
                     return false;
                 }

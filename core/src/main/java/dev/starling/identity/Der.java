@@ -4,9 +4,8 @@ import dev.starling.core.Bytes;
 import java.util.Arrays;
 
 /**
- * Reads ASN.1 in DER (X.690 §10) from bytes that a stranger has sent: definite lengths in their shortest form, nothing
- * beyond the end, no copies before a length has been checked. Whatever is malformed is an {@link
- * IllegalArgumentException}.
+ * A reader for untrusted ASN.1 in DER (X.690 §10). It accepts only definite lengths in their shortest form, never reads
+ * past the end, and checks each length before copying. Malformed input causes an {@link IllegalArgumentException}.
  */
 final class Der {
     static final int BOOLEAN = 0x01;
@@ -30,7 +29,7 @@ final class Der {
         this.end = end;
     }
 
-    /** A reader of all of {@code der}, which must not be written to meanwhile. */
+    /** Returns a reader for all of {@code der}, which must not be modified while it is read. */
     static Der of(byte[] der) {
         return new Der(der, 0, der.length);
     }
@@ -39,52 +38,53 @@ final class Der {
         return at < end;
     }
 
-    /** Whether an element with this tag comes next. */
+    /** Returns whether the next element has the given tag. */
     boolean isNext(int tag) {
         return at < end && (in[at] & 0xff) == tag;
     }
 
-    /** Passes over the next element, which must have this tag, and reads its content. */
+    /** Consumes the next element, which must have the given tag, and returns a reader for its content. */
     Der enter(int tag) {
         if (!isNext(tag)) {
-            throw new IllegalArgumentException("no element " + Integer.toHexString(tag) + " at " + at);
+            throw new IllegalArgumentException("expected DER tag 0x" + Integer.toHexString(tag) + " at offset " + at);
         }
         at++;
         int length = length();
         if (length > end - at) {
-            throw new IllegalArgumentException("an element of " + length + " bytes at " + at + " exceeds its frame");
+            throw new IllegalArgumentException(
+                    "a DER element of " + length + " bytes at offset " + at + " exceeds its container");
         }
         Der content = new Der(in, at, at + length);
         at += length;
         return content;
     }
 
-    /** The content of the next element, which must have this tag. */
+    /** Reads the content of the next element, which must have the given tag. */
     byte[] content(int tag) {
         Der content = enter(tag);
         return Arrays.copyOfRange(in, content.at, content.end);
     }
 
-    /** The next element, which must have this tag, with tag and length. */
+    /** Reads the next element including its tag and length. It must have the given tag. */
     Bytes element(int tag) {
         int from = at;
         enter(tag);
         return Bytes.of(in, from, at - from);
     }
 
-    /** The content of the next element, a BIT STRING of whole bytes. */
+    /** Reads the content of the next element, which must be a BIT STRING of whole bytes. */
     byte[] bits() {
         Der content = enter(BIT_STRING);
         if (content.at == content.end || in[content.at] != 0) {
-            throw new IllegalArgumentException("no BIT STRING of whole bytes");
+            throw new IllegalArgumentException("expected a BIT STRING of whole bytes");
         }
         return Arrays.copyOfRange(in, content.at + 1, content.end);
     }
 
-    /** Refuses bytes behind the last element. */
+    /** Checks that no bytes follow the last element. */
     void finish() {
         if (at != end) {
-            throw new IllegalArgumentException((end - at) + " bytes behind the last element");
+            throw new IllegalArgumentException((end - at) + " extra bytes follow the last DER element");
         }
     }
 
@@ -95,21 +95,21 @@ final class Der {
         }
         int count = first & 0x7f;
         if (count < 1 || count > 3) {
-            throw new IllegalArgumentException("a length of " + count + " bytes");
+            throw new IllegalArgumentException("unsupported DER length field of " + count + " bytes");
         }
         int length = 0;
         for (int i = 0; i < count; i++) {
             length = length << 8 | octet();
         }
         if (length < 0x80 || length < 1 << (8 * (count - 1))) {
-            throw new IllegalArgumentException("a length not in its shortest form");
+            throw new IllegalArgumentException("a DER length is not in its shortest form");
         }
         return length;
     }
 
     private int octet() {
         if (at == end) {
-            throw new IllegalArgumentException("the element ends within its length");
+            throw new IllegalArgumentException("a DER element is truncated in its length field");
         }
         return in[at++] & 0xff;
     }

@@ -4,7 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
 import java.util.function.Consumer;
 
-/** Writes ASN.1 in DER (X.690 §10), as far as a certificate needs it. */
+/** Writes the subset of ASN.1 DER (X.690 §10) that certificates need. */
 final class DerWriter {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
@@ -43,14 +43,14 @@ final class DerWriter {
         return element(Der.OCTET_STRING, content);
     }
 
-    /** Whole bytes: no bit of the last one is unused. */
+    /** Writes a BIT STRING of whole bytes, with no unused bits. */
     DerWriter bits(byte[] content) {
         byte[] withCount = new byte[1 + content.length];
         System.arraycopy(content, 0, withCount, 1, content.length);
         return element(Der.BIT_STRING, withCount);
     }
 
-    /** What is DER already. */
+    /** Writes bytes that are already DER-encoded. */
     DerWriter raw(byte[] der) {
         out.writeBytes(der);
         return this;

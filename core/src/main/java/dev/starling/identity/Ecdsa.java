@@ -10,22 +10,22 @@ import org.jspecify.annotations.Nullable;
 
 /** Verifies ECDSA signatures over SHA-256, in DER, on the curves that libp2p uses. */
 final class Ecdsa {
-    /** NIST P-256; keys are the DER form of SubjectPublicKeyInfo with an uncompressed point. */
+    /** NIST P-256. Keys are a DER SubjectPublicKeyInfo with an uncompressed point. */
     static final Ecdsa P256 = new Ecdsa("secp256r1", "3059301306072a8648ce3d020106082a8648ce3d030107034200", 65, 4, 4);
 
-    /** NIST P-384, likewise. */
+    /** NIST P-384, with the same key format as P-256. */
     static final Ecdsa P384 = new Ecdsa("secp384r1", "3076301006072a8648ce3d020106052b81040022036200", 97, 4, 4);
 
-    /** NIST P-521, likewise. */
+    /** NIST P-521, with the same key format as P-256. */
     static final Ecdsa P521 = new Ecdsa("secp521r1", "30819b301006072a8648ce3d020106052b8104002303818600", 133, 4, 4);
 
-    /** Bitcoin's curve; keys are compressed points. */
+    /** The Bitcoin curve. Keys are compressed points. */
     static final Ecdsa SECP256K1 = new Ecdsa("secp256k1", "", 33, 2, 3);
 
-    /** SEQUENCE of two INTEGERs of at most 66 bytes each. */
+    /** The size of a SEQUENCE of two INTEGERs of at most 66 bytes each. */
     private static final int SIGNATURE_BYTES_MAX = 139;
 
-    /** Before a length of 128 to 255. */
+    /** The byte that precedes a DER length of 128 to 255. */
     private static final int LONG_LENGTH = 0x81;
 
     private static final int SEQUENCE = 0x30;
@@ -33,7 +33,7 @@ final class Ecdsa {
 
     private final Bytes keyPrefix;
     private final int pointBytes;
-    /** What a point begins with. */
+    /** The range of valid values for the first byte of an encoded point. */
     private final int formMin;
 
     private final int formMax;
@@ -47,15 +47,15 @@ final class Ecdsa {
         domain = new ECDomainParameters(CustomNamedCurves.getByName(curve));
     }
 
-    /** Whether {@code signature} is one of {@code message} by {@code key}; false for what is no key or signature. */
+    /** Verifies a signature of {@code message}. Returns false if the key or the signature is malformed. */
     boolean verify(Bytes key, byte[] message, byte[] signature) {
         ECPublicKeyParameters decoded = decode(key);
         return decoded != null && verify(decoded, message, signature);
     }
 
     /**
-     * The key, or null for what is none. Verifying a second signature by the same object takes half the time, since it
-     * keeps multiples of its point.
+     * Decodes a key, or returns null if it is invalid. The result caches multiples of its point, so verifying a second
+     * signature with it takes half the time.
      */
     @Nullable
     ECPublicKeyParameters decode(Bytes key) {
@@ -64,10 +64,10 @@ final class Ecdsa {
             return null;
         }
         try {
-            // Refuses what is not on the curve; the curves have no points of small order.
+            // decodePoint rejects points that are not on the curve, and these curves have no small-order points.
             byte[] point = key.slice(prefix, key.length()).toArray();
             if (point[0] < formMin || point[0] > formMax) {
-                // X9.62 has hybrid forms as well: a second encoding of the same key.
+                // Reject the hybrid forms of X9.62, which would be a second encoding of the same key.
                 return null;
             }
             return new ECPublicKeyParameters(domain.getCurve().decodePoint(point), domain);
@@ -76,7 +76,7 @@ final class Ecdsa {
         }
     }
 
-    /** Whether {@code signature} is one of {@code message} by {@code key}; false for what is no signature. */
+    /** Verifies a signature of {@code message}. Returns false if the signature is malformed. */
     static boolean verify(ECPublicKeyParameters key, byte[] message, byte[] signature) {
         if (signature.length > SIGNATURE_BYTES_MAX) {
             return false;
@@ -89,14 +89,14 @@ final class Ecdsa {
             if (integerEnd(signature, s) != signature.length) {
                 return false;
             }
-            // It also refuses numbers that are not 1 to n - 1.
+            // The signer also rejects r and s outside 1 to n - 1.
             return signer.verifySignature(Hashes.sha256(message), integer(signature, r), integer(signature, s));
         } catch (IllegalArgumentException malformed) {
             return false;
         }
     }
 
-    /** Where the content of the DER SEQUENCE begins, which is all there is. */
+    /** Returns the index at which the content of the DER SEQUENCE starts. The SEQUENCE must fill the whole array. */
     private static int sequenceBegin(byte[] signature) {
         if (signature.length < 8 || signature[0] != SEQUENCE) {
             throw new IllegalArgumentException("no SEQUENCE");
@@ -110,7 +110,7 @@ final class Ecdsa {
         return begin;
     }
 
-    /** Where the DER INTEGER at {@code at} ends: not negative, without needless zeros. */
+    /** Returns the end index of the DER INTEGER at {@code at}, which must be non-negative and minimally encoded. */
     private static int integerEnd(byte[] signature, int at) {
         int left = signature.length - at - 2;
         if (left < 1 || signature[at] != INTEGER || signature[at + 1] < 1 || signature[at + 1] > left) {

@@ -7,12 +7,13 @@ import org.bouncycastle.math.ec.rfc8032.Ed25519;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A point of Ed25519's curve (RFC 8032 §5.1), in extended coordinates: x = X/Z, y = Y/Z, xy = T/Z. For protocols that calculate with points
- * themselves. Adding is complete: it also doubles, and knows no special cases. A multiplication takes the same steps for every factor.
+ * A point on the Ed25519 curve (RFC 8032 §5.1) in extended coordinates: x = X/Z, y = Y/Z, xy = T/Z. It serves protocols
+ * that need point arithmetic. The addition formula is complete, so it also doubles and has no special cases. Scalar
+ * multiplication performs the same steps for every scalar.
  */
 final class EdwardsPoint {
     static final int BYTES = 32;
-    /** How many points the group of the base point has. */
+    /** The order of the subgroup that the base point generates. */
     static final BigInteger ORDER =
             BigInteger.TWO.pow(252).add(new BigInteger("27742317777372353535851937790883648493"));
 
@@ -41,12 +42,15 @@ final class EdwardsPoint {
         return known(BASE);
     }
 
-    /** Null for what is no point of the base point's group, in its only encoding, and for the neutral one. */
+    /**
+     * Decodes a point. Returns null for a non-canonical encoding, a point outside the prime-order subgroup, or the
+     * identity.
+     */
     static @Nullable EdwardsPoint decode(byte[] encoded) {
         return encoded.length == BYTES && Ed25519.validatePublicKeyFull(encoded, 0) ? known(encoded) : null;
     }
 
-    /** A point that is written in a specification; checking it would take as long as a multiplication. */
+    /** Decodes a constant from a specification without validating it, which would cost as much as a multiplication. */
     static EdwardsPoint known(byte[] encoded) {
         EdwardsPoint point = neutral();
         X25519Field.decode255(encoded, point.y);
@@ -140,7 +144,7 @@ final class EdwardsPoint {
         return out;
     }
 
-    /** So many times this point; {@code factor} is from 0 to {@link #ORDER}. */
+    /** Multiplies this point by {@code factor}, which is between 0 and {@link #ORDER}. */
     EdwardsPoint times(BigInteger factor) {
         EdwardsPoint result = neutral();
         for (int bit = BITS - 1; bit >= 0; bit--) {

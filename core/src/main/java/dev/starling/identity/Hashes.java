@@ -6,7 +6,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import org.bouncycastle.crypto.digests.Blake2bDigest;
 
-/** Hash functions. Each call is independent; safe from any thread. */
+/** Hash functions, HMAC and HKDF. The static methods are thread-safe. */
 public final class Hashes {
     private static final int HMAC_BLOCK_BYTES = 64;
     private static final byte INNER_PAD = 0x36;
@@ -16,15 +16,18 @@ public final class Hashes {
 
     private Hashes() {}
 
-    /** One SHA-256 after another over inputs of one thread, for searches that try thousands. */
+    /**
+     * A reusable SHA-256 hasher that allocates nothing per hash, for loops that hash thousands of inputs. This class is
+     * not thread-safe.
+     */
     public static final class Repeated {
         private final MessageDigest digest = digest("SHA-256");
         private final byte[] hash = new byte[32];
 
-        /** For one thread at a time. */
+        /** Creates a hasher. */
         public Repeated() {}
 
-        /** The hash of these bytes; holds until the next call. */
+        /** Returns the SHA-256 hash of {@code input}. The next call overwrites the returned array. */
         public byte[] sha256(byte[] input) {
             digest.update(input);
             try {
@@ -36,7 +39,7 @@ public final class Hashes {
         }
     }
 
-    /** One hash over a long input that comes in pieces; for one thread at a time. */
+    /** An incremental hasher for long input that arrives in pieces. This class is not thread-safe. */
     public static final class Running {
         private static final int PART_BYTES = 4 << 10;
 
@@ -46,65 +49,78 @@ public final class Hashes {
             digest = digest(name);
         }
 
-        /** SHA-256. */
+        /** Creates a SHA-256 hasher. */
         public Running() {
             this("SHA-256");
         }
 
-        /** SHA-1, by which BitTorrent's pieces are known. */
+        /** Returns a SHA-1 hasher, as needed for BitTorrent pieces. */
         public static Running sha1() {
             return new Running("SHA-1");
         }
 
+        /** Adds {@code length} bytes of {@code input}, starting at {@code offset}. */
         public void update(byte[] input, int offset, int length) {
-            // In small parts: the JVM takes the processor's own instructions only once a method has been called often.
+            // Hash in small parts, because the JVM uses the processor's SHA instructions only after a method has been
+            // called often.
             int end = offset + length;
             for (int at = offset; at < end; at += PART_BYTES) {
                 digest.update(input, at, Math.min(PART_BYTES, end - at));
             }
         }
 
-        /** The hash of all of it; then it begins anew. */
+        /** Returns the hash of all input so far and resets the hasher. */
         public Bytes end() {
             return Bytes.wrap(digest.digest());
         }
     }
 
-    /** SHA-256 over the concatenation of {@code parts}; 32 bytes. */
+    /** Returns the 32-byte SHA-256 hash of the concatenated {@code parts}. */
     public static byte[] sha256(byte[]... parts) {
         return digest(newSha256(), parts);
     }
 
     private static MessageDigest newSha256() {
         try {
-            // Looking for who provides it takes longer than the hash of an id.
+            // Cloning avoids the provider lookup, which takes longer than hashing an id.
             return (MessageDigest) SHA_256.clone();
         } catch (CloneNotSupportedException otherProvider) {
             return digest("SHA-256");
         }
     }
 
-    /** SHA-1 over the concatenation of {@code parts}; 20 bytes. For SRP's cache summaries only, never for security. */
+    /**
+     * Returns the 20-byte SHA-1 hash of the concatenated {@code parts}. It exists for protocols that require it, such
+     * as SRP's cache summaries. Never use it for security.
+     */
     public static byte[] sha1(byte[]... parts) {
         return digest("SHA-1", parts);
     }
 
-    /** SHA-512 over the concatenation of {@code parts}; 64 bytes. */
+    /** Returns the 64-byte SHA-512 hash of the concatenated {@code parts}. */
     public static byte[] sha512(byte[]... parts) {
         return digest("SHA-512", parts);
     }
 
-    /** MD5 over the concatenation of {@code parts}; 16 bytes. For the long-term keys of STUN (RFC 8489 §9.2.2) only. */
+    /**
+     * Returns the 16-byte MD5 hash of the concatenated {@code parts}. Use it only for STUN long-term keys (RFC 8489
+     * §9.2.2).
+     */
     public static byte[] md5(byte[]... parts) {
         return digest("MD5", parts);
     }
 
-    /** HMAC-SHA-256 (RFC 2104) under {@code key} over the concatenation of {@code parts}; 32 bytes. */
+    /** Returns the 32-byte HMAC-SHA-256 (RFC 2104) of the concatenated {@code parts}. */
     public static byte[] hmacSha256(byte[] key, byte[]... parts) {
         return hmac(newSha256(), key, parts);
     }
 
-    /** HKDF with SHA-256 and no salt (RFC 5869): {@code length} bytes, at most 8,160, for the purpose that {@code info} names. */
+    /**
+     * Derives a key with HKDF-SHA-256 and no salt (RFC 5869).
+     *
+     * @param info a label for the purpose of the derived key
+     * @param length the length of the result in bytes, at most 8,160
+     */
     public static byte[] hkdfSha256(byte[] key, byte[] info, int length) {
         byte[] extracted = hmacSha256(new byte[0], key);
         byte[] out = new byte[length];
@@ -116,13 +132,13 @@ public final class Hashes {
         return out;
     }
 
-    /** HMAC-SHA-1 under {@code key} over the concatenation of {@code parts}; 20 bytes. For STUN (RFC 8489 §14.5) only. */
+    /** Returns the 20-byte HMAC-SHA-1 of the concatenated {@code parts}. Use it only for STUN (RFC 8489 §14.5). */
     public static byte[] hmacSha1(byte[] key, byte[]... parts) {
         return hmac(digest("SHA-1"), key, parts);
     }
 
     private static byte[] hmac(MessageDigest hash, byte[] key, byte[]... parts) {
-        // By the JDK's digest, which uses the processor's instructions for it.
+        // HMAC is built on the JDK's digest, which uses the processor's SHA instructions.
         byte[] inner = new byte[HMAC_BLOCK_BYTES];
         byte[] outer = new byte[HMAC_BLOCK_BYTES];
         byte[] shortKey = key.length > HMAC_BLOCK_BYTES ? digest(hash, key) : key;
@@ -157,7 +173,11 @@ public final class Hashes {
         return digest.digest();
     }
 
-    /** Unkeyed BLAKE2b (RFC 7693) with {@code length} bytes of output (1…64) over the concatenation of {@code parts}. */
+    /**
+     * Returns the unkeyed BLAKE2b hash (RFC 7693) of the concatenated {@code parts}.
+     *
+     * @param length the length of the hash in bytes, from 1 to 64
+     */
     public static byte[] blake2b(int length, byte[]... parts) {
         Blake2bDigest digest = new Blake2bDigest(length * 8);
         for (byte[] part : parts) {

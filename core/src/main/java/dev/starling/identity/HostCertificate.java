@@ -10,14 +10,15 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * A host's own certificate for TLS (libp2p specs, tls): signed by a fresh key, which never is the host key, with the libp2p
- * Public Key Extension as the first one, where js-libp2p looks for it. Safe from any thread.
+ * The local host's TLS certificate (libp2p specs, tls). It is self-signed with a fresh key, never with the host key.
+ * The libp2p Public Key Extension is its first extension, because js-libp2p looks for it there. Instances are immutable
+ * and thread-safe.
  */
 public final class HostCertificate {
-    /** What the host key signs, before the SubjectPublicKeyInfo of the certificate's key. */
+    /** The prefix that the host key signs together with the SubjectPublicKeyInfo of the certificate's key. */
     static final Bytes SIGNATURE_PREFIX = Bytes.utf8("libp2p-tls-handshake:");
 
-    /** 1.3.6.1.4.1.53594.1.1, whole element. */
+    /** The OID 1.3.6.1.4.1.53594.1.1 as a complete DER element. */
     static final Bytes EXTENSION_OID = Bytes.fromHex("060a2b0601040183a25a0101");
 
     private static final Bytes P256_SPKI_PREFIX = Bytes.fromHex("3059301306072a8648ce3d020106082a8648ce3d030107034200");
@@ -50,10 +51,11 @@ public final class HostCertificate {
     }
 
     /**
-     * One with a key on P-256, which everybody verifies; as all of them, valid from an hour ago for a hundred years.
+     * Creates a certificate with a P-256 key, which all implementations can verify. It is valid from one hour ago for
+     * 100 years.
      *
-     * @param random cryptographically strong in the real world
-     * @param epochMs the time now, in milliseconds since 1970-01-01T00:00Z
+     * @param random the source of the key, which must be cryptographically strong outside simulations
+     * @param epochMs the current time, in milliseconds since 1970-01-01T00:00Z
      */
     public static HostCertificate p256(Identity identity, RandomGenerator random, long epochMs) {
         P256 key = P256.generate(random);
@@ -67,7 +69,7 @@ public final class HostCertificate {
                 epochMs);
     }
 
-    /** One with a key of Ed25519, which costs half the time to sign with. */
+    /** Creates a certificate with an Ed25519 key, which signs in half the time of P-256. */
     static HostCertificate ed25519(Identity identity, RandomGenerator random, long epochMs) {
         Identity key = Identity.generate(random);
         return make(
@@ -91,7 +93,7 @@ public final class HostCertificate {
         byte[] spki = publicKey.toArray();
         byte[] serial = new byte[SERIAL_BYTES];
         random.nextBytes(serial);
-        serial[0] = (byte) ((serial[0] & 0x3f) | 0x40); // positive, and of one length
+        serial[0] = (byte) ((serial[0] & 0x3f) | 0x40); // Positive, with a fixed length.
         LocalDateTime from = LocalDateTime.ofEpochSecond(Math.floorDiv(epochMs, 1000L), 0, ZoneOffset.UTC)
                 .minusHours(1);
         byte[] name = name(serial);
@@ -113,7 +115,9 @@ public final class HostCertificate {
         return new HostCertificate(scheme, signer, pkcs8, Bytes.wrap(der));
     }
 
-    /** Nobody reads the name; distinct ones keep software that indexes certificates by name from mixing them up. */
+    /**
+     * Returns a unique name. libp2p ignores it, but software that indexes certificates by name must not confuse them.
+     */
     private static byte[] name(byte[] serial) {
         byte[] text = Bytes.of(serial).hex().getBytes(US_ASCII);
         return new DerWriter()
@@ -124,7 +128,7 @@ public final class HostCertificate {
                 .toArray();
     }
 
-    /** Times before 2050 have two digits of the year (RFC 5280 §4.1.2.5). */
+    /** Writes a time, with a two-digit year before 2050 (RFC 5280 §4.1.2.5). */
     private static DerWriter time(DerWriter out, LocalDateTime time) {
         boolean utc = time.getYear() >= UTC_YEARS_BEGIN && time.getYear() < UTC_YEARS_END;
         String year = utc
@@ -144,7 +148,10 @@ public final class HostCertificate {
         return value < 10 ? "0" + value : String.valueOf(value);
     }
 
-    /** Critical, as js, rust and jvm have it: who does not know it must not take the certificate for an ordinary one. */
+    /**
+     * Returns the libp2p extension. It is critical, as in js-libp2p, rust-libp2p and jvm-libp2p, so that software that
+     * does not know it rejects the certificate.
+     */
     private static byte[] extension(Identity identity, byte[] spki) {
         byte[] signedKey = new DerWriter()
                 .sequence(pair -> pair.octets(PublicKey.ed25519(identity.publicKey())
@@ -161,22 +168,25 @@ public final class HostCertificate {
                 .toArray();
     }
 
-    /** The certificate in DER. */
+    /** Returns the certificate in DER. */
     public Bytes der() {
         return der;
     }
 
-    /** How its key signs. */
+    /** Returns the signature scheme of the certificate's key. */
     public SignatureScheme scheme() {
         return scheme;
     }
 
-    /** The certificate's own key, which is not the host key, in PKCS #8: for a TLS that signs by itself. */
+    /**
+     * Returns the certificate's private key in PKCS #8, for a TLS library that does its own signing. This is not the
+     * host key.
+     */
     public Bytes pkcs8() {
         return pkcs8.get();
     }
 
-    /** A signature of {@code message} by the certificate's key, in its {@link #scheme}. */
+    /** Signs {@code message} with the certificate's key, using its {@link #scheme}. */
     public byte[] sign(byte[] message) {
         return signer.sign(message);
     }

@@ -5,9 +5,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificates of a host: one on P-256, which everybody verifies, and one of Ed25519, which is faster. The peer's own
- * preference decides (RFC 8446 §4.4.2.2): js-libp2p, go-libp2p and rust-libp2p put P-256 first and never see the other
- * one, Starling puts Ed25519 first. Made once per host and shared by its connections; safe from any thread.
+ * The two TLS certificates of a host: one with a P-256 key, which all implementations can verify, and one with an
+ * Ed25519 key, which is faster. The remote peer's preference selects one (RFC 8446 §4.4.2.2). js-libp2p, go-libp2p and
+ * rust-libp2p prefer P-256, and Starling prefers Ed25519.
+ *
+ * <p>A host creates one instance and shares it among its connections. Instances are immutable and thread-safe.
  */
 public final class HostCertificates {
     private final List<HostCertificate> all;
@@ -17,10 +19,10 @@ public final class HostCertificates {
     }
 
     /**
-     * New certificates, valid from an hour ago for a hundred years.
+     * Creates new certificates that are valid from one hour ago for 100 years.
      *
-     * @param random cryptographically strong in the real world
-     * @param epochMs the time now, in milliseconds since 1970-01-01T00:00Z
+     * @param random the source of the keys, which must be cryptographically strong outside simulations
+     * @param epochMs the current time, in milliseconds since 1970-01-01T00:00Z
      */
     public static HostCertificates make(Identity identity, RandomGenerator random, long epochMs) {
         return new HostCertificates(List.of(
@@ -28,10 +30,10 @@ public final class HostCertificates {
     }
 
     /**
-     * The one that a peer likes best.
+     * Returns the certificate that the remote peer prefers.
      *
-     * @param schemes the numbers of those that it verifies, preferred first
-     * @return null where it verifies none of ours
+     * @param schemes the wire codes of the signature schemes that the peer supports, most preferred first
+     * @return the certificate, or null if the peer supports neither
      */
     public @Nullable HostCertificate preferred(int... schemes) {
         for (int scheme : schemes) {

@@ -4,7 +4,12 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
 import java.util.random.RandomGenerator;
 
-/** A peer's Ed25519 key pair. The seed is the secret: it is never printed and leaves only through {@link #seed()}. */
+/**
+ * A peer's Ed25519 key pair, from which its ids are derived. The secret key is a 32-byte seed, which only
+ * {@link #seed()} exposes and {@link #toString()} never prints. Use {@link KeyFormat} to store an identity in a file.
+ *
+ * <p>Two identities are equal if their public keys are equal. Instances are immutable and thread-safe.
+ */
 public final class Identity {
     private final byte[] seed;
     private final Bytes publicKey;
@@ -14,7 +19,11 @@ public final class Identity {
         publicKey = Bytes.wrap(Ed25519.publicKey(seed));
     }
 
-    /** A new identity from a source that is cryptographically strong in the real world. */
+    /**
+     * Generates a new identity.
+     *
+     * @param random the source of the key, which must be cryptographically strong outside simulations
+     */
     public static Identity generate(RandomGenerator random) {
         byte[] seed = new byte[32];
         random.nextBytes(seed);
@@ -22,9 +31,9 @@ public final class Identity {
     }
 
     /**
-     * From a stored seed.
+     * Restores an identity from its secret seed.
      *
-     * @throws IllegalArgumentException when it has not 32 bytes
+     * @throws IllegalArgumentException if the seed is not 32 bytes long
      */
     public static Identity ofSeed(Bytes seed) {
         if (seed.length() != 32) {
@@ -33,27 +42,27 @@ public final class Identity {
         return new Identity(seed.toArray());
     }
 
-    /** The secret, 32 bytes, for storing it. */
+    /** Returns the 32-byte secret seed. Anyone who has it can impersonate this peer. */
     public Bytes seed() {
         return Bytes.of(seed);
     }
 
-    /** The Ed25519 public key, 32 bytes. */
+    /** Returns the 32-byte Ed25519 public key. */
     public Bytes publicKey() {
         return publicKey;
     }
 
-    /** The id in the Stream Relay Protocol: SHA-256 of the public key. */
+    /** Returns the id used by the Stream Relay Protocol, which is the SHA-256 hash of the public key. */
     public Bytes srpId() {
         return Bytes.wrap(Hashes.sha256(publicKey.shared()));
     }
 
-    /** The id in libp2p, which contains the public key. */
+    /** Returns the libp2p peer id, which embeds the public key. */
     public PeerId peerId() {
         return PublicKey.ed25519(publicKey).peerId();
     }
 
-    /** A signature by this identity, 64 bytes. */
+    /** Signs {@code message} and returns the 64-byte Ed25519 signature. */
     public byte[] sign(byte[] message) {
         return Ed25519.sign(seed, publicKey.shared(), message);
     }

@@ -6,17 +6,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * How an identity's secret stands in a file. Reading recognises the format by the content; no message of an exception
- * holds any of it.
+ * The file formats for the secret key of an {@link Identity}. {@link #decode} detects the format from the content, and
+ * its exception messages never contain key material. All methods are thread-safe and do no I/O.
  */
 public enum KeyFormat {
     /**
-     * Starling's own, of a state folder:
+     * Starling's own text format, used in state folders. A comment line is followed by two lines:
      *
      * <pre>
-     *   # The secret key of a Starling peer. Who has it is that peer: keep a copy, show it to nobody.
      *   secret 4f…  (64 hexadecimal digits: the Ed25519 seed)
-     *   public 81…  (the public key, which must fit)
+     *   public 81…  (the public key, which must match the seed)
      * </pre>
      */
     IDENTITY {
@@ -30,7 +29,7 @@ public enum KeyFormat {
         }
     },
 
-    /** PKCS #8 (RFC 5958, RFC 8410 §7) between the lines of RFC 7468 §10, as OpenSSL reads and writes it. */
+    /** PKCS #8 (RFC 5958, RFC 8410 §7) in PEM encoding (RFC 7468 §10), as OpenSSL reads and writes it. */
     PEM {
         @Override
         public byte[] encode(Identity identity) {
@@ -41,7 +40,7 @@ public enum KeyFormat {
         }
     },
 
-    /** The message {@code PrivateKey} of libp2p (peer-ids, "Keys") in base64, as Kubo's configuration has it. */
+    /** The libp2p {@code PrivateKey} message (peer-ids, "Keys") in base64, as in Kubo's configuration. */
     PROTOBUF {
         @Override
         public byte[] encode(Identity identity) {
@@ -51,7 +50,10 @@ public enum KeyFormat {
         }
     },
 
-    /** The bytes of that message, as go-libp2p, js-libp2p and rust-libp2p store them. Reads also hexadecimal digits. */
+    /**
+     * The libp2p {@code PrivateKey} message in binary, as go-libp2p, js-libp2p and rust-libp2p store it.
+     * {@link #decode} also accepts it in hexadecimal.
+     */
     PROTOBUF_RAW {
         @Override
         public byte[] encode(Identity identity) {
@@ -59,30 +61,31 @@ public enum KeyFormat {
         }
     };
 
-    /** What a file of this format holds. */
+    /** Returns the content of a key file in this format. The secret key is not encrypted. */
     public abstract byte[] encode(Identity identity);
 
     /**
-     * The identity in a file of any format.
+     * Reads an identity from the content of a key file in any of these formats.
      *
-     * @throws IllegalArgumentException saying what the content is instead, such as a key of another kind
+     * @throws IllegalArgumentException if the content is not a valid Ed25519 secret key; the message describes what was
+     *     found instead
      */
     public static Identity decode(byte[] content) {
         if (Pkcs8.isBinary(content)) {
             return Pkcs8.decode(Bytes.of(content));
         }
-        // No text begins with a backspace.
+        // The protobuf tag is the backspace character, with which no text starts.
         return content.length > 0 && content[0] == LibP2pKey.TYPE_TAG
                 ? LibP2pKey.decode(Bytes.of(content))
                 : KeyText.decode(text(content));
     }
 
-    /** Keys are ASCII in any encoding; what stands around them need not be readable. */
+    /** Decodes the file leniently. The key itself is ASCII, so the surrounding text does not need to be readable. */
     private static String text(byte[] content) {
         try {
             return Texts.decode(content);
         } catch (IllegalArgumentException anotherEncoding) {
-            // Between the characters of UTF-16 without a mark are zeros.
+            // UTF-16 without a byte-order mark has zero bytes between ASCII characters.
             String text = new String(content, StandardCharsets.ISO_8859_1);
             return text.replace("\0", "").isEmpty() ? text : text.replace("\0", "");
         }

@@ -5,18 +5,18 @@ import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Secret keys as text. */
+/** Parses the text formats of secret keys. */
 final class KeyText {
-    /** With the headers of RFC 1421 that OpenSSL's older formats have. */
+    /** Matches a PEM block, including the RFC 1421 headers of OpenSSL's older formats. */
     private static final Pattern PEM = Pattern.compile(
             "-----BEGIN ([A-Z0-9 ]+)-----\\s((?:[A-Za-z0-9-]+: [^\\r\\n]*\\R)*)([A-Za-z0-9+/=\\s]*)-----END \\1-----");
 
     private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]+={0,2}");
     private static final Pattern HEX_OF_MESSAGE = Pattern.compile("080[0-9]12([0-9a-fA-F]{2})+");
-    /** What Kubo's configuration and js-libp2p's peer ids call their secret, whatever stands around it. */
+    /** Matches the secret key field of Kubo's configuration and of js-libp2p's peer id JSON, at any depth. */
     private static final Pattern JSON = Pattern.compile("\"[Pp]rivKey\"\\s*:\\s*\"([A-Za-z0-9+/=]+)\"");
 
-    /** As jq prints a text. */
+    /** Matches a quoted string, as jq prints it. */
     private static final Pattern QUOTES = Pattern.compile("^([\"'])(.*)\\1$");
 
     private static final Pattern SPACE = Pattern.compile("\\s+");
@@ -28,7 +28,7 @@ final class KeyText {
             throw new IllegalArgumentException("it is empty");
         }
         if (text.contains("-----BEGIN ")) {
-            // Variables of one line have line ends as two characters.
+            // Single-line environment variables contain line breaks as backslash escapes.
             return pem(text.replace("\\r", "").replace("\\n", "\n"));
         }
         if (text.lines().anyMatch(line -> line.startsWith("secret "))) {
@@ -54,8 +54,7 @@ final class KeyText {
         }
         String secret = secrets.group(1);
         if (secrets.find()) {
-            throw new IllegalArgumentException(
-                    "it is JSON with several fields \"PrivKey\"; give the one that is meant alone");
+            throw new IllegalArgumentException("it is JSON with several fields \"PrivKey\"; use a file with only one");
         }
         return LibP2pKey.decode(base64(secret));
     }
@@ -76,7 +75,7 @@ final class KeyText {
             identity = Identity.ofSeed(Bytes.fromHex(secret));
             expected = PublicKey.ed25519(Bytes.fromHex(publicKey)).data();
         } catch (IllegalArgumentException damaged) {
-            // Its own message might quote the secret.
+            // The cause is dropped because its message might quote the secret.
             throw new IllegalArgumentException("a line \"secret\" or \"public\" does not hold 64 hexadecimal digits");
         }
         LibP2pKey.requireFits(identity, expected);

@@ -1,13 +1,16 @@
 package dev.starling.identity;
 
-/** The kinds of key that libp2p knows, in the order of their numbers on the wire (libp2p specs, peer-ids). */
+/**
+ * The libp2p key types, in the order of their numbers on the wire (libp2p specs, peer-ids). The constants are immutable
+ * and thread-safe.
+ */
 public enum KeyType {
-    /** Number 0; data is the DER form of SubjectPublicKeyInfo. */
+    /** RSA, type 0. The key data is a DER SubjectPublicKeyInfo. */
     RSA,
-    /** Number 1; data is the 32-byte key. */
+    /** Ed25519, type 1. The key data is the 32-byte public key. */
     ED25519,
-    /** Number 2; data is the 33-byte compressed point. */
+    /** Secp256k1, type 2. The key data is the 33-byte compressed point. */
     SECP256K1,
-    /** Number 3; data is the DER form of SubjectPublicKeyInfo. */
+    /** ECDSA, type 3. The key data is a DER SubjectPublicKeyInfo. */
     ECDSA
 }

@@ -4,7 +4,10 @@ import dev.starling.core.Bytes;
 import dev.starling.encoding.Varint;
 import java.util.Locale;
 
-/** libp2p's {@code PrivateKey {1: type, 2: data}} of Ed25519: data is the seed and the public key (peer-ids, "Ed25519"). */
+/**
+ * The codec for libp2p's {@code PrivateKey {1: type, 2: data}} message with an Ed25519 key. The data is the seed
+ * followed by the public key (peer-ids, "Ed25519").
+ */
 final class LibP2pKey {
     static final int TYPE_TAG = 0x08; // field 1, varint
     private static final int DATA_TAG = 0x12; // field 2, length-delimited
@@ -32,11 +35,11 @@ final class LibP2pKey {
         }
         long length = Varint.decode(in, 3, in.length);
         int at = 3 + Varint.length(length);
-        // Files of old repeat the public key.
+        // The legacy format repeats the public key.
         boolean repeated = length == 3 * KEY_BYTES;
         if (length != in.length - at || !(repeated || length == 2 * KEY_BYTES)) {
-            throw new IllegalArgumentException("a libp2p Ed25519 key has 64 bytes (or 96 in files of old), and nothing"
-                    + " after them; this one says " + length + ", and " + (in.length - at) + " follow");
+            throw new IllegalArgumentException("a libp2p Ed25519 key has 64 bytes (96 in the legacy format) and no"
+                    + " trailing data; this one declares " + length + ", and " + (in.length - at) + " follow");
         }
         Identity identity = Identity.ofSeed(message.slice(at, at + KEY_BYTES));
         for (int i = at + KEY_BYTES; i < in.length; i += KEY_BYTES) {
@@ -46,12 +49,12 @@ final class LibP2pKey {
     }
 
     /**
-     * A public key beside the secret must be its own: otherwise one of them was damaged, or put there to make two ids of
-     * one key.
+     * Checks that a public key stored with the secret key belongs to it. A mismatch means corruption, or an attempt to
+     * give one key two ids.
      */
     static void requireFits(Identity identity, Bytes publicKey) {
         if (!identity.publicKey().equals(publicKey)) {
-            throw new IllegalArgumentException("the public key in it does not fit the secret one: it is damaged");
+            throw new IllegalArgumentException("it is damaged: its public key does not match its secret key");
         }
     }
 }

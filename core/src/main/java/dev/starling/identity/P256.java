@@ -14,7 +14,10 @@ import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 import org.bouncycastle.util.BigIntegers;
 import org.jspecify.annotations.Nullable;
 
-/** A key pair on NIST P-256: for ECDH (SEC 1 §3.3.1) and for ECDSA with SHA-256, whose nonces need no randomness (RFC 6979). */
+/**
+ * A NIST P-256 key pair for ECDH (SEC 1 §3.3.1) and for deterministic ECDSA with SHA-256 (RFC 6979). Instances are
+ * immutable and thread-safe.
+ */
 public final class P256 {
     /** The length of a public key, an uncompressed point, in bytes. */
     public static final int POINT_BYTES = 65;
@@ -30,7 +33,7 @@ public final class P256 {
     private final ECPrivateKeyParameters secret;
     private final Bytes point;
 
-    /** From the secret number. */
+    /** Creates the key pair with the secret scalar {@code d}. */
     P256(BigInteger d) {
         secret = new ECPrivateKeyParameters(d, DOMAIN);
         point = Bytes.wrap(new FixedPointCombMultiplier()
@@ -39,35 +42,40 @@ public final class P256 {
                 .getEncoded(false));
     }
 
-    /** A new key pair from a source that is cryptographically strong in the real world. */
+    /**
+     * Generates a new key pair.
+     *
+     * @param random the source of the key, which must be cryptographically strong outside simulations
+     */
     public static P256 generate(RandomGenerator random) {
         byte[] drawn = new byte[SECRET_BYTES];
         while (true) {
             random.nextBytes(drawn);
             BigInteger d = new BigInteger(1, drawn);
-            // Drawn again rather than reduced, so that all secrets are equally likely.
+            // Rejection sampling avoids the bias of a modular reduction.
             if (d.signum() > 0 && d.compareTo(DOMAIN.getN()) < 0) {
                 return new P256(d);
             }
         }
     }
 
-    /** The public key, an uncompressed point. */
+    /** Returns the public key as an uncompressed point. */
     public Bytes point() {
         return point;
     }
 
     /**
-     * The secret shared with the owner of a public key: the x-coordinate, {@link #SECRET_BYTES}.
+     * Computes the ECDH shared secret with the public key {@code theirs}.
      *
-     * @return null when {@code theirs} is no uncompressed point on the curve
+     * @return the x-coordinate in {@link #SECRET_BYTES} bytes, or null if {@code theirs} is not an uncompressed point
+     *     on the curve
      */
     public byte @Nullable [] agree(byte[] theirs) {
         if (theirs.length != POINT_BYTES || theirs[0] != 4) {
             return null;
         }
         try {
-            // Refuses what is not on the curve, which has no points of small order.
+            // decodePoint rejects points that are not on the curve, and this curve has no small-order points.
             ECPoint shared = DOMAIN.getCurve()
                     .decodePoint(theirs)
                     .multiply(secret.getD())
@@ -78,7 +86,7 @@ public final class P256 {
         }
     }
 
-    /** A signature over SHA-256 of {@code message}, in DER; the same each time. */
+    /** Signs the SHA-256 hash of {@code message} and returns the signature in DER. The result is deterministic. */
     public byte[] sign(byte[] message) {
         ECDSASigner signer = new ECDSASigner(new HMacDSAKCalculator(SHA256Digest.newInstance()));
         signer.init(true, secret);
@@ -88,13 +96,13 @@ public final class P256 {
                 .toArray();
     }
 
-    /** The secret in PKCS #8 (RFC 5208, RFC 5915), for other people's TLS. */
+    /** Returns the secret key in PKCS #8 (RFC 5208, RFC 5915), for third-party TLS libraries. */
     Bytes pkcs8() {
         byte[] number = BigIntegers.asUnsignedByteArray(SECRET_BYTES, secret.getD());
         return Bytes.concat(PKCS8_PREFIX, Bytes.wrap(number));
     }
 
-    /** Never the secret. */
+    /** Returns a description that contains only the public key. */
     @Override
     public String toString() {
         return "P256[" + point + "]";

@@ -12,11 +12,12 @@ import org.bouncycastle.crypto.generators.PKCS5S2ParametersGenerator;
 import org.bouncycastle.crypto.params.KeyParameter;
 
 /**
- * AES-256-GCM under a key that is made from a password: PBKDF2 with HMAC-SHA-256 and 100,000 rounds, as browsers have it. Slow on purpose;
- * make one for a password and keep it.
+ * Password-based encryption with AES-256-GCM. The key is derived with PBKDF2-HMAC-SHA-256 and 100,000 iterations, which
+ * browsers also support. Key derivation is deliberately slow, so create one instance for each password and reuse it.
+ * Instances are thread-safe.
  */
 public final class PasswordSeal {
-    /** The length of a nonce, which is drawn at random for each message. */
+    /** The length of a nonce in bytes. The caller must choose a random nonce for each message. */
     public static final int IV_BYTES = 12;
 
     private static final String CIPHER = "AES/GCM/NoPadding";
@@ -26,10 +27,14 @@ public final class PasswordSeal {
 
     private final byte[] key;
 
-    /** Asking all providers for each message would take longer than sealing it. */
+    /** Cached because looking up the provider takes longer than encrypting a message. */
     private final Provider provider;
 
-    /** @param salt what tells the uses of one password apart, such as the name of a room */
+    /**
+     * Derives the key, which is slow.
+     *
+     * @param salt a value that separates different uses of one password, such as the name of a room
+     */
     public PasswordSeal(String password, String salt) {
         PKCS5S2ParametersGenerator generator = new PKCS5S2ParametersGenerator(new SHA256Digest());
         generator.init(Bytes.utf8(password).toArray(), Bytes.utf8(salt).toArray(), ROUNDS);
@@ -41,11 +46,16 @@ public final class PasswordSeal {
         }
     }
 
+    /** Returns the derived 32-byte secret key. */
     public Bytes key() {
         return Bytes.of(key);
     }
 
-    /** The message encrypted, and 16 bytes that authenticate it. */
+    /**
+     * Encrypts {@code message} and returns the ciphertext followed by a 16-byte authentication tag.
+     *
+     * @param iv a random nonce of {@link #IV_BYTES} bytes that is used only once
+     */
     public byte[] seal(byte[] iv, byte[] message) {
         try {
             return cipher(Cipher.ENCRYPT_MODE, iv).doFinal(message);
@@ -54,7 +64,7 @@ public final class PasswordSeal {
         }
     }
 
-    /** Empty where it was sealed with another password, or altered. */
+    /** Decrypts a message. Returns empty if it was encrypted with another password or has been modified. */
     public Optional<byte[]> open(byte[] iv, byte[] sealed) {
         try {
             return Optional.of(cipher(Cipher.DECRYPT_MODE, iv).doFinal(sealed));

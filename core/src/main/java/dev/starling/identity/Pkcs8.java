@@ -2,7 +2,9 @@ package dev.starling.identity;
 
 import dev.starling.core.Bytes;
 
-/** An Ed25519 key in PKCS #8: {@code OneAsymmetricKey} of RFC 5958 §2 with the algorithm of RFC 8410 §3 and §7. */
+/**
+ * The PKCS #8 codec for Ed25519 keys: {@code OneAsymmetricKey} of RFC 5958 §2 with the algorithm of RFC 8410 §3 and §7.
+ */
 final class Pkcs8 {
     private static final int INTEGER = 0x02;
     private static final int OCTET_STRING = 0x04;
@@ -21,7 +23,7 @@ final class Pkcs8 {
         this.in = in;
     }
 
-    /** Whether a file holds the value itself and not its text: a sequence that begins with a version. */
+    /** Returns whether the content is binary DER, recognised as a SEQUENCE that starts with a version number. */
     static boolean isBinary(byte[] content) {
         for (int at = 2; at <= 4 && at + 2 < content.length; at++) {
             if (content[0] == SEQUENCE && content[at] == INTEGER && content[at + 1] == 1) {
@@ -31,7 +33,7 @@ final class Pkcs8 {
         return false;
     }
 
-    /** Version 1, without the public key. */
+    /** Encodes a key in version 1, which omits the public key. */
     static Bytes encode(Identity identity) {
         return Bytes.concat(PREFIX, identity.seed());
     }
@@ -46,7 +48,7 @@ final class Pkcs8 {
         }
         if (!fields.next(SEQUENCE).equals(ED25519)) {
             throw new IllegalArgumentException(
-                    "the key's algorithm is another than Ed25519; a Starling peer has an Ed25519 key");
+                    "the key's algorithm is not Ed25519; a Starling peer has an Ed25519 key");
         }
         Pkcs8 inner = new Pkcs8(fields.next(OCTET_STRING).toArray());
         Identity identity = Identity.ofSeed(inner.next(OCTET_STRING));
@@ -56,8 +58,8 @@ final class Pkcs8 {
         }
         boolean explicit = fields.isNext(PUBLIC_KEY_EXPLICIT);
         if (explicit || fields.isNext(PUBLIC_KEY)) {
-            // A BIT STRING: how many bits of the last byte are none, then the key. Older versions of ring put it into a
-            // value of its own within the field.
+            // The field is a BIT STRING: the number of unused bits, then the key. Older versions of ring wrap it in an
+            // explicit tag.
             Bytes bits = explicit
                     ? new Pkcs8(fields.next(PUBLIC_KEY_EXPLICIT).toArray()).next(BIT_STRING)
                     : fields.next(PUBLIC_KEY);
@@ -74,7 +76,10 @@ final class Pkcs8 {
         return at < in.length && (in[at] & 0xff) == tag;
     }
 
-    /** The content of the next value, which must have this tag; lengths in up to three bytes are all that keys need, RSA ones among them. */
+    /**
+     * Reads the content of the next element, which must have the given tag. Length fields of up to three bytes suffice
+     * for all keys, including RSA.
+     */
     private Bytes next(int tag) {
         if (!isNext(tag) || in.length - at < 2) {
             throw malformed();
@@ -103,6 +108,6 @@ final class Pkcs8 {
     }
 
     private static IllegalArgumentException malformed() {
-        return new IllegalArgumentException("not a PKCS #8 secret key: it is damaged, or of another kind than Ed25519");
+        return new IllegalArgumentException("not a PKCS #8 secret key: it is damaged, or not an Ed25519 key");
     }
 }

@@ -7,11 +7,12 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 
 /**
- * The one-time authenticator of RFC 8439 §2.5: the message as a polynomial of r, modulo 2^130 − 5, plus s. Numbers are kept in three
- * limbs of 44, 44 and 42 bits. No step depends on what is secret.
+ * The Poly1305 one-time authenticator (RFC 8439 §2.5). It evaluates the message as a polynomial in r, modulo 2^130 − 5,
+ * and adds s. Numbers are stored in three limbs of 44, 44 and 42 bits. No branch depends on secret data.
  *
- * <p>A product of two limbs has up to 94 bits. Its lower 44 come of the usual multiplication; the others of {@link Math#multiplyHigh},
- * once the factors are 20 bits longer. So nothing is ever carried between two halves of 64 bits.
+ * <p>The product of two limbs has up to 94 bits. Ordinary multiplication yields the lower 44. {@link Math#multiplyHigh}
+ * yields the rest after the factors have been shifted left by 20 bits in total. No carry between 64-bit halves is
+ * therefore needed.
  */
 final class Poly1305 {
     static final int BLOCK_BYTES = 16;
@@ -19,7 +20,7 @@ final class Poly1305 {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long LIMB = (1L << 44) - 1;
     private static final long LAST_LIMB = (1L << 42) - 1;
-    /** 2^128 in the third limb: each block has a 1 behind its last byte. */
+    /** 2^128 in the third limb, because a 1 is appended to each block. */
     private static final long END_OF_BLOCK = 1L << 40;
 
     private final long r0;
@@ -31,7 +32,7 @@ final class Poly1305 {
     private long h1;
     private long h2;
 
-    /** @param key 32 bytes that are used for one message only */
+    /** @param key a 32-byte key that is used for only one message */
     Poly1305(byte[] key) {
         long low = (long) LONG.get(key, 0);
         long high = (long) LONG.get(key, 8);
@@ -42,7 +43,7 @@ final class Poly1305 {
         highKey = (long) LONG.get(key, 24);
     }
 
-    /** Adds a part of the message, filled up with zeros to whole blocks, as the AEAD has it (§2.8). */
+    /** Adds a part of the message, padded with zeros to whole blocks as the AEAD requires (§2.8). */
     void update(byte[] in, int from, int length) {
         int whole = length & -BLOCK_BYTES;
         blocks(in, from, from + whole);
@@ -57,7 +58,7 @@ final class Poly1305 {
         long a0 = h0;
         long a1 = h1;
         long a2 = h2;
-        // What overflows 2^130 comes in again five times at the bottom; the limbs have two bits more than that.
+        // 2^130 is congruent to 5, and the limbs span 132 bits, so overflow wraps around with a factor of 5 * 4.
         long s1 = r1 * 20;
         long s2 = r2 * 20;
         for (int at = from; at < until; at += BLOCK_BYTES) {
@@ -86,16 +87,19 @@ final class Poly1305 {
         h2 = a2;
     }
 
-    /** A product without its lower 44 bits. The limb has at most 45, and the factor 49, so neither becomes negative. */
+    /**
+     * Returns the product shifted right by 44 bits. The limb has at most 45 bits and the factor 49, so neither shift
+     * overflows.
+     */
     private static long above(long limb, long factor) {
         return Math.multiplyHigh(limb << 18, factor << 2);
     }
 
-    /** Writes the 16 bytes that authenticate all that was added. */
+    /** Writes the 16-byte tag of all data added so far. */
     void tag(byte[] out, int to) {
         carry();
         carry();
-        // h − p = h + 5 − 2^130, which is taken where it is not negative.
+        // Compute h − p = h + 5 − 2^130, and select it if it is not negative.
         long g0 = h0 + 5;
         long g1 = h1 + (g0 >>> 44);
         long g2 = h2 + (g1 >>> 44) - (1L << 42);
@@ -120,7 +124,7 @@ final class Poly1305 {
         h2 &= LAST_LIMB;
     }
 
-    /** Whether a tag is the one of all that was added. */
+    /** Returns whether the given tag matches all data added so far. */
     boolean matches(byte[] in, int from) {
         byte[] expected = new byte[BLOCK_BYTES];
         tag(expected, 0);

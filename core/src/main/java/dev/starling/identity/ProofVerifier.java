@@ -3,11 +3,15 @@ package dev.starling.identity;
 import dev.starling.core.Bytes;
 
 /**
- * Verifies what other hosts show of themselves in a handshake. Whoever connects again shows the same, so that one who
- * drives machines may lend them a verifier that remembers what was good; the answers are the same.
+ * Verifies the signatures and certificates that remote hosts present in a handshake. A host presents the same ones each
+ * time it reconnects, so a driver may supply an implementation that caches successful results. The cache must not
+ * change any result.
+ *
+ * <p>Handshakes call a verifier on their connection's event loop. An implementation that several connections share must
+ * be thread-safe and must not block.
  */
 public interface ProofVerifier {
-    /** Verifies each time. */
+    /** A verifier without a cache. It is thread-safe. */
     ProofVerifier EACH_TIME = new ProofVerifier() {
         @Override
         public boolean signature(PublicKey key, Bytes message, Bytes signature) {
@@ -20,13 +24,13 @@ public interface ProofVerifier {
         }
     };
 
-    /** As {@link PublicKey#verify}. */
+    /** Verifies a signature like {@link PublicKey#verify}. */
     boolean signature(PublicKey key, Bytes message, Bytes signature);
 
     /**
-     * As {@link RemoteCertificate#verify}.
+     * Verifies a certificate like {@link RemoteCertificate#verify(Bytes, long)}.
      *
-     * @throws CertificateRefused when any check fails
+     * @throws CertificateRefused if any check fails
      */
     RemoteCertificate certificate(Bytes der, long epochMs) throws CertificateRefused;
 }

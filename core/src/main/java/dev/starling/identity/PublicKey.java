@@ -6,39 +6,45 @@ import dev.starling.encoding.PeerId;
 import dev.starling.encoding.Varint;
 
 /**
- * A public key as libp2p writes it (libp2p specs, peer-ids): the protobuf message {@code {1: type, 2: data}} in its one
- * deterministic encoding.
+ * A libp2p public key (libp2p specs, peer-ids). It is encoded as the protobuf message {@code {1: type, 2: data}}, in a
+ * single deterministic form. Instances are immutable and thread-safe.
  *
- * @param type the kind of key
- * @param data the key in the form of its kind, at most {@link #DATA_BYTES_MAX} bytes
+ * @param type the key type
+ * @param data the key in the format of its type, at most {@link #DATA_BYTES_MAX} bytes
  */
 public record PublicKey(KeyType type, Bytes data) {
-    /** The longest key accepted: an RSA one of 8192 bits has about 1,060 bytes. */
+    /** The maximum length of the key data in bytes. An 8192-bit RSA key has about 1,060 bytes. */
     public static final int DATA_BYTES_MAX = 2048;
 
     private static final int TYPE_TAG = 0x08; // field 1, varint
     private static final int DATA_TAG = 0x12; // field 2, length-delimited
     private static final KeyType[] TYPES = KeyType.values();
 
+    /**
+     * Creates a public key.
+     *
+     * @throws IllegalArgumentException if the data is too long, or an Ed25519 key is not 32 bytes long
+     */
     public PublicKey {
         if (data.length() > DATA_BYTES_MAX || (type == KeyType.ED25519 && data.length() != 32)) {
-            throw new IllegalArgumentException("no public key of type " + type + " has " + data.length() + " bytes");
+            throw new IllegalArgumentException(
+                    "invalid length for a public key of type " + type + ": " + data.length() + " bytes");
         }
     }
 
     /**
-     * From a raw Ed25519 key.
+     * Wraps a raw Ed25519 public key.
      *
-     * @throws IllegalArgumentException when it has not 32 bytes
+     * @throws IllegalArgumentException if the key is not 32 bytes long
      */
     public static PublicKey ed25519(Bytes key) {
         return new PublicKey(KeyType.ED25519, key);
     }
 
     /**
-     * From the encoded message. Only the deterministic encoding is accepted, as a peer id is the hash of it.
+     * Decodes the protobuf message. Only the deterministic encoding is accepted, because the peer id is its hash.
      *
-     * @throws IllegalArgumentException when malformed, too long or of an unknown type
+     * @throws IllegalArgumentException if the message is malformed, is too long or has an unknown key type
      */
     public static PublicKey of(Bytes encoded) {
         byte[] in = encoded.shared();
@@ -49,12 +55,12 @@ public record PublicKey(KeyType type, Bytes data) {
         int at = 3 + Varint.length(length);
         if (length != in.length - at) {
             throw new IllegalArgumentException(
-                    "a public key says it has " + length + " bytes of data but " + (in.length - at) + " follow");
+                    "a public key declares " + length + " bytes of data but " + (in.length - at) + " follow");
         }
         return new PublicKey(TYPES[in[1]], encoded.slice(at, in.length));
     }
 
-    /** The encoded message. */
+    /** Returns the protobuf encoding. */
     public Bytes encoded() {
         int length = data.length();
         byte[] out = new byte[3 + Varint.length(length) + length];
@@ -66,7 +72,7 @@ public record PublicKey(KeyType type, Bytes data) {
         return Bytes.wrap(out);
     }
 
-    /** The id of the peer that has this key. */
+    /** Returns the id of the peer that owns this key. */
     public PeerId peerId() {
         Bytes encoded = encoded();
         return PeerId.of(
@@ -76,17 +82,18 @@ public record PublicKey(KeyType type, Bytes data) {
     }
 
     /**
-     * Whether {@code signature} is one of {@code message} by this key, by the rules of its kind: Ed25519 (RFC 8032); RSA
-     * PKCS #1 v1.5 with SHA-256, 2048 to 8192 bits; ECDSA on P-256 or secp256k1 with SHA-256, DER. False for anything malformed; never throws.
+     * Returns whether {@code signature} is a valid signature of {@code message} by this key. The algorithm depends on
+     * the key type: Ed25519 (RFC 8032); RSA PKCS #1 v1.5 with SHA-256 and 2048 to 8192 bits; or ECDSA with SHA-256 and
+     * DER signatures on P-256, P-384, P-521 or secp256k1. Returns false for malformed input, and never throws.
      */
     public boolean verify(byte[] message, byte[] signature) {
         return Signatures.verify(type, data, message, signature);
     }
 
     /**
-     * Why {@link #verify} was false, for people.
+     * Returns a human-readable explanation of why {@link #verify} returned false.
      *
-     * @param what was not signed by it, such as "the static key"
+     * @param what a description of the data that was verified, such as "the static key"
      */
     public String unsigned(String what) {
         String refusal = type == KeyType.RSA ? Rsa.refusal(data) : "";

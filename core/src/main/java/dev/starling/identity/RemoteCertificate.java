@@ -7,12 +7,15 @@ import java.time.ZoneOffset;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificate of the other side of a TLS handshake (libp2p specs, tls), checked: one that is valid now, signed by
- * its own key, without critical extensions that we do not understand, and whose key a host key has signed. Names, serial
- * numbers and other extensions mean nothing.
+ * The validated TLS certificate of a remote peer (libp2p specs, tls). A certificate is accepted if it is currently
+ * valid, is self-signed, has no unknown critical extension, and carries a host key's signature of its own key. Names,
+ * serial numbers and other extensions are ignored. Instances are immutable and thread-safe.
  */
 public final class RemoteCertificate {
-    /** A longer certificate is refused unread, in bytes: two RSA keys of 8192 bits and their signatures take 4,300. */
+    /**
+     * The maximum length of a certificate in bytes. Longer ones are rejected without being parsed. Two 8192-bit RSA
+     * keys and their signatures need 4,300 bytes.
+     */
     public static final int BYTES_MAX = 8192;
 
     private static final int EXTENSIONS_MAX = 32;
@@ -37,36 +40,38 @@ public final class RemoteCertificate {
         this.validity = validity;
     }
 
-    /** The first and the last second. */
+    /** The validity period. Both ends are inclusive and have a resolution of one second. */
     private record Validity(LocalDateTime from, LocalDateTime until) {
         void require(long epochMs) throws CertificateRefused {
             LocalDateTime now = LocalDateTime.ofEpochSecond(Math.floorDiv(epochMs, 1000L), 0, ZoneOffset.UTC);
             if (now.isBefore(from)) {
                 throw new CertificateRefused(
-                        "certificate-early", "valid from " + from + ", and it is " + now + " by this machine's clock");
+                        "certificate-early",
+                        "the certificate is valid from " + from + ", but it is " + now + " by this machine's clock");
             }
             if (now.isAfter(until)) {
                 throw new CertificateRefused(
                         "certificate-expired",
-                        "valid until " + until + ", and it is " + now + " by this machine's clock");
+                        "the certificate was valid until " + until + ", but it is " + now + " by this machine's clock");
             }
         }
     }
 
-    /** The parts that checks need. */
+    /** The certificate fields that validation needs. */
     private record Parts(
             Bytes tbs, SignatureScheme scheme, byte[] signature, Validity validity, Bytes spki, Bytes signedKey) {}
 
     /**
-     * Reads and checks a certificate.
+     * Parses and validates a certificate. No content of {@code der} causes an unchecked exception.
      *
-     * @param epochMs the time now, in milliseconds since 1970-01-01T00:00Z
-     * @throws CertificateRefused when any check fails; nothing else is thrown, whatever {@code der} holds
+     * @param epochMs the current time, in milliseconds since 1970-01-01T00:00Z
+     * @throws CertificateRefused if any check fails
      */
     public static RemoteCertificate verify(Bytes der, long epochMs) throws CertificateRefused {
         if (der.length() > BYTES_MAX) {
             throw new CertificateRefused(
-                    "certificate-too-long", "a certificate of " + der.length() + " bytes, at most " + BYTES_MAX);
+                    "certificate-too-long",
+                    "a certificate of " + der.length() + " bytes exceeds the limit of " + BYTES_MAX);
         }
         Parts parts;
         try {
@@ -79,10 +84,11 @@ public final class RemoteCertificate {
         if (key == null) {
             throw new CertificateRefused(
                     "certificate-key",
-                    "a key of " + parts.spki().length() + " bytes, neither P-256, P-384, Ed25519 nor RSA of "
-                            + Rsa.MODULUS_BITS_MIN + " to " + Rsa.MODULUS_BITS_MAX + " bits");
+                    "the certificate's key of " + parts.spki().length()
+                            + " bytes is not P-256, P-384, Ed25519 or RSA of " + Rsa.MODULUS_BITS_MIN + " to "
+                            + Rsa.MODULUS_BITS_MAX + " bits");
         }
-        // The host key's signature first: it is what a forger lacks, and the cheaper one for most kinds of key.
+        // Check the host key's signature first. A forger cannot produce it, and it is cheaper for most key types.
         PublicKey hostKey = hostKey(parts);
         if (!key.verify(parts.scheme(), parts.tbs().shared(), parts.signature())) {
             throw new CertificateRefused("bad-self-signature", "the certificate is not signed by its own key");
@@ -107,10 +113,10 @@ public final class RemoteCertificate {
         }
         version.finish();
         if (fields.element(Der.INTEGER).length() > 2 + SERIAL_BYTES_MAX) {
-            throw new IllegalArgumentException("a long serial number");
+            throw new IllegalArgumentException("the certificate's serial number is too long");
         }
         if (!fields.element(Der.SEQUENCE).equals(algorithm)) {
-            throw new IllegalArgumentException("two different signature algorithms");
+            throw new IllegalArgumentException("the certificate names two different signature algorithms");
         }
         fields.enter(Der.SEQUENCE); // issuer
         Der validity = fields.enter(Der.SEQUENCE);
@@ -137,7 +143,8 @@ public final class RemoteCertificate {
         byte[] text = in.content(utc ? Der.UTC_TIME : Der.GENERALIZED_TIME);
         int digits = utc ? UTC_DIGITS : GENERALIZED_DIGITS;
         if (text.length != digits + 1 || text[digits] != 'Z') {
-            throw new IllegalArgumentException("a time of " + text.length + " characters");
+            throw new IllegalArgumentException(
+                    "the certificate has a malformed time of " + text.length + " characters");
         }
         int at = utc ? 2 : 4;
         int year = twoDigits(text, at - 2);
@@ -159,16 +166,16 @@ public final class RemoteCertificate {
         int high = text[at] - '0';
         int low = text[at + 1] - '0';
         if (high < 0 || high > 9 || low < 0 || low > 9) {
-            throw new IllegalArgumentException("a time with other characters than digits");
+            throw new IllegalArgumentException("a time in the certificate contains a non-digit");
         }
         return 10 * high + low;
     }
 
-    /** The content of the libp2p extension. */
+    /** Checks all extensions and returns the content of the libp2p extension. */
     private static Bytes extensions(Der fields) throws CertificateRefused {
         Bytes signedKey = null;
         if (fields.hasMore() && !fields.isNext(EXTENSIONS_TAG)) {
-            throw new IllegalArgumentException("the deprecated unique ids, which libp2p excludes");
+            throw new IllegalArgumentException("the certificate has unique ids, which libp2p forbids");
         }
         if (fields.hasMore()) {
             Der tagged = fields.enter(EXTENSIONS_TAG);
@@ -176,11 +183,12 @@ public final class RemoteCertificate {
             tagged.finish();
             for (int i = 0; list.hasMore(); i++) {
                 if (i == EXTENSIONS_MAX) {
-                    throw new IllegalArgumentException("more than " + EXTENSIONS_MAX + " extensions");
+                    throw new IllegalArgumentException(
+                            "the certificate has more than " + EXTENSIONS_MAX + " extensions");
                 }
                 Bytes found = extension(list.enter(Der.SEQUENCE));
                 if (found != null && signedKey != null) {
-                    throw new IllegalArgumentException("two libp2p extensions");
+                    throw new IllegalArgumentException("the certificate has two libp2p extensions");
                 }
                 signedKey = found == null ? signedKey : found;
             }
@@ -205,12 +213,12 @@ public final class RemoteCertificate {
         }
         if (critical && !oid.equals(BASIC_CONSTRAINTS) && !(oid.equals(KEY_USAGE) && signs(value))) {
             throw new CertificateRefused(
-                    "critical-extension", "a critical extension that we do not understand: " + oid);
+                    "critical-extension", "the certificate has an unknown critical extension: " + oid);
         }
         return null;
     }
 
-    /** Whether a key usage permits signing handshakes. */
+    /** Returns whether a key usage extension permits signing handshakes. */
     private static boolean signs(byte[] keyUsage) {
         Der in = Der.of(keyUsage);
         byte[] bits = in.content(Der.BIT_STRING);
@@ -240,20 +248,24 @@ public final class RemoteCertificate {
     }
 
     /**
-     * Refuses it at a time at which it is not valid.
+     * Checks that the certificate is valid at the given time.
      *
-     * @throws CertificateRefused then
+     * @param epochMs the time, in milliseconds since 1970-01-01T00:00Z
+     * @throws CertificateRefused with the code {@code certificate-early} or {@code certificate-expired}
      */
     public void requireValid(long epochMs) throws CertificateRefused {
         validity.require(epochMs);
     }
 
-    /** The host key that has signed the certificate's key. */
+    /** Returns the host key that signed the certificate's key. */
     public PublicKey hostKey() {
         return hostKey;
     }
 
-    /** Whether {@code signature} is one of {@code message} by the certificate's key; false for whatever is malformed. */
+    /**
+     * Returns whether {@code signature} is a valid signature of {@code message} by the certificate's key. Returns false
+     * for malformed input.
+     */
     public boolean verify(SignatureScheme scheme, byte[] message, byte[] signature) {
         return key.verify(scheme, message, signature);
     }

@@ -8,15 +8,15 @@ import java.security.Signature;
 import java.security.spec.RSAPublicKeySpec;
 
 /**
- * Verifies RSA signatures (PKCS#1 v1.5, SHA-256) by keys in the DER form of SubjectPublicKeyInfo. The size of a key is
- * judged from the lengths in its DER form, before any arithmetic with it: time for a huge modulus is an attack
+ * Verifies RSA signatures (PKCS #1 v1.5, SHA-256) with keys given as a DER SubjectPublicKeyInfo. The key size is
+ * checked from the DER lengths before any arithmetic, because a huge modulus is a denial-of-service attack
  * (CVE-2023-39533).
  */
 final class Rsa {
-    /** Smaller moduli are refused, in bits. */
+    /** The minimum modulus size, in bits. */
     static final int MODULUS_BITS_MIN = 2048;
 
-    /** Larger moduli are refused, in bits. */
+    /** The maximum modulus size, in bits. */
     static final int MODULUS_BITS_MAX = 8192;
 
     private static final int SEQUENCE = 0x30;
@@ -24,7 +24,7 @@ final class Rsa {
     private static final int BIT_STRING = 0x03;
     /** SEQUENCE {OID rsaEncryption, NULL}. */
     private static final Bytes ALGORITHM = Bytes.fromHex("300d06092a864886f70d0101010500");
-    /** Exponents beyond 31 bits only make verifying slow; Go refuses them, too. */
+    /** Exponents above 31 bits only slow down verification. Go also rejects them. */
     private static final int EXPONENT_BYTES_MAX = 4;
 
     private final byte[] der;
@@ -34,7 +34,7 @@ final class Rsa {
         this.der = der;
     }
 
-    /** Whether {@code signature} is one of {@code message} by {@code key}; false for what is no key or signature. */
+    /** Verifies a signature of {@code message}. Returns false if the key or the signature is malformed. */
     static boolean verify(Bytes key, byte[] message, byte[] signature) {
         if (signature.length > MODULUS_BITS_MAX / 8) {
             return false;
@@ -43,7 +43,7 @@ final class Rsa {
             RSAPublicKeySpec spec = new Rsa(key.shared()).spec();
             java.security.PublicKey canonical = KeyFactory.getInstance("RSA").generatePublic(spec);
             if (!Bytes.wrap(canonical.getEncoded()).equals(key)) {
-                // Longer forms of its numbers, which are no DER: a second encoding of the same key.
+                // Reject non-minimal integers, which are invalid DER and would be a second encoding of the same key.
                 return false;
             }
             Signature verifier = Signature.getInstance("SHA256withRSA");
@@ -55,7 +55,7 @@ final class Rsa {
         }
     }
 
-    /** Whether {@code key} is in the one form, and of a size, that are accepted. */
+    /** Returns whether {@code key} is well formed and has an accepted size. */
     static boolean accepts(Bytes key) {
         try {
             new Rsa(key.shared()).spec();
@@ -65,7 +65,7 @@ final class Rsa {
         }
     }
 
-    /** Why {@code key} is not accepted; empty when it is. */
+    /** Returns the reason why {@code key} is rejected, or an empty string if it is accepted. */
     static String refusal(Bytes key) {
         try {
             new Rsa(key.shared()).spec();
@@ -84,7 +84,7 @@ final class Rsa {
         at += ALGORITHM.length();
         outermost(BIT_STRING);
         if (at == der.length || der[at++] != 0) {
-            throw new IllegalArgumentException("a key is whole bytes");
+            throw new IllegalArgumentException("the key is not a whole number of bytes");
         }
         outermost(SEQUENCE);
         int modulusLength = enter(INTEGER);
@@ -97,12 +97,12 @@ final class Rsa {
         }
         BigInteger exponent = new BigInteger(der, at, exponentLength);
         if (exponent.signum() <= 0) {
-            throw new IllegalArgumentException("an exponent is positive");
+            throw new IllegalArgumentException("the exponent is not positive");
         }
         return new RSAPublicKeySpec(new BigInteger(der, modulusAt, modulusLength), exponent);
     }
 
-    /** Judges the modulus by the place of its highest bit. */
+    /** Checks the size of the modulus from the position of its highest bit. */
     private void requireModulus(int from, int length) {
         boolean sign = length > 1 && der[from] == 0;
         int high = sign ? der[from + 1] & 0xff : der[from];
@@ -112,25 +112,28 @@ final class Rsa {
         }
     }
 
-    /** Enters an element that reaches to the end of the key. */
+    /** Enters an element that must extend to the end of the key. */
     private void outermost(int tag) {
         int length = enter(tag);
         if (at + length != der.length) {
-            throw new IllegalArgumentException("bytes behind an element");
+            throw new IllegalArgumentException("extra bytes follow a DER element");
         }
     }
 
-    /** Passes over tag and length; the length, one to three bytes in DER, is not zero and its bytes are there. */
+    /**
+     * Consumes a tag and a length field of one to three bytes. Returns the length, which is non-zero and within the
+     * input.
+     */
     private int enter(int tag) {
         if (der.length - at < 2 || (der[at] & 0xff) != tag) {
-            throw new IllegalArgumentException("no element " + tag + " at " + at);
+            throw new IllegalArgumentException("expected DER tag " + tag + " at offset " + at);
         }
         int length = der[at + 1];
         at += 2;
         if (length < 0) {
             int count = length & 0x7f;
             if (count < 1 || count > 2 || der.length - at < count) {
-                throw new IllegalArgumentException("a length of " + count + " bytes");
+                throw new IllegalArgumentException("unsupported DER length field of " + count + " bytes");
             }
             length = 0;
             for (int i = 0; i < count; i++) {
@@ -138,7 +141,7 @@ final class Rsa {
             }
         }
         if (length < 1 || length > der.length - at) {
-            throw new IllegalArgumentException("an element of " + length + " bytes");
+            throw new IllegalArgumentException("invalid DER element length " + length);
         }
         return length;
     }

@@ -9,12 +9,13 @@ import org.bouncycastle.util.Pack;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Anonymous public-key encryption, byte for byte libsodium's {@code crypto_box_seal}: an ephemeral X25519 public key
- * followed by a {@code crypto_box} (XSalsa20-Poly1305) whose nonce is BLAKE2b-192(ephemeral key ‖ recipient's key).
- * Anybody who knows the recipient's public key can seal; only the recipient can open.
+ * Anonymous public-key encryption that is byte-compatible with libsodium's {@code crypto_box_seal}. A box is an
+ * ephemeral X25519 public key followed by a {@code crypto_box} (XSalsa20-Poly1305) whose nonce is BLAKE2b-192(ephemeral
+ * key ‖ recipient's key). Anyone who knows the recipient's public key can encrypt, and only the recipient can decrypt.
+ * All methods are thread-safe.
  */
 public final class SealedBox {
-    /** How many bytes a box is longer than its message: the ephemeral key and the authenticator. */
+    /** The number of bytes that a box adds to its message: the ephemeral key and the authentication tag. */
     public static final int OVERHEAD = 48;
 
     private static final int MAC_BYTES = 16;
@@ -24,10 +25,11 @@ public final class SealedBox {
     private SealedBox() {}
 
     /**
-     * Seals {@code message} with an ephemeral key from {@code random}, which is cryptographically strong in the real
-     * world.
+     * Encrypts {@code message} for a recipient with a new ephemeral key.
      *
-     * @throws IllegalArgumentException when {@code recipientPublic} is no usable X25519 key
+     * @param recipientPublic the recipient's 32-byte X25519 public key
+     * @param random the source of the ephemeral key, which must be cryptographically strong outside simulations
+     * @throws IllegalArgumentException if {@code recipientPublic} is not a usable X25519 key
      */
     public static byte[] seal(byte[] message, byte[] recipientPublic, RandomGenerator random) {
         byte[] ephemeralSecret = new byte[X25519.KEY_BYTES];
@@ -36,9 +38,9 @@ public final class SealedBox {
     }
 
     /**
-     * Seals {@code message} with a given ephemeral secret, which must not be used for anything else.
+     * Encrypts {@code message} with the given ephemeral secret key, which must not be used for anything else.
      *
-     * @throws IllegalArgumentException when a key has not 32 bytes or {@code recipientPublic} has small order
+     * @throws IllegalArgumentException if a key is not 32 bytes long or {@code recipientPublic} has small order
      */
     public static byte[] seal(byte[] message, byte[] recipientPublic, byte[] ephemeralSecret) {
         X25519.requireKey("recipient's public key", recipientPublic);
@@ -57,10 +59,10 @@ public final class SealedBox {
     }
 
     /**
-     * The message in {@code box}, or null when it was not sealed to this recipient or has been altered. No content of
-     * {@code box} makes it throw.
+     * Decrypts a box. No content of {@code box} causes an exception.
      *
-     * @throws IllegalArgumentException when one of the recipient's own keys has not 32 bytes
+     * @return the message, or null if the box is for another recipient or has been modified
+     * @throws IllegalArgumentException if one of the recipient's keys is not 32 bytes long
      */
     public static byte @Nullable [] open(byte[] box, byte[] recipientPublic, byte[] recipientSecret) {
         X25519.requireKey("recipient's public key", recipientPublic);
@@ -89,7 +91,7 @@ public final class SealedBox {
         return message;
     }
 
-    /** The stream cipher at the start of its key stream; null when the two keys agree on nothing. */
+    /** Returns the stream cipher at the start of its key stream, or null if the key agreement fails. */
     private static @Nullable XSalsa20Engine cipher(
             byte[] secret, byte[] peerPublic, byte[] ephemeralPublic, byte[] recipientPublic) {
         byte[] shared = new byte[X25519.KEY_BYTES];
@@ -100,7 +102,7 @@ public final class SealedBox {
         return SecretBox.cipher(hsalsa20(shared), nonce);
     }
 
-    /** HSalsa20 with a zero input: {@code crypto_box_beforenm}'s key from the shared secret. */
+    /** Derives the {@code crypto_box_beforenm} key from the shared secret, using HSalsa20 with a zero input. */
     private static byte[] hsalsa20(byte[] shared) {
         int[] in = new int[16];
         for (int i = 0; i < 4; i++) {
@@ -112,7 +114,7 @@ public final class SealedBox {
         Salsa20Engine.salsaCore(20, in, core);
         byte[] key = new byte[32];
         for (int i = 0; i < 4; i++) {
-            // The core adds its input at the end; HSalsa20 is defined without that.
+            // The Salsa20 core adds its input at the end, but HSalsa20 is defined without that step.
             Pack.intToLittleEndian(core[i * 5] - in[i * 5], key, 4 * i);
             Pack.intToLittleEndian(core[6 + i] - in[6 + i], key, 16 + 4 * i);
         }

@@ -8,13 +8,15 @@ import org.bouncycastle.crypto.params.ParametersWithIV;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encryption under a key that both sides have, byte for byte NaCl's {@code crypto_secretbox} (XSalsa20-Poly1305) with the nonce
- * before it. For one thread at a time.
+ * Symmetric authenticated encryption that is byte-compatible with NaCl's {@code crypto_secretbox} (XSalsa20-Poly1305),
+ * with the nonce prepended to each box. This class is not thread-safe.
  */
 public final class SecretBox {
+    /** The length of a key, in bytes. */
     public static final int KEY_BYTES = 32;
+    /** The length of a nonce, in bytes. */
     public static final int NONCE_BYTES = 24;
-    /** How many bytes a box is longer than its message: the nonce and the authenticator. */
+    /** The number of bytes that a box adds to its message: the nonce and the authentication tag. */
     public static final int OVERHEAD = 40;
 
     private static final int TAG_BYTES = 16;
@@ -23,9 +25,9 @@ public final class SecretBox {
     private final XSalsa20Engine cipher = new XSalsa20Engine();
 
     /**
-     * Under this key, which is copied.
+     * Creates a cipher with a copy of the given key.
      *
-     * @throws IllegalArgumentException when it has not {@link #KEY_BYTES} bytes
+     * @throws IllegalArgumentException if the key is not {@link #KEY_BYTES} bytes long
      */
     public SecretBox(byte[] key) {
         if (key.length != KEY_BYTES) {
@@ -34,14 +36,24 @@ public final class SecretBox {
         this.key = new KeyParameter(key);
     }
 
-    /** Seals a message with a nonce that has not been used under this key and never will be again. */
+    /**
+     * Encrypts a message and returns the box.
+     *
+     * @param nonce {@link #NONCE_BYTES} bytes that are used only once with this key
+     */
     public byte[] seal(byte[] nonce, byte[] message) {
         byte[] box = new byte[OVERHEAD + message.length];
         seal(nonce, message, 0, message.length, box, 0);
         return box;
     }
 
-    /** The same, of a part of an array into another one; returns how many bytes it has written. */
+    /**
+     * Encrypts {@code length} bytes of {@code in}, starting at index {@code from}, and writes the box to a different
+     * array {@code out} at index {@code to}.
+     *
+     * @param nonce {@link #NONCE_BYTES} bytes that are used only once with this key
+     * @return the number of bytes written, {@code OVERHEAD + length}
+     */
     public int seal(byte[] nonce, byte[] in, int from, int length, byte[] out, int to) {
         Poly1305 mac = begin(nonce);
         System.arraycopy(nonce, 0, out, to, NONCE_BYTES);
@@ -51,12 +63,15 @@ public final class SecretBox {
         return OVERHEAD + length;
     }
 
-    /** The message in a box; null when it was not sealed under this key or has been altered. */
+    /** Decrypts a box. Returns null if it was encrypted with another key or has been modified. */
     public byte @Nullable [] open(byte[] box) {
         return open(box, 0, box.length);
     }
 
-    /** The same, of a part of an array. */
+    /**
+     * Decrypts the box of {@code length} bytes that starts at index {@code from}. Returns null if it was encrypted with
+     * another key or has been modified.
+     */
     public byte @Nullable [] open(byte[] in, int from, int length) {
         if (length < OVERHEAD) {
             return null;
@@ -82,14 +97,17 @@ public final class SecretBox {
         return mac(cipher);
     }
 
-    /** The stream cipher at the start of its key stream. */
+    /** Returns the stream cipher at the start of its key stream. */
     static XSalsa20Engine cipher(byte[] key, byte[] nonce) {
         XSalsa20Engine cipher = new XSalsa20Engine();
         cipher.init(true, new ParametersWithIV(new KeyParameter(key), nonce));
         return cipher;
     }
 
-    /** The one-time authenticator, keyed with the first 32 bytes of the key stream; the message takes what follows. */
+    /**
+     * Returns a Poly1305 instance keyed with the first 32 bytes of the key stream. The message uses the rest of the
+     * stream.
+     */
     static Poly1305 mac(XSalsa20Engine cipher) {
         byte[] key = new byte[32];
         cipher.processBytes(key, 0, key.length, key, 0);

@@ -3,14 +3,17 @@ package dev.starling.identity;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** SHA-256 over what has come so far, for protocols that hash all of their messages. For one thread at a time. */
+/**
+ * A running SHA-256 hash whose intermediate value can be read at any time, as handshake transcripts require. This class
+ * is not thread-safe.
+ */
 public final class Sha256 {
     /** The length of a hash, in bytes. */
     public static final int BYTES = 32;
 
     private final MessageDigest digest;
 
-    /** Over nothing yet. */
+    /** Creates a hash of empty input. */
     public Sha256() {
         try {
             digest = MessageDigest.getInstance("SHA-256");
@@ -19,12 +22,12 @@ public final class Sha256 {
         }
     }
 
-    /** Goes on with {@code data}. */
+    /** Appends {@code data} to the input. */
     public void update(byte[] data) {
         digest.update(data);
     }
 
-    /** The hash of everything so far; more may follow. */
+    /** Returns the hash of all input so far. More input may be added afterwards. */
     public byte[] soFar() {
         try {
             return ((MessageDigest) digest.clone()).digest();

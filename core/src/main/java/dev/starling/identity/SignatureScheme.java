@@ -3,7 +3,10 @@ package dev.starling.identity;
 import dev.starling.core.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** How a TLS 1.3 handshake or a certificate is signed (RFC 8446 §4.2.3), in our order of preference. */
+/**
+ * The signature schemes of TLS 1.3 handshakes and certificates (RFC 8446 §4.2.3), in Starling's order of preference.
+ * The constants are immutable and thread-safe.
+ */
 @SuppressWarnings("ImmutableEnumChecker") // Bytes is immutable, but not annotated so
 public enum SignatureScheme {
     /** Ed25519. */
@@ -18,11 +21,11 @@ public enum SignatureScheme {
     RSA_PSS_RSAE_SHA384(0x0805, true, ""),
     /** RSASSA-PSS with an ordinary RSA key, SHA-512. */
     RSA_PSS_RSAE_SHA512(0x0806, true, ""),
-    /** RSASSA-PKCS1-v1_5, SHA-256; signs certificates, never a handshake. */
+    /** RSASSA-PKCS1-v1_5 with SHA-256, which is valid only in certificates. */
     RSA_PKCS1_SHA256(0x0401, false, "300d06092a864886f70d01010b0500"),
-    /** RSASSA-PKCS1-v1_5, SHA-384; signs certificates, never a handshake. */
+    /** RSASSA-PKCS1-v1_5 with SHA-384, which is valid only in certificates. */
     RSA_PKCS1_SHA384(0x0501, false, "300d06092a864886f70d01010c0500"),
-    /** RSASSA-PKCS1-v1_5, SHA-512; signs certificates, never a handshake. */
+    /** RSASSA-PKCS1-v1_5 with SHA-512, which is valid only in certificates. */
     RSA_PKCS1_SHA512(0x0601, false, "300d06092a864886f70d01010d0500");
 
     private static final SignatureScheme[] ALL = values();
@@ -37,22 +40,24 @@ public enum SignatureScheme {
         algorithm = Bytes.fromHex(algorithmHex);
     }
 
-    /** The number on the wire, 16 bits. */
+    /** Returns the 16-bit code used on the wire. */
     public int number() {
         return number;
     }
 
-    /** Whether CertificateVerify may be signed so. */
+    /** Returns whether this scheme may sign the CertificateVerify message. */
     public boolean signsHandshakes() {
         return handshakes;
     }
 
-    /** The AlgorithmIdentifier in certificates, in DER; empty where we accept none. */
+    /**
+     * Returns the DER AlgorithmIdentifier used in certificates, or empty bytes if certificates may not use this scheme.
+     */
     Bytes algorithm() {
         return algorithm;
     }
 
-    /** The scheme with this number, or null. */
+    /** Returns the scheme with the given wire code, or null if it is unknown. */
     public static @Nullable SignatureScheme ofNumber(int number) {
         for (SignatureScheme scheme : ALL) {
             if (scheme.number == number) {
@@ -62,7 +67,7 @@ public enum SignatureScheme {
         return null;
     }
 
-    /** The scheme with this AlgorithmIdentifier, or null. */
+    /** Returns the scheme with the given AlgorithmIdentifier, or null if it is unknown. */
     static @Nullable SignatureScheme ofAlgorithm(Bytes algorithm) {
         for (SignatureScheme scheme : ALL) {
             if (!algorithm.isEmpty() && scheme.algorithm.equals(algorithm)) {

@@ -2,13 +2,13 @@ package dev.starling.identity;
 
 import dev.starling.core.Bytes;
 
-/** Signatures of the kinds of keys that other peers may have (libp2p specs, peer-ids). False for whatever is malformed. */
+/** Verifies signatures for all libp2p key types (libp2p specs, peer-ids). Malformed input fails verification. */
 final class Signatures {
     private Signatures() {}
 
     /**
-     * Keys are accepted in one encoding only: as a peer id is a hash of it, a second encoding would be a second id of the
-     * same key.
+     * Verifies a signature. Each key has only one accepted encoding, because the peer id is a hash of it and a second
+     * encoding would give the key a second id.
      */
     static boolean verify(KeyType type, Bytes key, byte[] message, byte[] signature) {
         return switch (type) {

@@ -7,17 +7,17 @@ import dev.starling.encoding.Varint;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something a peer has signed (libp2p specs, RFC 0002): the protobuf message {@code {1: key, 2: payload type, 3: payload,
- * 5: signature}}. The signature covers a domain, which is not sent, so that nothing signed for one purpose serves
- * another.
+ * A libp2p signed envelope (libp2p specs, RFC 0002), encoded as the protobuf message {@code {1: key, 2: payload type,
+ * 3: payload, 5: signature}}. The signature also covers a domain string, which is not transmitted, so a signature made
+ * for one purpose is invalid for any other. Instances are immutable and thread-safe.
  *
- * @param key whose signature it is
- * @param payloadType what the payload is, as bytes
- * @param payload what is signed
- * @param signature over length-prefixed domain, payload type and payload
+ * @param key the signer's public key
+ * @param payloadType an identifier of the payload's format
+ * @param payload the signed data
+ * @param signature the signature of the domain, the payload type and the payload, each prefixed with its length
  */
 public record SignedEnvelope(PublicKey key, Bytes payloadType, Bytes payload, Bytes signature) {
-    /** The longest payload accepted, in bytes. */
+    /** The maximum payload length that {@link #of} accepts, in bytes. */
     public static final int PAYLOAD_BYTES_MAX = 8192;
 
     private static final int PAYLOAD_TYPE_BYTES_MAX = 64;
@@ -25,21 +25,22 @@ public record SignedEnvelope(PublicKey key, Bytes payloadType, Bytes payload, By
     private static final int KEY_BYTES_MAX = PublicKey.DATA_BYTES_MAX + 8;
 
     /**
-     * Hashes of what has held lately, in no order. A peer's record comes again and again: by identify, from topics and
-     * rendezvous points, and to the application. No answer depends on what is here, and {@link Bytes} never change: threads need not agree on it.
+     * A cache with the hashes of recently verified envelopes. The same peer record arrives repeatedly through identify,
+     * topics and rendezvous points, and the application may verify it again. The array needs no synchronisation,
+     * because {@link Bytes} is immutable and a miss does not change any result.
      */
     private static final @Nullable Bytes[] HELD = new Bytes[1024];
 
-    /** Signs a payload. */
+    /** Signs a payload for the given domain, such as {@code libp2p-peer-record}. */
     public static SignedEnvelope seal(Identity identity, String domain, Bytes payloadType, Bytes payload) {
         byte[] signature = identity.sign(signed(domain, payloadType, payload));
         return new SignedEnvelope(PublicKey.ed25519(identity.publicKey()), payloadType, payload, Bytes.wrap(signature));
     }
 
     /**
-     * From the encoded message. The signature is not checked yet: see {@link #verify}.
+     * Decodes an envelope without checking its signature. Call {@link #verify} before trusting it.
      *
-     * @throws IllegalArgumentException when malformed, incomplete or too long
+     * @throws IllegalArgumentException if it is malformed, incomplete or too long
      */
     public static SignedEnvelope of(Bytes encoded) {
         ProtoReader in = ProtoReader.of(encoded);
@@ -62,7 +63,7 @@ public record SignedEnvelope(PublicKey key, Bytes payloadType, Bytes payload, By
         return new SignedEnvelope(PublicKey.of(key), payloadType, payload, signature);
     }
 
-    /** Whether the signature holds for this domain. */
+    /** Returns whether the signature is valid for the given domain. */
     public boolean verify(String domain) {
         byte[] signed = signed(domain, payloadType, payload);
         Bytes claim = Bytes.wrap(Hashes.sha256(
@@ -87,7 +88,7 @@ public record SignedEnvelope(PublicKey key, Bytes payloadType, Bytes payload, By
         return Bytes.concat(Bytes.wrap(Varint.encode(part.length())), part);
     }
 
-    /** The encoded message. */
+    /** Returns the protobuf encoding. */
     public Bytes encoded() {
         return new ProtoWriter()
                 .bytes(1, key.encoded())

@@ -6,12 +6,17 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Agrees on a key by a short secret that both sides know, so that somebody in between has one guess and is noticed (SPAKE2, the symmetric form of
- * python-spake2 on Ed25519, as magic-wormhole uses it). That the other side knew the secret shows only when it uses the key.
+ * One side of the SPAKE2 password-authenticated key exchange, in the symmetric form of python-spake2 on Ed25519 that
+ * magic-wormhole uses. Two parties derive a strong key from a short shared password. An active attacker gets one guess,
+ * and a wrong guess makes the exchange fail.
+ *
+ * <p>The exchange does not confirm the key: only a successful use of the key proves that the other side knew the
+ * password. Use each instance for one exchange. Instances are immutable and thread-safe.
  */
 public final class Spake2 {
+    /** The length of each side's message, in bytes. */
     public static final int MESSAGE_BYTES = 33;
-    /** How much randomness one side needs. */
+    /** The number of random bytes that each side needs. */
     public static final int RANDOM_BYTES = 64;
 
     private static final byte LETTER = 'S';
@@ -27,10 +32,11 @@ public final class Spake2 {
     private final byte[] message;
 
     /**
-     * One side of one agreement.
+     * Starts an exchange.
      *
-     * @param identity of the application: both sides have the same
-     * @param random {@link #RANDOM_BYTES} that nobody else knows and that are used for nothing else
+     * @param identity an application identifier, which must be the same on both sides
+     * @param random {@link #RANDOM_BYTES} secret random bytes that are used for nothing else
+     * @throws IllegalArgumentException if {@code random} has another length
      */
     public Spake2(byte[] password, byte[] identity, byte[] random) {
         if (random.length != RANDOM_BYTES) {
@@ -47,15 +53,16 @@ public final class Spake2 {
         System.arraycopy(point, 0, message, 1, point.length);
     }
 
-    /** What the other side has to get. */
+    /** Returns the message to send to the other side. */
     public byte[] message() {
         return message.clone();
     }
 
     /**
-     * The key, 32 bytes, which the other side has as well if it knows the secret.
+     * Derives the 32-byte key from the other side's message. Both sides get the same key if they used the same
+     * password.
      *
-     * @return null when {@code theirs} is no message of another side
+     * @return the key, or null if {@code theirs} is malformed or is a reflection of this side's message
      */
     public byte @Nullable [] key(byte[] theirs) {
         if (theirs.length != MESSAGE_BYTES || theirs[0] != LETTER || Arrays.equals(theirs, message)) {

@@ -4,17 +4,19 @@ import java.util.Arrays;
 import org.bouncycastle.math.ec.rfc7748.X25519Field;
 import org.jspecify.annotations.Nullable;
 
-/** X25519 (RFC 7748) over raw 32-byte keys, and the conversion of Ed25519 keys to it. */
+/**
+ * X25519 key agreement (RFC 7748) with raw 32-byte keys, and conversion from Ed25519 keys. All methods are thread-safe.
+ */
 public final class X25519 {
-    /** The length of a secret, a public key and a shared secret, in bytes. */
+    /** The length of a secret key, a public key and a shared secret, in bytes. */
     public static final int KEY_BYTES = 32;
 
     private X25519() {}
 
     /**
-     * The public key of {@code secret}, which need not be clamped.
+     * Returns the public key for {@code secret}, which does not need to be clamped.
      *
-     * @throws IllegalArgumentException when {@code secret} has not 32 bytes
+     * @throws IllegalArgumentException if {@code secret} is not 32 bytes long
      */
     public static byte[] publicKey(byte[] secret) {
         requireKey("secret", secret);
@@ -24,11 +26,11 @@ public final class X25519 {
     }
 
     /**
-     * Writes the secret shared by {@code secret} and {@code peerPublic} to {@code out32}.
+     * Computes the shared secret of {@code secret} and {@code peerPublic} and writes it to {@code out32}.
      *
-     * @return false when {@code peerPublic} is no usable key: not 32 bytes, or a point of small order, for which the
-     *     result is all zero whatever the secret (RFC 7748 §6.1)
-     * @throws IllegalArgumentException when {@code secret} or {@code out32} has not 32 bytes
+     * @return false if {@code peerPublic} is not 32 bytes long or has small order, which would make the result all
+     *     zeros (RFC 7748 §6.1)
+     * @throws IllegalArgumentException if {@code secret} or {@code out32} is not 32 bytes long
      */
     public static boolean agree(byte[] secret, byte[] peerPublic, byte[] out32) {
         requireKey("secret", secret);
@@ -42,10 +44,10 @@ public final class X25519 {
     }
 
     /**
-     * The X25519 public key of an Ed25519 one by the birational map u = (1 + y) / (1 − y) of RFC 7748 §4.1, as
+     * Converts an Ed25519 public key to X25519 with the birational map u = (1 + y) / (1 − y) of RFC 7748 §4.1, like
      * libsodium's {@code crypto_sign_ed25519_pk_to_curve25519}.
      *
-     * @return null when {@code edPublic} is not the canonical encoding of a point of prime order
+     * @return the X25519 key, or null if {@code edPublic} is not the canonical encoding of a point of prime order
      */
     public static byte @Nullable [] fromEd25519Public(byte[] edPublic) {
         if (edPublic.length != KEY_BYTES
@@ -71,10 +73,10 @@ public final class X25519 {
     }
 
     /**
-     * The X25519 secret of an Ed25519 seed: the clamped first half of its SHA-512, as libsodium's {@code
-     * crypto_sign_ed25519_sk_to_curve25519}.
+     * Converts an Ed25519 seed to an X25519 secret key, like libsodium's {@code crypto_sign_ed25519_sk_to_curve25519}.
+     * The result is the clamped first half of the seed's SHA-512 hash.
      *
-     * @throws IllegalArgumentException when {@code seed} has not 32 bytes
+     * @throws IllegalArgumentException if {@code seed} is not 32 bytes long
      */
     public static byte[] fromEd25519Seed(byte[] seed) {
         requireKey("Ed25519 seed", seed);
@@ -85,7 +87,7 @@ public final class X25519 {
 
     static void requireKey(String name, byte[] key) {
         if (key.length != KEY_BYTES) {
-            throw new IllegalArgumentException("the " + name + " has " + KEY_BYTES + " bytes, not " + key.length);
+            throw new IllegalArgumentException("the " + name + " must have " + KEY_BYTES + " bytes, not " + key.length);
         }
     }
 }

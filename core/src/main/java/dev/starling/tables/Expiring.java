@@ -2,20 +2,20 @@ package dev.starling.tables;
 
 import org.jspecify.annotations.Nullable;
 
-/** Something that ends at a moment; the base of what an {@link ExpiryHeap} keeps. */
+/** The base class for the elements of an {@link ExpiryHeap}. Each element has an expiry time. */
 public class Expiring {
     static final int IN_LINE = Integer.MAX_VALUE;
 
-    /** Ties between equal moments go to the lower number, so that the order is the same in every run. */
+    /** The tie-breaker for equal expiry times. The lower number goes first, which makes the order deterministic. */
     final long order;
 
-    /** When it ends, nanoseconds; changed through {@link ExpiryHeap#move} while it is in a heap. */
+    /** The expiry time in nanoseconds. While the element is in a heap, only {@link ExpiryHeap#move} changes it. */
     long expiresNs;
 
-    /** Its place in the heap's array, or {@link #IN_LINE}; −1 when it is in none. */
+    /** The index in the heap's array, {@link #IN_LINE} in its FIFO list, or −1 if the element is in no heap. */
     int place = -1;
 
-    /** Its neighbours in the heap's line. */
+    /** The neighbours in the heap's FIFO list. */
     @Nullable
     Expiring earlier;
 
@@ -23,26 +23,26 @@ public class Expiring {
     Expiring later;
 
     /**
-     * In no heap yet.
+     * Creates an element that is not yet in a heap.
      *
-     * @param order decides between equal moments
+     * @param order the tie-breaker for equal expiry times; lower values go first
      */
     protected Expiring(long expiresNs, long order) {
         this.expiresNs = expiresNs;
         this.order = order;
     }
 
-    /** When it ends, nanoseconds. */
+    /** Returns the expiry time in nanoseconds. */
     public final long expiresNs() {
         return expiresNs;
     }
 
-    /** Its number among those that end at the same moment. */
+    /** Returns the tie-breaker for equal expiry times. */
     public final long order() {
         return order;
     }
 
-    /** Whether a heap has it now. */
+    /** Returns whether this element is currently in a heap. */
     protected final boolean inHeap() {
         return place >= 0;
     }

@@ -6,13 +6,14 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map with a cap whose entries end at moments of their own: routes of queries, syncs, introductions, pings under way.
- * When it is full the entry that would end first makes room. Iteration goes in the order of insertion.
+ * A bounded map in which each entry has its own expiry time, for state such as query routes and pings in flight. When
+ * the map is full, it evicts the entry that expires first. Iteration follows insertion order.
  *
- * <p>An entry is over at its moment, whether or not it has been swept out by {@link #expire}.
+ * <p>An entry becomes invisible at its expiry time, even before {@link #expire} removes it. This class is not
+ * thread-safe.
  *
- * @param <K> keys with value equality; comparable ones keep lookups fast under chosen collisions
- * @param <V> values
+ * @param <K> the key type, with value equality; comparable keys withstand deliberately chosen hash collisions
+ * @param <V> the value type
  */
 public final class ExpiringMap<K, V> {
     private static final class Slot<K, V> extends Expiring {
@@ -27,10 +28,10 @@ public final class ExpiringMap<K, V> {
     }
 
     /**
-     * An entry that has left the map.
+     * An entry that was evicted or has expired.
      *
-     * @param <K> as the map's
-     * @param <V> as the map's
+     * @param <K> the key type
+     * @param <V> the value type
      */
     public record Left<K, V>(K key, V value) {}
 
@@ -39,7 +40,11 @@ public final class ExpiringMap<K, V> {
     private final ExpiryHeap<Slot<K, V>> expiry = new ExpiryHeap<>();
     private long order;
 
-    /** @param capacity the most entries, at least 1 */
+    /**
+     * Creates an empty map.
+     *
+     * @param capacity the maximum number of entries, at least 1
+     */
     public ExpiringMap(int capacity) {
         if (capacity < 1) {
             throw new IllegalArgumentException("a map holds at least one entry, not " + capacity);
@@ -47,7 +52,7 @@ public final class ExpiringMap<K, V> {
         this.capacity = capacity;
     }
 
-    /** The value, or null when there is none or its time is over. */
+    /** Returns the value for a key, or null if the key is absent or has expired. */
     @Nullable
     public V get(K key, long nowNs) {
         Slot<K, V> slot = slots.get(key);
@@ -60,9 +65,9 @@ public final class ExpiringMap<K, V> {
     }
 
     /**
-     * Sets value and end of a key; one that is there keeps its place in the order.
+     * Sets the value and expiry time of a key. An existing key retains its position in the iteration order.
      *
-     * @return the entry that had to make room; null when there was room
+     * @return the entry that was evicted to make room, or null if the map was not full
      */
     @Nullable
     public Left<K, V> put(K key, V value, long untilNs) {
@@ -82,7 +87,9 @@ public final class ExpiringMap<K, V> {
         return evicted == null ? null : new Left<>(evicted.key, evicted.value);
     }
 
-    /** Puts off the end of a key that is there; never brings it forward. False when it is not there or over. */
+    /**
+     * Postpones the expiry of a key, but never brings it forward. Returns false if the key is absent or has expired.
+     */
     public boolean extend(K key, long untilNs, long nowNs) {
         Slot<K, V> slot = slots.get(key);
         if (slot == null || slot.expiresNs <= nowNs) {
@@ -94,7 +101,7 @@ public final class ExpiringMap<K, V> {
         return true;
     }
 
-    /** Takes an entry out; null when there is none, or its time was over at {@code nowNs}. */
+    /** Removes a key and returns its value, or null if the key was absent or had expired at {@code nowNs}. */
     @Nullable
     public V remove(K key, long nowNs) {
         Slot<K, V> slot = slots.get(key);
@@ -106,7 +113,7 @@ public final class ExpiringMap<K, V> {
         return slot.expiresNs <= nowNs ? null : slot.value;
     }
 
-    /** Sweeps out what is over; the earliest first. */
+    /** Removes the expired entries and returns them, earliest first. */
     public List<Left<K, V>> expire(long nowNs) {
         if (expiry.nextNs() > nowNs) {
             return List.of();
@@ -120,12 +127,15 @@ public final class ExpiringMap<K, V> {
         return over;
     }
 
-    /** When the next entry is over, or {@link dev.starling.core.Env#NEVER}; may lie in the past until it is swept out. */
+    /**
+     * Returns the earliest expiry time, or {@link dev.starling.core.Env#NEVER}. It may be in the past until
+     * {@link #expire} is called.
+     */
     public long nextExpiryNs() {
         return expiry.nextNs();
     }
 
-    /** Visits what is not over, in the order of insertion. The visitor does not change the map. */
+    /** Visits the unexpired entries in insertion order. The visitor must not modify the map. */
     public void forEach(long nowNs, BiConsumer<? super K, ? super V> visitor) {
         for (Slot<K, V> slot : slots.values()) {
             if (slot.expiresNs > nowNs) {
@@ -134,7 +144,7 @@ public final class ExpiringMap<K, V> {
         }
     }
 
-    /** Entries kept, among them such as are over but not yet swept out. */
+    /** Returns the number of entries, including expired ones that have not been removed yet. */
     public int size() {
         return slots.size();
     }

@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What ends first stands first: a binary heap that knows the place of each of its elements, so that one that goes early
- * is removed in logarithmic time and leaves nothing behind. Most tables give all their entries the same life, so elements that come in the order of their ends stand in a
- * line beside it, where nothing costs more than a few steps.
+ * A priority queue ordered by expiry time. It is a binary heap whose elements store their own index, so any element can
+ * be removed in logarithmic time. Most tables give all entries the same lifetime, so elements that arrive in expiry
+ * order go into a FIFO list instead, where all operations take constant time. This class is not thread-safe.
  *
- * @param <T> the elements; each is in at most one heap
+ * @param <T> the element type; each element can be in at most one heap
  */
 public final class ExpiryHeap<T extends Expiring> {
     private static final int SLACK = 4;
@@ -20,22 +20,22 @@ public final class ExpiryHeap<T extends Expiring> {
     private @Nullable Expiring back;
     private int inLine;
 
-    /** An empty one. */
+    /** Creates an empty heap. */
     public ExpiryHeap() {}
 
     public int size() {
         return heap.size() + inLine;
     }
 
-    /** The element that ends first; null when there is none. */
+    /** Returns the element that expires first, or null if the heap is empty. */
     @Nullable
-    @SuppressWarnings("unchecked") // only elements get into the line
+    @SuppressWarnings("unchecked") // The FIFO list contains only elements of type T.
     public T first() {
         T top = heap.isEmpty() ? null : heap.getFirst();
         return top == null || (front != null && before(front, top)) ? (T) front : top;
     }
 
-    /** When the first element ends, or {@link Env#NEVER}. */
+    /** Returns the earliest expiry time, or {@link Env#NEVER} if the heap is empty. */
     public long nextNs() {
         T first = first();
         return first == null ? Env.NEVER : first.expiresNs;
@@ -83,13 +83,13 @@ public final class ExpiryHeap<T extends Expiring> {
         inLine--;
     }
 
-    /** Adds an element that is to end at another moment than before. */
+    /** Sets the expiry time of an element and adds it. */
     public void add(T element, long expiresNs) {
         element.expiresNs = expiresNs;
         add(element);
     }
 
-    /** Takes out an element that is in this heap. */
+    /** Removes an element, which must be in this heap. */
     public void remove(T element) {
         int place = element.place;
         if (place == Expiring.IN_LINE) {
@@ -103,7 +103,7 @@ public final class ExpiryHeap<T extends Expiring> {
         }
     }
 
-    /** Gives an element of this heap another moment. */
+    /** Changes the expiry time of an element that is in this heap. */
     public void move(T element, long expiresNs) {
         remove(element);
         add(element, expiresNs);
@@ -119,7 +119,7 @@ public final class ExpiryHeap<T extends Expiring> {
         }
     }
 
-    /** Gives back the room of what has left. */
+    /** Releases unused capacity. */
     void shrink() {
         if (most > SLACK * heap.size()) {
             heap.trimToSize();

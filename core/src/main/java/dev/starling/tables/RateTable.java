@@ -1,18 +1,18 @@
 package dev.starling.tables;
 
 /**
- * A {@link TokenBucket} for each key, all of the same rate, in a table that is itself capped (attack notes, rates). When
- * it is full, a key whose bucket is full again goes first, since forgetting it changes nothing; if there is none, the
- * one that has not asked for longest.
+ * A per-key rate limiter: a bounded table with one {@link TokenBucket} for each key, all with the same rate. When the
+ * table is full, it first evicts a key whose bucket has refilled, because forgetting that key changes nothing.
+ * Otherwise it evicts the least recently used key. This class is not thread-safe.
  *
- * @param <K> keys with value equality; comparable ones keep lookups fast under chosen collisions
+ * @param <K> the key type, with value equality; comparable keys withstand deliberately chosen hash collisions
  */
 public final class RateTable<K> {
     private static final long SECOND = 1_000_000_000L;
-    /** A key whose bucket has been full for so long is forgotten when the next one comes. */
+    /** A key whose bucket has been full for this long is removed when a new key is added. */
     private static final long IDLE_NS = 30 * SECOND;
 
-    /** Ends when its bucket is full again. */
+    /** The bucket of one key. Its expiry time is the time at which the bucket has refilled. */
     private static final class Slot<K> extends Expiring {
         final K key;
         final TokenBucket bucket;
@@ -28,19 +28,19 @@ public final class RateTable<K> {
     private final long periodNs;
     private final long burst;
     private final int capacity;
-    /** The one that has not asked for longest stands first. */
+    /** The least recently used key comes first. */
     private final ShrinkingMap<K, Slot<K>> slots = new ShrinkingMap<>(/* byUse= */ true);
 
     private final ExpiryHeap<Slot<K>> full = new ExpiryHeap<>();
     private long order;
 
     /**
-     * An empty table. A rate that no bucket can have is refused here, not at the first key.
+     * Creates an empty table. The rate is validated here, not when the first key is added.
      *
-     * @param tokens how many flow into each bucket in a period
-     * @param periodNs the period, nanoseconds
-     * @param burst the most that a bucket holds
-     * @param capacity the most keys, at least 1
+     * @param tokens the number of tokens added to each bucket per period
+     * @param periodNs the period in nanoseconds
+     * @param burst the capacity of a bucket
+     * @param capacity the maximum number of keys, at least 1
      */
     public RateTable(long tokens, long periodNs, long burst, int capacity) {
         TokenBucket.requireRate(tokens, periodNs, burst);
@@ -53,12 +53,12 @@ public final class RateTable<K> {
         this.capacity = capacity;
     }
 
-    /** A table of so many tokens a second for each key. */
+    /** Returns a table that adds {@code tokens} per second to each key's bucket. */
     public static <K> RateTable<K> perSecond(long tokens, long burst, int capacity) {
         return new RateTable<>(tokens, SECOND, burst, capacity);
     }
 
-    /** Takes so many tokens of this key if they are there now; otherwise none. */
+    /** Takes {@code count} tokens from the key's bucket and returns true, or takes nothing if it has too few. */
     public boolean take(K key, long count, long nowNs) {
         Slot<K> slot = slots.get(key);
         if (slot == null) {
@@ -87,7 +87,7 @@ public final class RateTable<K> {
         return slot;
     }
 
-    /** Two go for one that comes, so that a table is no larger than what uses it. */
+    /** Removes up to two idle keys for each new key, so that the table shrinks when the load drops. */
     private void forgetIdle(long nowNs) {
         for (int i = 0; i < 2; i++) {
             Slot<K> longest = full.first();
@@ -99,7 +99,7 @@ public final class RateTable<K> {
         }
     }
 
-    /** Gives back the memory of keys whose buckets are full again; no answer changes by that. */
+    /** Removes the keys whose buckets have refilled. This frees memory and does not change any result. */
     public void expire(long nowNs) {
         if (full.nextNs() > nowNs) {
             return;
@@ -112,19 +112,22 @@ public final class RateTable<K> {
         full.shrink();
     }
 
-    /** Whether this key has so many tokens now; it is not remembered for being asked about. */
+    /** Returns whether the key's bucket has {@code count} tokens. An unknown key is not added to the table. */
     public boolean has(K key, long count, long nowNs) {
         Slot<K> slot = slots.get(key);
         return slot == null ? count <= burst : slot.bucket.has(count, nowNs);
     }
 
-    /** From when on this key has so many tokens if it takes none before; may lie in the past, 0 for a new key. */
+    /**
+     * Returns the earliest time at which the key's bucket has {@code count} tokens, if no tokens are taken until then.
+     * The time may be in the past, and is 0 for an unknown key.
+     */
     public long nextNs(K key, long count) {
         Slot<K> slot = slots.get(key);
         return slot == null ? 0 : slot.bucket.nextNs(count);
     }
 
-    /** Its bucket is full again. */
+    /** Removes a key, which resets its bucket to full. */
     public void forget(K key) {
         Slot<K> slot = slots.remove(key);
         if (slot != null) {
@@ -132,7 +135,7 @@ public final class RateTable<K> {
         }
     }
 
-    /** Keys remembered. */
+    /** Returns the number of keys in the table. */
     public int size() {
         return slots.size();
     }

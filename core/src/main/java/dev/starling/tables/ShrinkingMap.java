@@ -10,12 +10,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map in the order of insertion, or of use, that takes little memory and gives it back: the JDK's have an object for each entry, and keep the room of
- * their fullest moment for ever. A peer has dozens of tables that are full while it joins and nearly empty from then on, and a simulation has many
- * peers. Few entries stand in a row; many in a map of the JDK's, which withstands chosen collisions.
+ * A compact map, in insertion or access order, that releases memory when it empties. The JDK's maps allocate an object
+ * per entry and never shrink. A peer has dozens of tables that are full while it joins and nearly empty afterwards, and
+ * a simulation has many peers.
  *
- * @param <K> keys with value equality
- * @param <V> values
+ * <p>A small map stores its entries in flat arrays. A large one delegates to a JDK map, which withstands deliberately
+ * chosen hash collisions. This class is not thread-safe.
+ *
+ * @param <K> the key type, with value equality
+ * @param <V> the value type
  */
 public final class ShrinkingMap<K, V> {
     private static final int ROW_MAX = 48;
@@ -25,16 +28,21 @@ public final class ShrinkingMap<K, V> {
 
     private final boolean byUse;
     private int[] hashes = NO_HASHES;
-    /** Key and value for each hash. */
+    /** The key and the value for each element of {@code hashes}. */
     private @Nullable Object[] pairs = NO_PAIRS;
 
     private int inRow;
-    /** Has all entries, unless it is null. */
+    /** If not null, this map holds all entries and the arrays are unused. */
     private @Nullable Map<K, V> map;
 
     private int most;
 
-    /** @param byUse whether a key that is looked up or set goes to the end */
+    /**
+     * Creates an empty map.
+     *
+     * @param byUse true for access order, in which a key moves to the end when it is read or written; false for
+     *     insertion order
+     */
     public ShrinkingMap(boolean byUse) {
         this.byUse = byUse;
     }
@@ -49,17 +57,17 @@ public final class ShrinkingMap<K, V> {
         return -1;
     }
 
-    @SuppressWarnings("unchecked") // only keys are put there
+    @SuppressWarnings("unchecked") // Even indexes hold only keys.
     private K keyAt(int place) {
         return (K) Objects.requireNonNull(pairs[2 * place]);
     }
 
-    @SuppressWarnings("unchecked") // only values are put there
+    @SuppressWarnings("unchecked") // Odd indexes hold only values.
     private V valueAt(int place) {
         return (V) Objects.requireNonNull(pairs[2 * place + 1]);
     }
 
-    /** Null where there is none. */
+    /** Returns the value for a key, or null if the key is absent. */
     public @Nullable V get(K key) {
         if (map != null) {
             return map.get(key);
@@ -68,7 +76,7 @@ public final class ShrinkingMap<K, V> {
         return place < 0 ? null : valueAt(use(place));
     }
 
-    /** Returns where the entry is afterwards. */
+    /** Records an access and returns the entry's new index. */
     private int use(int place) {
         if (!byUse || place == inRow - 1) {
             return place;
@@ -79,12 +87,12 @@ public final class ShrinkingMap<K, V> {
         return inRow - 1;
     }
 
-    /** This is no use of the key. */
+    /** Returns whether the key is present. This does not count as an access. */
     public boolean containsKey(K key) {
         return map != null ? map.containsKey(key) : placeOf(key) >= 0;
     }
 
-    /** Sets the value; in the order of insertion a key that is there keeps its place. */
+    /** Sets the value for a key. In insertion order, an existing key retains its position. */
     public void put(K key, V value) {
         int place = placeOf(key);
         if (place >= 0) {
@@ -133,7 +141,7 @@ public final class ShrinkingMap<K, V> {
         return value;
     }
 
-    /** Returns the value that it had, or null. */
+    /** Removes a key and returns its value, or null if the key was absent. */
     public @Nullable V remove(K key) {
         if (map != null) {
             return map.remove(key);
@@ -142,7 +150,7 @@ public final class ShrinkingMap<K, V> {
         return place < 0 ? null : takeOut(place);
     }
 
-    /** Gives back the room of what has left; the removals since the last copy pay for the next. */
+    /** Releases unused capacity. The cost of copying is amortised over the removals since the last copy. */
     public void shrink() {
         Map<K, V> large = map;
         if (size() == 0) {
@@ -155,7 +163,7 @@ public final class ShrinkingMap<K, V> {
         }
     }
 
-    /** In their order; holds until the next change. */
+    /** Returns the values in the map's order. The view is valid until the next modification. */
     public Collection<V> values() {
         if (map != null) {
             return Collections.unmodifiableCollection(map.values());
@@ -173,12 +181,12 @@ public final class ShrinkingMap<K, V> {
         };
     }
 
-    /** How many entries there are. */
+    /** Returns the number of entries. */
     public int size() {
         return map == null ? inRow : map.size();
     }
 
-    /** Leaves no entry, and no room. */
+    /** Removes all entries and releases their memory. */
     public void clear() {
         hashes = NO_HASHES;
         pairs = NO_PAIRS;

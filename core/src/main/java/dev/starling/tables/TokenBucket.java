@@ -3,9 +3,9 @@ package dev.starling.tables;
 import dev.starling.core.Env;
 
 /**
- * A rate with a burst (attack notes, rates): tokens flow in evenly up to a most, and whoever wants to do something takes
- * one. Exact: it counts in fractions of a token that fill in whole nanoseconds, so nothing is lost to rounding. A clock
- * that steps back gives nothing, and takes nothing.
+ * A token bucket rate limiter. Tokens are added at a constant rate, up to the burst size. The bucket counts in
+ * fractions of a token that accumulate in whole nanoseconds, so there are no rounding errors. A clock that steps
+ * backwards neither adds nor removes tokens. This class is not thread-safe.
  */
 public final class TokenBucket {
     private static final long SECOND = 1_000_000_000L;
@@ -13,17 +13,17 @@ public final class TokenBucket {
     private final long tokens;
     private final long periodNs;
     private final long burst;
-    /** Tokens times {@link #periodNs}. */
+    /** The number of tokens multiplied by {@link #periodNs}. */
     private long level;
 
     private long lastNs;
 
     /**
-     * A full bucket.
+     * Creates a full bucket.
      *
-     * @param tokens how many flow in each period, at least 1
-     * @param periodNs the period, nanoseconds
-     * @param burst the most that it holds
+     * @param tokens the number of tokens added per period, at least 1
+     * @param periodNs the period in nanoseconds
+     * @param burst the capacity of the bucket
      */
     public TokenBucket(long tokens, long periodNs, long burst) {
         requireRate(tokens, periodNs, burst);
@@ -34,9 +34,9 @@ public final class TokenBucket {
     }
 
     /**
-     * Refuses what no bucket can count.
+     * Validates the parameters of a bucket.
      *
-     * @throws IllegalArgumentException when a number is not positive, or burst and period are too large together
+     * @throws IllegalArgumentException if a parameter is not positive, or {@code burst * periodNs} overflows
      */
     public static void requireRate(long tokens, long periodNs, long burst) {
         if (tokens < 1 || periodNs < 1 || burst < 1 || burst > Long.MAX_VALUE / periodNs) {
@@ -45,18 +45,18 @@ public final class TokenBucket {
         }
     }
 
-    /** A full bucket of so many tokens a second. */
+    /** Returns a full bucket that adds {@code tokens} per second. */
     public static TokenBucket perSecond(long tokens, long burst) {
         return new TokenBucket(tokens, SECOND, burst);
     }
 
-    /** Whether so many tokens are there now. */
+    /** Returns whether the bucket has {@code count} tokens. */
     public boolean has(long count, long nowNs) {
         fill(nowNs);
         return count <= burst && count * periodNs <= level;
     }
 
-    /** Takes so many tokens if they are there now; otherwise none. */
+    /** Takes {@code count} tokens and returns true, or takes nothing if the bucket has too few. */
     public boolean take(long count, long nowNs) {
         if (!has(count, nowNs)) {
             return false;
@@ -66,14 +66,14 @@ public final class TokenBucket {
     }
 
     /**
-     * From when on so many tokens are there if none is taken before; may lie in the past. {@link Env#NEVER} for more
-     * than the burst.
+     * Returns the earliest time at which the bucket has {@code count} tokens, if no tokens are taken until then. The
+     * time may be in the past. It is {@link Env#NEVER} if {@code count} exceeds the burst size.
      */
     public long nextNs(long count) {
         return count > burst ? Env.NEVER : reaches(count * periodNs);
     }
 
-    /** From when on it is full if none is taken before; may lie in the past. */
+    /** Returns the time at which the bucket is full, if no tokens are taken until then. The time may be in the past. */
     public long fullNs() {
         return reaches(burst * periodNs);
     }
@@ -92,7 +92,7 @@ public final class TokenBucket {
         }
         long elapsed = nowNs - lastNs;
         long missing = burst * periodNs - level;
-        // Comparing first keeps the product below what is missing, far from overflow after any pause.
+        // Comparing first bounds the product by the missing amount, so it cannot overflow after a long idle period.
         level = elapsed >= Math.ceilDiv(missing, tokens) ? level + missing : level + elapsed * tokens;
         lastNs = nowNs;
     }

@@ -1,6 +1,6 @@
 /**
- * What every protocol needs that strangers talk to: rates with a burst, for one or for each of many, and maps whose entries end. All
- * of them have a cap, and none a clock.
+ * Provides bounded data structures for protocols that handle untrusted input: token buckets, per-key rate limiters and
+ * maps with expiring entries. They read no clock, so the caller passes in the current time. They are not thread-safe.
  */
 @NullMarked
 package dev.starling.tables;

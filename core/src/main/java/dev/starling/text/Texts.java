@@ -8,8 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /**
- * Whole texts as editors and shells save them: UTF-8 with or without a byte-order mark, and UTF-16 with one, which Notepad
- * and PowerShell write. What is in any other encoding is refused: replaced characters would make two texts one.
+ * Decodes text files as editors and shells save them: UTF-8 with or without a byte-order mark, and UTF-16 with a
+ * byte-order mark, which Notepad and PowerShell write. Other encodings are rejected, because replacement characters
+ * could make two different texts equal.
  */
 public final class Texts {
     private static final int MARK = '\ufeff';
@@ -17,9 +18,10 @@ public final class Texts {
     private Texts() {}
 
     /**
-     * The text of these bytes, without its mark.
+     * Decodes the bytes and removes the byte-order mark.
      *
-     * @throws IllegalArgumentException that says which byte does not fit, and what to do; it does not quote the text
+     * @throws IllegalArgumentException if the encoding is not supported; the message identifies the invalid byte and
+     *     suggests a fix, but does not quote the text
      */
     public static String decode(byte[] bytes) {
         boolean little = starts(bytes, 0xff, 0xfe);
@@ -58,7 +60,7 @@ public final class Texts {
         return out.flip().toString();
     }
 
-    /** Without the blanks, line ends and byte-order marks around it, which come along when text is copied. */
+    /** Removes leading and trailing spaces, line breaks and byte-order marks, which copied text often has. */
     public static String stripped(String text) {
         int from = 0;
         int to = text.length();
@@ -81,7 +83,7 @@ public final class Texts {
     }
 
     private static boolean isAround(char c) {
-        // No-break blanks and those without width are no white space to Java.
+        // Character.isWhitespace excludes non-breaking and zero-width spaces.
         return Character.isWhitespace(c) || Character.isSpaceChar(c) || c == MARK || c == '\u200b';
     }
 }

@@ -1,6 +1,7 @@
 /**
- * What people type and save: times, sizes, shares and whole texts. One reader for each, so that a form that one command takes
- * is taken by all, by scenario files and by the page. Every refusal says which value it is about and what would be right.
+ * Parses human-written durations, sizes, fractions and text files. There is one parser for each, so all commands,
+ * scenario files and web pages accept the same forms. Every error message names the invalid value and shows a valid
+ * form.
  */
 @NullMarked
 package dev.starling.text;

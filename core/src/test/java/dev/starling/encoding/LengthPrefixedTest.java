@@ -48,7 +48,7 @@ final class LengthPrefixedTest {
     @Test
     void lengths_beyond_the_limit_and_such_as_are_none_are_refused() {
         assertThatThrownBy(() -> new LengthPrefixed(127).read(ByteBuffer.wrap(new byte[] {(byte) 0x80, 1})))
-                .hasMessageContaining("128 bytes; at most 127");
+                .hasMessageContaining("128 bytes exceeds the limit of 127");
         assertThatThrownBy(() -> new LengthPrefixed(127).read(ByteBuffer.wrap(new byte[] {(byte) 0x80, 0})))
                 .hasMessageContaining("minimal form");
     }

@@ -118,7 +118,7 @@ final class MultiaddrTest {
         "a503221221c05877cbae039d70a5e600ea02c6f9f2942439285c9e344e26f8d280c850fad6, cut off",
         "a503041202abcd, sha2-256",
         "a5030411020000, sha1",
-        "bc03000000000000000000000000, port is not 0",
+        "bc03000000000000000000000000, port must not be 0",
         "be030100, 386",
         "bf030100, 32 bytes",
         "e10300, empty",

@@ -82,7 +82,7 @@ class ProtoTest {
                 .withMessageContaining("18446744073709551615");
         ProtoReader large = hex("0a03010203");
         large.next();
-        assertThatIllegalArgumentException().isThrownBy(() -> large.bytes(2)).withMessageContaining("at most 2");
+        assertThatIllegalArgumentException().isThrownBy(() -> large.bytes(2)).withMessageContaining("the limit of 2");
     }
 
     @Test

@@ -115,8 +115,8 @@ final class KeyFormatTest {
         byte[] der = Base64.getMimeDecoder().decode(RFC_8410.lines().toList().get(1));
         assertThat(KeyFormat.decode(der)).isEqualTo(decode(RFC_8410));
         der[der.length - 35] ^= 1;
-        refused(der, "damaged, or of another kind");
-        refused(Bytes.fromHex("3014020100300806032a864886f70d0405aabbccddee").toArray(), "another than Ed25519");
+        refused(der, "damaged, or not an Ed25519 key");
+        refused(Bytes.fromHex("3014020100300806032a864886f70d0405aabbccddee").toArray(), "algorithm is not Ed25519");
     }
 
     @Test
@@ -140,13 +140,13 @@ final class KeyFormatTest {
     void the_form_of_old_repeats_the_public_key_which_must_be_the_same() {
         String old = "08011260" + SEED + PUBLIC + PUBLIC;
         assertThat(decode(old)).isEqualTo(IDENTITY);
-        refused("08011260" + SEED + PUBLIC + SEED, "does not fit");
+        refused("08011260" + SEED + PUBLIC + SEED, "does not match");
     }
 
     @Test
     void a_public_key_that_does_not_fit_the_secret_is_refused() {
-        refused("08011240" + SEED + SEED, "does not fit");
-        refused("secret " + SEED + "\npublic " + SEED + "\n", "does not fit");
+        refused("08011240" + SEED + SEED, "does not match");
+        refused("secret " + SEED + "\npublic " + SEED + "\n", "does not match");
         byte[] der = Base64.getMimeDecoder()
                 .decode(RFC_8410_PUBLIC
                         .lines()
@@ -156,7 +156,7 @@ final class KeyFormatTest {
         refused(
                 "-----BEGIN PRIVATE KEY-----\n" + Base64.getEncoder().encodeToString(der)
                         + "\n-----END PRIVATE KEY-----\n",
-                "does not fit");
+                "does not match");
     }
 
     @Test
@@ -166,7 +166,7 @@ final class KeyFormatTest {
         refused("08031240" + SEED + PUBLIC, "type is ecdsa");
         refused(Bytes.fromHex("08641240" + SEED + PUBLIC).toArray(), "unknown (100)");
         // The algorithm is X25519.
-        refused(RFC_8410.replace("MC4CAQAwBQYDK2VwBCIEI", "MC4CAQAwBQYDK2VuBCIEI"), "another than Ed25519");
+        refused(RFC_8410.replace("MC4CAQAwBQYDK2VwBCIEI", "MC4CAQAwBQYDK2VuBCIEI"), "algorithm is not Ed25519");
         refused("-----BEGIN RSA PRIVATE KEY-----\nAAAA\n-----END RSA PRIVATE KEY-----", "RSA PRIVATE KEY");
         refused("-----BEGIN OPENSSH PRIVATE KEY-----\nAAAA\n-----END OPENSSH PRIVATE KEY-----", "OPENSSH");
         refused("-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----", "decrypt it first");
@@ -182,7 +182,7 @@ final class KeyFormatTest {
         refused(
                 "-----BEGIN PRIVATE KEY-----\n" + Base64.getEncoder().encodeToString(rsa)
                         + "\n-----END PRIVATE KEY-----",
-                "another than Ed25519");
+                "algorithm is not Ed25519");
         refused("-----BEGIN PUBLIC KEY-----\nAAAA\n-----END PUBLIC KEY-----", "public key only");
     }
 

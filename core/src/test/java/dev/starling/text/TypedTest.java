@@ -69,16 +69,16 @@ class TypedTest {
     @Test
     void one_time_is_a_range_and_three_are_none() {
         assertThat(Times.parseRange("1m30s")).containsExactly(Duration.ofSeconds(90));
-        assertThatThrownBy(() -> Times.parseRange("1s 2s 3s")).hasMessageContaining("or two with the least first");
-        assertThatThrownBy(() -> Times.parseRange("2s 1s")).hasMessageContaining("or two with the least first");
-        assertThatThrownBy(() -> Times.parseRange("20 120ms")).hasMessageContaining("is no time");
-        assertThatThrownBy(() -> Times.parseRange("")).hasMessageContaining("is no time");
+        assertThatThrownBy(() -> Times.parseRange("1s 2s 3s")).hasMessageContaining("or a minimum and a maximum");
+        assertThatThrownBy(() -> Times.parseRange("2s 1s")).hasMessageContaining("or a minimum and a maximum");
+        assertThatThrownBy(() -> Times.parseRange("20 120ms")).hasMessageContaining("is not a valid duration");
+        assertThatThrownBy(() -> Times.parseRange("")).hasMessageContaining("is not a valid duration");
     }
 
     @Test
     void a_comma_may_be_either_and_is_not_guessed() {
         assertThatThrownBy(() -> Times.parse("1,5s")).hasMessageContaining("write a decimal point, as in 1.5");
-        assertThatThrownBy(() -> Sizes.parse("1,500")).hasMessageContaining("nothing between thousands");
+        assertThatThrownBy(() -> Sizes.parse("1,500")).hasMessageContaining("no thousands separator");
     }
 
     @Seeds(100)
@@ -104,9 +104,9 @@ class TypedTest {
 
     @Test
     void a_part_of_a_byte_was_meant_as_thousands() {
-        assertThatThrownBy(() -> Sizes.parse("1.000")).hasMessageContaining("part of a byte");
+        assertThatThrownBy(() -> Sizes.parse("1.000")).hasMessageContaining("not a whole number of bytes");
         assertThatThrownBy(() -> Sizes.parse("9999TiB")).hasMessageContaining("2^50");
-        assertThatThrownBy(() -> Sizes.parse("5 apples")).hasMessageContaining("is no size");
+        assertThatThrownBy(() -> Sizes.parse("5 apples")).hasMessageContaining("is not a valid size");
     }
 
     @ParameterizedTest
@@ -119,6 +119,6 @@ class TypedTest {
     void nothing_is_more_than_the_whole() {
         assertThatThrownBy(() -> Shares.parse("5")).hasMessageContaining("between 0 and 1");
         assertThatThrownBy(() -> Shares.parse("101%")).hasMessageContaining("between 0 and 1");
-        assertThatThrownBy(() -> Shares.parse("5s")).hasMessageContaining("is no share");
+        assertThatThrownBy(() -> Shares.parse("5s")).hasMessageContaining("is not a valid fraction");
     }
 }

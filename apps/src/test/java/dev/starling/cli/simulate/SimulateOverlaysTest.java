@@ -98,7 +98,7 @@ class SimulateOverlaysTest {
             --fail 1 | fail is a share
             --rounds 0 | rounds go from 1
             --contacts 5000 | contacts are from 0
-            --loss 2 | a share lies between 0 and 1
+            --loss 2 | a fraction must be between 0 and 1
             --ttl 3 | --ttl is no option of membership
             """)
     void a_knob_that_means_nothing_is_refused_with_the_reason(String options, String reason) {

@@ -154,7 +154,7 @@ class CheckersTest {
     @ParameterizedTest
     @CsvSource({
         "speed,1,there is no check",
-        "coverage,2,a share lies between 0 and 1",
+        "coverage,2,a fraction must be between 0 and 1",
         "once-only,false,only true makes sense",
         "delivered-within,5,has no unit",
         "parts,many,a number was expected"

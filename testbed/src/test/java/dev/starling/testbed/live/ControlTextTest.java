@@ -63,11 +63,11 @@ class ControlTextTest {
                     kill -1 ~ "kill -1" wants the number of a peer
                     kill 1234567 ~ wants the number of a peer
                     add 3 ~ nothing goes after add
-                    loss 2 ~ a share lies between 0 and 1
-                    loss much ~ "much" is no share
+                    loss 2 ~ a fraction must be between 0 and 1
+                    loss much ~ "much" is not a valid fraction
                     latency ~ wants a time, or a least and a most
                     latency 20 ~ has no unit; write e.g. 20s
-                    latency 20ms 10ms ~ one time was expected, or two with the least first
+                    latency 20ms 10ms ~ expected one duration, or a minimum and a maximum
                     partition 0-3 | 3 ~ peer 3 is in two parts
                     partition 3-0 ~ a range of peers goes upwards
                     partition all ~ a part of a partition lists peers

@@ -76,7 +76,7 @@ class ScenarioFileTest {
                     '{name: x, seed: 18446744073709551615}' ~ the key "seed" wants a whole number up to 2^63 - 1
                     '{name: x, links: [{loss: 0.5}]}' ~ the key "links" wants names with values, such as {loss: 0.05}
                     '{name: x, links: {nat: symmetric}}' ~ the key "links.nat" wants none, wild-2026, srp-30
-                    '{name: x, links: {latency: 120ms 20ms}}' ~ two with the least first, such as 20ms 120ms, not "120ms 20ms"
+                    '{name: x, links: {latency: 120ms 20ms}}' ~ a minimum and a maximum such as 20ms 120ms, not "120ms 20ms"
                     '{name: x, links: {kbit-per-second: -5}}' ~ the key "links.kbit-per-second" wants 1 to
                     '{name: x, event: kill 0}' ~ the key "event" wants a list, such as "- {at: 1s, do: kill 0}"
                     '{name: x, event: [kill 0]}' ~ an event is such as {at: 1s, do: kill 0}, not "kill 0"
