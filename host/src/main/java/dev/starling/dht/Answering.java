@@ -21,18 +21,18 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Serves other members; joins the host and leaves it again as strangers reach it or not. */
+/** Serves the DHT requests of other nodes. It is registered with the host only while this node is in server mode. */
 final class Answering implements HostProtocol {
     private final ProtocolHost host;
     private final List<String> protocols;
     private final Consumer<KadInput> machine;
     private final Said said;
-    /** Streams whose question is being answered. On the home loop. */
+    /** The streams whose requests await a response, by token. Accessed on the host's event loop. */
     private final Map<Long, Served> waiting = new HashMap<>();
 
     private long next;
 
-    /** @param machine on the home loop */
+    /** @param machine receives the requests, on the host's event loop */
     Answering(ProtocolHost host, List<String> protocols, Consumer<KadInput> machine, Said said) {
         this.host = host;
         this.protocols = protocols;
@@ -48,7 +48,7 @@ final class Answering implements HostProtocol {
         return services;
     }
 
-    /** On the home loop. */
+    /** Sends a response. Runs on the host's event loop. */
     void answer(long token, KadMessage answer) {
         Served served = waiting.remove(token);
         if (served != null) {
@@ -56,7 +56,9 @@ final class Answering implements HostProtocol {
         }
     }
 
-    /** On the home loop. */
+    /**
+     * Completes a request without a response, and resets its stream if it was refused. Runs on the host's event loop.
+     */
     void noAnswer(long token, boolean refused) {
         Served served = waiting.remove(token);
         if (served != null) {
@@ -64,7 +66,7 @@ final class Answering implements HostProtocol {
         }
     }
 
-    /** One stream, on which one question may follow another. On the connection's loop. */
+    /** One inbound stream, which may carry several requests in sequence. Runs on the connection's event loop. */
     private final class Served implements StreamUse.Result<Optional<KadMessage>> {
         private final HostConnection connection;
         private @Nullable OpenedStream stream;
@@ -96,7 +98,10 @@ final class Answering implements HostProtocol {
             host.home().execute(() -> named(question, peer -> ask(question, peer)));
         }
 
-        /** What the host knows of a peer that is looked for; whoever asks nobody but is connected here is found this way. */
+        /**
+         * Looks up the target of a FIND_NODE request among the connected peers. This is how client-mode nodes are
+         * found.
+         */
         private void named(KadMessage question, Consumer<Optional<KadPeer>> then) {
             Optional<PeerId> wanted =
                     question.type() == KadMessage.Type.FIND_NODE ? KadCodec.peerId(question.key()) : Optional.empty();

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Asks other members, each question on a stream of its own. */
+/** Sends DHT requests to other nodes, each on a new stream. */
 final class Asking {
-    /** Somebody who takes longer to be reached is no neighbour to rely on. */
+    /** The connect timeout. A node that takes longer to reach is not a useful neighbour. */
     private static final Duration CONNECT_WITHIN = Duration.ofSeconds(5);
 
     private final ProtocolHost host;
@@ -25,7 +25,7 @@ final class Asking {
     private final Consumer<KadInput> machine;
     private final Said said;
 
-    /** @param machine on the home loop */
+    /** @param machine receives the responses and failures, on the host's event loop */
     Asking(ProtocolHost host, Addresses rule, List<String> protocols, Consumer<KadInput> machine, Said said) {
         this.host = host;
         this.rule = rule;
@@ -56,7 +56,7 @@ final class Asking {
         });
     }
 
-    /** On the connection's loop. */
+    /** Receives the response to one request. Runs on the connection's event loop. */
     private final class Answer implements StreamUse.Result<Optional<KadMessage>> {
         private final long number;
         private final HostConnection connection;
@@ -84,7 +84,7 @@ final class Asking {
         @Override
         public void ended(String code, String reason) {
             if (asked == KadMessage.Type.ADD_PROVIDER && code.startsWith("reset")) {
-                // There is no answer to it: js-libp2p keeps what it was told, and then gives the stream up.
+                // ADD_PROVIDER has no response. js-libp2p stores the record and then resets the stream.
                 ready(Optional.empty());
                 return;
             }

@@ -23,23 +23,41 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongFunction;
 
 /**
- * A Kademlia network, as a peer that has joined it uses it:
+ * A peer's handle to a Kademlia distributed hash table (DHT).
  *
  * <pre>{@code
  * Dht dht = Dht.on(peer);
  * dht.provide(cid.hash()).await(Duration.ofMinutes(1));
- * for (KadPeer provider : dht.providers(cid.hash()).await(Duration.ofMinutes(1))) { … }
+ * List<KadPeer> providers = dht.providers(cid.hash()).await(Duration.ofMinutes(1));
  * }</pre>
  *
- * Peers to begin with are those that the peer is connected with: {@code PeerOptions.bootstrap}. From then on {@link Peer#open(PeerId,
- * String...)} finds whoever is in the network by the id alone. Safe to use from any thread.
+ * <p>The routing table is filled from the peer's connections, so open the peer with
+ * {@link dev.starling.peer.PeerOptions#bootstrap(String) bootstrap peers}. After the peer has joined,
+ * {@link Peer#open(PeerId, String...)} and {@link Peer#connect(PeerId, Duration)} look up unknown peers in the DHT
+ * automatically. The peer remains in the DHT until it is closed.
+ *
+ * <p>Methods that return a {@link Quest} start a query and do not block. If the routing table is empty, a query waits
+ * up to 10 seconds for a first node. A query can fail with a {@link PeerException} that has one of these codes:
+ *
+ * <ul>
+ *   <li>{@code UNREACHABLE}: no other DHT node is known or responds.
+ *   <li>{@code NOT_FOUND}: no queried node knows the peer, provider, value or name.
+ *   <li>{@code BUSY}: no node accepted the record.
+ *   <li>{@code UNSUPPORTED}: the key or value is invalid.
+ *   <li>{@code CLOSED}: the query was cancelled or the peer was closed.
+ * </ul>
+ *
+ * <p>This class is thread-safe.
  */
 public final class Dht {
-    /** How long a name stands for what it was given, unless it is published anew (ipns-record.md). */
+    /** The validity period of an IPNS record that {@link #publish(String)} creates (ipns-record.md). */
     public static final Duration NAME_HOLDS = Duration.ofDays(2);
 
     private static final long NAME_TTL_NS = Duration.ofMinutes(5).toNanos();
-    /** So many who agree on a value are believed, as in IPFS: a few may all have missed the latest. */
+    /**
+     * A value lookup ends when this many nodes agree, as in IPFS. A smaller set might all have missed the latest
+     * update.
+     */
     private static final int AGREEING = 16;
 
     private static final ReentrantLock JOINING = new ReentrantLock();
@@ -50,15 +68,20 @@ public final class Dht {
         this.membership = membership;
     }
 
-    /** The network that this peer has joined; where it has joined none, it joins the public one. */
+    /**
+     * Returns the first DHT that the peer has joined, or joins the public IPFS DHT if it has not joined any. This
+     * method does not wait for other nodes; see {@link #awaitMembers}.
+     */
     public static Dht on(Peer peer) {
         return on(peer, Optional.empty());
     }
 
     /**
-     * Joins a network; a peer may be in several.
+     * Joins the DHT that the options describe, without waiting for other nodes. A peer can join several DHTs with
+     * different protocol ids.
      *
-     * @throws PeerException with UNSUPPORTED when it is in this one already
+     * @throws PeerException with {@code UNSUPPORTED} if the peer has already joined a DHT with one of these protocol
+     *     ids
      */
     public static Dht on(Peer peer, DhtOptions options) {
         return on(peer, Optional.of(options));
@@ -81,22 +104,23 @@ public final class Dht {
 
     // ---- peers
 
-    /** Where a peer can be reached. */
+    /** Starts a lookup of a peer's addresses. The query fails with {@code NOT_FOUND} if no node knows the peer. */
     public Quest<KadPeer> findPeer(PeerId peer) {
         return membership.begin(new KadWish.FindPeer(peer), done -> done.peers().getFirst());
     }
 
     /**
-     * Connects to a peer that a search has returned. Its addresses come from other nodes, so this method dials only those that the
-     * network permits after DNS resolution, whereas {@link Peer#connect(List, Duration)} dials whatever it is given.
+     * Connects to a peer that a query has returned, and blocks until the connection is established. The peer's
+     * addresses come from other nodes, so this method dials only those that this DHT permits after DNS resolution,
+     * whereas {@link Peer#connect(List, Duration)} dials whatever it is given.
      *
-     * @throws PeerException with UNREACHABLE and the result of each attempt, or with TIMEOUT
+     * @throws PeerException with {@code UNREACHABLE} and the result of each attempt, or with {@code TIMEOUT}
      */
     public Connection connect(KadPeer peer, Duration timeout) {
         return membership.connect(peer, timeout);
     }
 
-    /** The members closest to a key, nearest first. */
+    /** Starts a lookup of the DHT nodes closest to a key. The result lists the nearest node first. */
     public Quest<List<KadPeer>> closest(Bytes key) {
         return membership.begin(new KadWish.Closest(key), KadNews.Done::peers);
     }
@@ -104,50 +128,61 @@ public final class Dht {
     // ---- content
 
     /**
-     * Tells the network that this peer has what the hash names, and again every 22 hours until {@link #withdraw}.
+     * Announces that this peer provides the content with the given hash. The provider record is republished every 22
+     * hours by default, until {@link #withdraw} is called. The DHT does not store or serve the content itself.
      *
-     * @return who keeps it in mind
+     * @return a query whose result lists the nodes that store the record
      */
     public Quest<List<KadPeer>> provide(Multihash content) {
         return provide(content.bytes());
     }
 
-    /** The same for a key that is no hash, as some networks have them. */
+    /** Announces this peer as a provider like {@link #provide(Multihash)}, for DHTs whose keys are not multihashes. */
     public Quest<List<KadPeer>> provide(Bytes key) {
         return membership.begin(new KadWish.Provide(key), KadNews.Done::peers);
     }
 
-    /** Says so no longer; what others keep in mind ends by itself. */
+    /**
+     * Stops republishing the provider record for some content, without blocking. Records on other nodes remain until
+     * they expire.
+     */
     public void withdraw(Multihash content) {
         membership.withdraw(new KadWish.Provide(content.bytes()));
     }
 
     /**
-     * Who is said to have what the hash names, by all members around its key: false providers do not hide a true one. Each is told at
-     * once ({@link KadNews.Provider}), and again where it is named at other addresses; cancel the search when one has served you.
+     * Starts a lookup of all providers of some content. It queries all nodes near the key, so false provider records
+     * cannot hide a real one. {@link Quest#onNews} reports each provider immediately as a {@link KadNews.Provider}, and
+     * again if other addresses are found for it. Cancel the query once a provider has served you. The query fails with
+     * {@code NOT_FOUND} if it finds no provider.
      */
     public Quest<List<KadPeer>> providers(Multihash content) {
         return membership.begin(new KadWish.FindProviders(content.bytes()), KadNews.Done::peers);
     }
 
     /**
-     * Finds a limited number of providers, which is quicker. Providers that two nodes have named come first, so a single lying node cannot
-     * displace the true ones. Two nodes that lie together can.
+     * Starts a lookup of a limited number of providers, which finishes sooner. Providers that two nodes have named come
+     * first, so a single lying node cannot displace the true ones. Two nodes that lie together can.
      *
-     * @param enough the most providers to return
+     * @param enough the maximum number of providers to return
      */
     public Quest<List<KadPeer>> providers(Multihash content, int enough) {
         return providers(content.bytes(), enough);
     }
 
-    /** The same for a key that is no hash. */
+    /**
+     * Looks up providers like {@link #providers(Multihash, int)}, for DHTs whose keys are not multihashes.
+     *
+     * @param enough the maximum number of providers to return
+     */
     public Quest<List<KadPeer>> providers(Bytes key, int enough) {
         return membership.begin(new KadWish.FindProviders(key, enough), KadNews.Done::peers);
     }
 
     /**
-     * A way to find others who want the same, such as those in a topic: {@code Gossip.on(peer).discovery(dht.discovery())}. Each provides
-     * the hash of the name that they have in common.
+     * Returns a source of topic peers that uses this DHT: {@code Gossip.on(peer).discovery(dht.discovery())}. Each peer
+     * in a topic announces itself as a provider of the hash of the topic's discovery name, and looks up the other
+     * providers.
      */
     public Discovery discovery() {
         return new ProvidersOfName(membership);
@@ -156,16 +191,20 @@ public final class Dht {
     // ---- values
 
     /**
-     * Has the network keep a value, and again every 22 hours.
+     * Stores a value in the DHT, and republishes it every 22 hours by default while the peer is open.
      *
-     * @param key {@code /NAMESPACE/…}, for which there has to be a validator ({@link DhtOptions#validator})
-     * @return who keeps it
+     * @param key a key of the form {@code /NAMESPACE/…}, whose namespace must have a
+     *     {@linkplain DhtOptions#validator validator}
+     * @return a query whose result lists the nodes that store the value
      */
     public Quest<List<KadPeer>> put(Bytes key, Bytes value) {
         return membership.begin(new KadWish.Put(key, value), KadNews.Done::peers);
     }
 
-    /** The best value that the network has for a key. */
+    /**
+     * Starts a lookup of the value for a key. If nodes have different values, the namespace's validator selects the
+     * best. The query fails with {@code NOT_FOUND} if no node has a valid value.
+     */
     public Quest<Bytes> get(Bytes key) {
         List<Bytes> found = new ArrayList<>(1);
         return membership.begin(
@@ -182,20 +221,24 @@ public final class Dht {
     // ---- names
 
     /**
-     * Has the peer's own name stand for a path, such as {@code /ipfs/CID}, for {@link #NAME_HOLDS}, and anew every 22 hours
-     * while the peer is open.
+     * Publishes an IPNS record that maps this peer's id to a path, such as {@code /ipfs/CID}. The record is valid for
+     * {@link #NAME_HOLDS}, and is renewed every 22 hours by default while the peer is open.
      *
-     * @return who keeps it
+     * @return a query whose result lists the nodes that store the record
      */
     public Quest<List<KadPeer>> publish(String path) {
         return publish(membership.host().identity(), path);
     }
 
-    /** The same for a name of another key. */
+    /**
+     * Publishes an IPNS record like {@link #publish(String)}, but signs it with another key. The IPNS name is
+     * {@code name.peerId()}.
+     */
     public Quest<List<KadPeer>> publish(Identity name, String path) {
         return membership.begin(
                 epochMs -> {
-                    // The number stays this moment, so that whoever publishes later from another machine wins.
+                    // Renewals reuse the first publication time as their sequence number, so a later publication from
+                    // another machine wins.
                     LongFunction<KadWish> signed = nowMs -> {
                         Instant until = Instant.ofEpochMilli(nowMs).plus(NAME_HOLDS);
                         Bytes record = new IpnsRecord(path, epochMs, until, NAME_TTL_NS).seal(name);
@@ -209,7 +252,10 @@ public final class Dht {
                 KadNews.Done::peers);
     }
 
-    /** What a name stands for. */
+    /**
+     * Starts a lookup of the path to which an IPNS name points. The query fails with {@code NOT_FOUND} if no node has a
+     * valid record.
+     */
     public Quest<String> resolve(PeerId name) {
         List<String> found = new ArrayList<>(1);
         return membership.begin(
@@ -223,37 +269,51 @@ public final class Dht {
                 done -> found.getFirst());
     }
 
-    // ---- what it is like
+    // ---- status
 
     /**
-     * How it stands.
+     * An immutable snapshot of this node's DHT state.
      *
-     * @param serving whether others may ask this peer
-     * @param known members in the routing table
-     * @param kept what others have left here
-     * @param members how many the network has, estimated; 0 before that can be told
+     * @param serving whether this node is in server mode and answers the requests of other nodes
+     * @param known the number of nodes in the routing table
+     * @param kept the number of values and provider records stored on this node
+     * @param members the estimated number of nodes in the DHT, or 0 if there is no estimate yet
      */
     public record Status(boolean serving, int known, int kept, long members) {}
 
-    /** As it was a moment ago. */
+    /** Returns a recent status without blocking. It may be up to 10 seconds old. */
     public Status status() {
         return membership.status();
     }
 
-    /** What this peer has said to other members so far: questions and answers. */
+    /**
+     * An immutable snapshot of the DHT traffic that this node has sent.
+     *
+     * @param messages the number of requests and responses
+     * @param bytes their total size, including length prefixes
+     */
     public record Traffic(long messages, long bytes) {}
 
-    /** Up to now. */
+    /** Returns the traffic sent since this peer joined the DHT, without blocking. */
     public Traffic traffic() {
         return membership.traffic();
     }
 
-    /** Waits until others can be told where this peer is reached; false when the time is over first. */
+    /**
+     * Blocks until this peer has at least one address that it can advertise in the DHT. Call this before
+     * {@link #provide(Multihash)} so that the record contains an address.
+     *
+     * @return false if the timeout elapses first
+     */
     public boolean awaitReached(Duration timeout) {
         return membership.awaitReached(timeout);
     }
 
-    /** Waits until so many members are known; false when the time is over first. */
+    /**
+     * Blocks until the routing table contains at least {@code count} nodes.
+     *
+     * @return false if the timeout elapses first
+     */
     public boolean awaitMembers(int count, Duration timeout) {
         return membership.awaitMembers(count, timeout);
     }

@@ -5,23 +5,34 @@ import dev.starling.kad.value.Validator;
 import dev.starling.kad.value.Validators;
 import java.util.List;
 
-/** Which network a peer joins, and how. */
+/**
+ * The options for {@link Dht#on(dev.starling.peer.Peer, DhtOptions)}, which select a DHT and configure this node's role
+ * in it. Start with one of the static factory methods. Each setter modifies and returns this object.
+ *
+ * <p>This class is not thread-safe. Do not modify an instance after the peer has joined with it.
+ */
 public final class DhtOptions {
-    /** The network of IPFS. */
+    /** The protocol id of the public IPFS DHT. */
     public static final String PUBLIC = "/ipfs/kad/1.0.0";
 
-    /** The one that the same peers form in a local network. */
+    /** The protocol id of the DHT that IPFS nodes form in a local network. */
     public static final String LAN = "/ipfs/lan/kad/1.0.0";
 
     private static final String SUFFIX = "/kad/1.0.0";
 
-    /** Whether others can ask this peer. */
+    /** The Kademlia mode, which determines whether this node answers the requests of other nodes. */
     public enum Mode {
-        /** A server while strangers reach this peer, or in a network with private addresses, while it listens. */
+        /**
+         * Server mode while this peer accepts unsolicited inbound connections, and client mode otherwise. In a DHT with
+         * private addresses, it is enough that the peer listens. This is the default.
+         */
         AUTO,
-        /** Asks and is never asked. */
+        /**
+         * Client mode: the node sends queries but answers no requests, so other nodes do not add it to their routing
+         * tables.
+         */
         CLIENT,
-        /** Is asked, whoever may reach it. */
+        /** Server mode: the node answers requests, even if it may be unreachable for most nodes. */
         SERVER
     }
 
@@ -33,60 +44,72 @@ public final class DhtOptions {
 
     private DhtOptions() {}
 
-    /** The public network. */
+    /** Returns the default options, which select the public IPFS DHT. */
     public static DhtOptions open() {
         return new DhtOptions();
     }
 
-    /** The local network's, with private addresses. */
+    /** Returns options for the IPFS LAN DHT, with private addresses allowed. */
     public static DhtOptions lan() {
         return new DhtOptions().privateAddresses(true).protocols(LAN);
     }
 
-    /** Whatever network there is on this machine or in this home, by the id of either: for trials, and for peers of other programs. */
+    /**
+     * Returns options for a DHT on this machine or in the local network that uses either the public or the LAN protocol
+     * id, with private addresses allowed. Use this for experiments and for local nodes of other implementations.
+     */
     public static DhtOptions nearby() {
         return new DhtOptions().privateAddresses(true).protocols(PUBLIC, LAN);
     }
 
     /**
-     * A network of one's own, by the protocol {@code /PREFIX/kad/1.0.0}.
+     * Returns options for an application-specific DHT with the protocol id {@code /PREFIX/kad/1.0.0}. It accepts only
+     * public addresses unless {@link #privateAddresses} is set.
      *
-     * @param prefix such as {@code /chat}
+     * @param prefix a prefix such as {@code /chat}; the leading slash is optional
      */
     public static DhtOptions of(String prefix) {
         return new DhtOptions().protocols((prefix.startsWith("/") ? "" : "/") + prefix + SUFFIX);
     }
 
-    /** The protocol's ids, preferred first. */
+    /**
+     * Sets the protocol ids, most preferred first.
+     *
+     * @throws IllegalArgumentException if no id is given
+     */
     public DhtOptions protocols(String... ids) {
         if (ids.length == 0) {
-            throw new IllegalArgumentException("a network has a protocol, such as " + PUBLIC);
+            throw new IllegalArgumentException("a DHT needs at least one protocol id, such as " + PUBLIC);
         }
         protocols = List.of(ids);
         return this;
     }
 
     /**
-     * Whether addresses of private networks and of this machine are taken from others, dialed and passed on. Off in the public network,
-     * where they lead to somebody else's printer.
+     * Sets whether this node accepts private and loopback addresses from other nodes, dials them and passes them on.
+     * Leave this off in the public DHT, where such an address would point to an unrelated device in the local network.
      */
     public DhtOptions privateAddresses(boolean value) {
         privateAddresses = value;
         return this;
     }
 
+    /** Sets the client or server mode. The default is {@link Mode#AUTO}. */
     public DhtOptions mode(Mode value) {
         mode = value;
         return this;
     }
 
-    /** Says which values may stand under {@code /NAMESPACE/…}; {@code pk} and {@code ipns} are known. */
+    /**
+     * Sets the validator for values whose keys start with {@code /NAMESPACE/}. Validators for {@code pk} and
+     * {@code ipns} are built in. A validator runs on the host's event loop and must not block.
+     */
     public DhtOptions validator(String namespace, Validator value) {
         validators = validators.with(namespace, value);
         return this;
     }
 
-    /** Other numbers. */
+    /** Sets the Kademlia parameters and limits. The default is {@link KadConfig#DEFAULT}. */
     public DhtOptions config(KadConfig value) {
         config = value;
         return this;

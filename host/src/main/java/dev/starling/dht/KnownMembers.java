@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The members that a host knows, as they lie on its shelf: messages that name them, a few each. */
+/** Encodes the routing table for persistent storage, as a sequence of Kademlia messages with a few nodes each. */
 final class KnownMembers {
     private static final int IN_MESSAGE = 20;
 
@@ -28,7 +28,7 @@ final class KnownMembers {
         return out.toBytes();
     }
 
-    /** Those that can be read: what a disk has spoiled costs a slower start. */
+    /** Decodes the nodes up to the first corrupt entry. Corruption only makes the next start slower. */
     static List<KadPeer> read(Bytes kept) {
         List<KadPeer> peers = new ArrayList<>();
         try {

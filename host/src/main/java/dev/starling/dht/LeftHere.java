@@ -17,14 +17,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What others have left with this member, as records on its shelf: {@code {1 the message, 2 who has sent it, 3 when, 4 from where}}. One that is
- * too long for a record lies there in pieces: {@code {5 which, 6 number, 7 of how many, 8 bytes}}.
+ * Encodes the values and provider records that this node stores for others as persistent records: {@code {1 message, 2
+ * sender, 3 time, 4 sender's IP address}}. An entry that is too long for one record is split into pieces: {@code {5
+ * entry id, 6 index, 7 count, 8 bytes}}.
  */
 final class LeftHere {
     private static final int PEER_ID_BYTES_MAX = 64;
     private static final int IP_BYTES_MAX = 16;
     private static final int NAME_BYTES = 8;
-    /** With room for what says which piece it is. */
+    /** The payload size of a piece, which leaves room for the piece's header fields. */
     private static final int PIECE_BYTES = Shelf.RECORD_BYTES_MAX - 64;
 
     private static final int PIECES_MAX = 8;
@@ -33,7 +34,7 @@ final class LeftHere {
 
     private LeftHere() {}
 
-    /** Empty for what nobody could have sent. */
+    /** Encodes one entry. Returns an empty list if it is larger than any valid message. */
     static List<Bytes> write(Left left) {
         ProtoWriter out = new ProtoWriter()
                 .bytes(1, KadCodec.encode(left.what()))
@@ -62,7 +63,7 @@ final class LeftHere {
         return pieces;
     }
 
-    /** Without what a disk has spoiled, and what was pushed out in part. */
+    /** Decodes all entries, skipping corrupt ones and those with evicted pieces. */
     static List<Left> read(List<Bytes> records) {
         List<Left> all = new ArrayList<>();
         Map<Bytes, List<Piece>> begun = new HashMap<>();
@@ -83,7 +84,7 @@ final class LeftHere {
                     all.add(left(Bytes.concat(before.stream().map(Piece::bytes).toArray(Bytes[]::new))));
                 }
             } catch (IllegalArgumentException spoiled) {
-                // The others are none the worse for it.
+                // A corrupt record does not affect the others.
             }
         }
         return all;

@@ -42,21 +42,24 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** One network that a host has joined: the machine, and between it and the host's connections everything else. On the home loop. */
+/**
+ * Runs one DHT on a host by connecting the Kademlia state machine to the host's connections, timers and storage. Runs
+ * on the host's event loop.
+ */
 final class Membership implements HostProtocol {
     private static final long SECOND = 1_000_000_000L;
-    /** How often what is known is put on the shelf, and names are looked at. */
+    /** The interval at which the routing table is persisted and IPNS renewals are checked. */
     private static final long LOOK_NS = 10 * SECOND;
 
-    /** So long somebody is waited for who knows the network: peers to begin with are still being dialed. */
+    /** The time for which a query waits for a first DHT node while the bootstrap peers are still being dialed. */
     private static final long HOPE_NS = 10 * SECOND;
 
     private static final KadNews LEFT = new KadNews.Failed(KadNews.Reason.LEFT, "the peer was closed");
 
-    /** A wish for which nobody is known yet. */
+    /** A query that is waiting because the routing table is empty. */
     private record Early(long quest, LongFunction<KadWish> wish) {}
 
-    /** A name that is kept alive. */
+    /** An IPNS record that is republished periodically. */
     private static final class Renewal {
         final LongFunction<KadWish> wish;
         long atNs;
@@ -90,7 +93,7 @@ final class Membership implements HostProtocol {
     private volatile Dht.Status status = new Dht.Status(false, 0, 0, 0);
     private long nextQuest;
     private boolean ended;
-    /** From any thread. */
+    /** Set from any thread. */
     private volatile boolean leaving;
 
     Membership(ProtocolHost host, DhtOptions options) {
@@ -172,17 +175,17 @@ final class Membership implements HostProtocol {
         return said.traffic();
     }
 
-    /** Where others are told that this host is reached. From any thread. */
+    /** Returns the addresses that this node advertises. May be called from any thread. */
     List<Multiaddr> addresses() {
         return addresses;
     }
 
-    /** For how long they are told so. */
+    /** Returns the time for which other nodes serve a provider's addresses. */
     long addressesToldNs() {
         return options.config().store().addressesNs();
     }
 
-    /** Somebody whom the network has named may be dialed. */
+    /** Adds the addresses of a peer that the DHT has returned to the peer store, so that it can be dialed. */
     void learned(KadPeer peer) {
         host.book(book -> book.learned(
                 peer.id(), peer.addresses(), rule.teller(), host.home().nowNs()));
@@ -256,7 +259,7 @@ final class Membership implements HostProtocol {
                 addresses.stream()
                         .flatMap(address -> address.withoutPeerId().stream())
                         .toList());
-        // Whoever is only reached by way of a relay cannot be asked by many.
+        // A peer that is reachable only through a relay cannot serve many requests.
         if (options.protocols().stream().noneMatch(connection::speaks) || connection.relayed()) {
             give(new KadInput.ServesNoMore(peer));
             return;
@@ -276,7 +279,7 @@ final class Membership implements HostProtocol {
         }
     }
 
-    /** By the id alone; whoever has joined no network yet may do so in time. */
+    /** Looks up a peer by id. If the routing table is empty, the search waits for the first DHT server. */
     @Override
     public void search(PeerSearch search) {
         if (machine.members() == 0) {
@@ -314,7 +317,7 @@ final class Membership implements HostProtocol {
         tellStatus();
     }
 
-    /** Where others reach us, and whether they can. */
+    /** Updates the advertised addresses and switches between client and server mode. */
     private void reached() {
         addresses = host.addressesFor(rule.audience()).stream()
                 .filter(rule::mayBeDialed)
@@ -361,9 +364,9 @@ final class Membership implements HostProtocol {
         quests.clear();
     }
 
-    // ---- wishes
+    // ---- queries
 
-    /** Hands over a wish; while nobody is known it waits for a moment. */
+    /** Starts a query, or defers it briefly if the routing table is empty. */
     private long begin(LongFunction<KadWish> wish, Consumer<KadNews> teller) {
         long quest = nextQuest++;
         quests.put(quest, teller);
@@ -390,7 +393,10 @@ final class Membership implements HostProtocol {
         give(new KadInput.Begin(quest, made));
     }
 
-    /** Has a name's record made and published anew from time to time, in place of the one before. */
+    /**
+     * Schedules the periodic re-signing and republishing of an IPNS record, replacing any earlier schedule for the
+     * name.
+     */
     void renew(PeerId name, LongFunction<KadWish> wish) {
         renewals.put(
                 name, new Renewal(wish, host.home().nowNs() + options.config().republishNs()));
@@ -441,17 +447,17 @@ final class Membership implements HostProtocol {
     }
 
     /**
-     * A wish as its owner sees it. From any thread.
+     * Starts a query for the application. May be called from any thread.
      *
-     * @param wish made at calendar time, when it begins
-     * @param listener sees the news before the owner does
+     * @param wish creates the command from the wall-clock time at which the query starts
+     * @param listener receives each event before the application does
      */
     <T> Quest<T> begin(LongFunction<KadWish> wish, Consumer<KadNews> listener, Function<KadNews.Done, T> result) {
         Pending<T> pending = host.pending();
         long[] number = {-1};
         Quest<T> quest = new Quest<>(pending, () -> host.home().execute(() -> giveUp(number[0])));
         if (leaving) {
-            // The loop of a closed peer does nothing more.
+            // The event loop of a closed peer runs no more tasks.
             pending.fail(new PeerException(PeerException.Code.CLOSED, "the peer was closed"));
             return quest;
         }

@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The networks that one host has joined. */
+/** The DHTs that one host has joined. */
 final class Memberships implements HostProtocol {
     private final List<Membership> all = new ArrayList<>();
 
-    /** The first one where nobody says which; joined now where it is not yet. */
+    /** Joins the requested DHT. Without options, returns the first joined DHT, or joins the public one. */
     synchronized Membership join(ProtocolHost host, Optional<DhtOptions> wanted) {
         if (wanted.isEmpty() && !all.isEmpty()) {
             return all.getFirst();
@@ -21,9 +21,9 @@ final class Memberships implements HostProtocol {
             if (joined.speaksAnyOf(options.protocols())) {
                 throw new PeerException(
                         PeerException.Code.UNSUPPORTED,
-                        "this peer has joined the network of "
+                        "this peer has already joined the DHT "
                                 + options.protocols().getFirst()
-                                + " already; Dht.on(peer) gives the first that it has joined");
+                                + "; Dht.on(peer) returns the first DHT that it has joined");
             }
         }
         Membership fresh = new Membership(host, options);

@@ -16,16 +16,22 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Finds those who want the same in a Kademlia network: each provides the SHA-256 of the name that they have in common, as in go-libp2p. On
- * the home loop.
+ * Discovers peers through the DHT. As in go-libp2p, each peer announces itself as a provider of the SHA-256 hash of a
+ * shared name. Runs on the host's event loop.
  */
 final class ProvidersOfName implements Discovery {
     private static final long SECOND = 1_000_000_000L;
     private static final long FIRST_PAUSE_NS = 5 * SECOND;
-    /** A lookup asks dozens of members; whoever comes later finds us. */
+    /**
+     * The longest backoff between lookups. A lookup queries dozens of nodes, and peers that join later find this one
+     * anyway.
+     */
     private static final long LONGEST_PAUSE_NS = 600 * SECOND;
 
-    /** The latest are named first, and some members tell addresses for no longer. */
+    /**
+     * The interval between announcements. Nodes return the newest providers first, and some serve addresses for only
+     * this long.
+     */
     private static final long TELL_AGAIN_NS = 1800 * SECOND;
 
     private static final int FIRST = 10;
@@ -33,7 +39,7 @@ final class ProvidersOfName implements Discovery {
 
     private static final class Common {
         final Bytes key;
-        /** Where others were told to find us, and until when they are. */
+        /** The addresses that were last announced, and the time at which the announcement must be renewed. */
         List<Multiaddr> told = List.of();
 
         long toldUntilNs;
@@ -69,7 +75,10 @@ final class ProvidersOfName implements Discovery {
         }
     }
 
-    /** Takes the first who are named, and the last: where liars crowd a key, the members around them are heard last. */
+    /**
+     * Uses the first and the last providers found. If malicious nodes surround a key, the honest nodes beyond them
+     * respond last.
+     */
     private void search(Bytes key, Consumer<KadPeer> take) {
         List<KadPeer> named = new ArrayList<>();
         membership.begin(
@@ -89,7 +98,7 @@ final class ProvidersOfName implements Discovery {
                 KadNews.Done::peers);
     }
 
-    /** Again where we are reached elsewhere, and before the others stop telling addresses. */
+    /** Announces this peer if its addresses have changed or the last announcement is about to expire. */
     private void tell(Common common, long nowNs) {
         List<Multiaddr> addresses = membership.addresses();
         if (common.telling || addresses.isEmpty() || (addresses.equals(common.told) && nowNs < common.toldUntilNs)) {
@@ -108,7 +117,7 @@ final class ProvidersOfName implements Discovery {
                 KadNews.Done::peers);
     }
 
-    /** What others keep in mind ends by itself. */
+    /** Stops announcing. Records on other nodes remain until they expire. */
     @Override
     public void leave(String name) {
         Common common = names.remove(name);

@@ -3,15 +3,17 @@ package dev.starling.dht;
 import dev.starling.kad.KadNews;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
+import dev.starling.text.Times;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Something that the network was asked for. Safe to use from any thread.
+ * A running DHT query, returned by the methods of {@link Dht}. Use {@link #await} to block for its result,
+ * {@link #onNews} to observe its progress, and {@link #cancel} to stop it. This class is thread-safe.
  *
- * @param <T> what comes of it
+ * @param <T> the type of the result
  */
 public final class Quest<T> {
     private final Pending<T> result;
@@ -24,14 +26,20 @@ public final class Quest<T> {
         this.giveUp = giveUp;
     }
 
-    /** What comes of it; fails with the reason, such as {@code NOT_FOUND}. */
+    /**
+     * Returns the result without blocking. It fails with one of the codes listed in {@link Dht}. Unlike {@link #await},
+     * a timeout while waiting on it does not cancel the query.
+     */
     public Pending<T> result() {
         return result;
     }
 
     /**
-     * Tells of what happens meanwhile: who was heard, what was found. What has happened before is told at once; the rest on the peer's
-     * loop, so the listener must not block. One that throws there ends the search.
+     * Adds a listener for progress events, such as a node that has responded or a provider that was found. Earlier
+     * events are replayed immediately on the calling thread. Later events are delivered on the host's event loop, so
+     * the listener must not block. If it throws there, the query fails with {@code CLOSED}.
+     *
+     * @return this query
      */
     public Quest<T> onNews(Consumer<? super KadNews> listener) {
         synchronized (past) {
@@ -49,32 +57,35 @@ public final class Quest<T> {
             } catch (RuntimeException e) {
                 listeners.clear();
                 if (result.fail(new PeerException(
-                        PeerException.Code.CLOSED, "the search was given up: its listener threw " + e))) {
+                        PeerException.Code.CLOSED, "the query was cancelled because its listener threw " + e))) {
                     giveUp.run();
                 }
             }
         }
     }
 
-    /** Nobody else is asked. Whoever waits is told so, with {@code CLOSED}. */
+    /**
+     * Cancels the query without blocking, so that its result fails with {@code CLOSED}. Has no effect on a finished
+     * query.
+     */
     public void cancel() {
-        if (result.fail(new PeerException(PeerException.Code.CLOSED, "the search was given up"))) {
+        if (result.fail(new PeerException(PeerException.Code.CLOSED, "the query was cancelled"))) {
             giveUp.run();
         }
     }
 
     /**
-     * Waits for the result; when the time is over the search is given up.
+     * Blocks until the query finishes, and cancels it if the timeout elapses first.
      *
-     * @throws PeerException with the reason why there is none: {@code NOT_FOUND}, {@code UNREACHABLE} where no other member is known,
-     *     {@code TIMEOUT}
+     * @throws PeerException with {@code TIMEOUT} if the timeout elapses, {@code INTERRUPTED} if the thread is
+     *     interrupted, or one of the codes listed in {@link Dht}, such as {@code NOT_FOUND} or {@code UNREACHABLE}
      */
     public T await(Duration timeout) {
         T found = result.await(timeout).orElse(null);
         if (found == null) {
             cancel();
             throw new PeerException(
-                    PeerException.Code.TIMEOUT, "the network did not answer within " + timeout.toMillis() + " ms");
+                    PeerException.Code.TIMEOUT, "the DHT query did not finish within " + Times.text(timeout));
         }
         return found;
     }

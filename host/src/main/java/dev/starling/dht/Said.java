@@ -3,14 +3,14 @@ package dev.starling.dht;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What a member has said to others. Counted on any thread. */
+/** Counts the DHT messages and bytes that this node sends. This class is thread-safe. */
 final class Said {
     private final LongAdder messages = new LongAdder();
     private final LongAdder bytes = new LongAdder();
 
     Said() {}
 
-    /** One more, as it goes out. */
+    /** Counts one outgoing message and returns it unchanged. */
     ByteBuffer message(ByteBuffer framed) {
         messages.increment();
         bytes.add(framed.remaining());

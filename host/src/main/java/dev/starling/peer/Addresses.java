@@ -13,19 +13,22 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Addresses as users write them. */
+/**
+ * Parses addresses in the forms that users write: multiaddrs and {@code HOST:PORT}. Surrounding white space, quotes and
+ * punctuation from copying are ignored. All methods are thread-safe, and they neither block nor resolve host names.
+ */
 public final class Addresses {
-    /** Names of protocols are in lower case, and phones begin what one types with a capital. */
+    /** Matches protocol names in any case. They must be lower case, but phone keyboards capitalise the first letter. */
     private static final Pattern PROTOCOL = Pattern.compile(
             "/(ip4|ip6|ip6zone|dns|dns4|dns6|dnsaddr|tcp|udp|ws|wss|tls|sni|p2p|ipfs|http-path)(?=/|$)",
             Pattern.CASE_INSENSITIVE);
 
-    /** A port behind the last colon; before it a name, an IPv4 address, or an IPv6 address in brackets. */
+    /** Matches a host name, an IPv4 address or a bracketed IPv6 address, followed by a colon and a port. */
     private static final Pattern HOST_PORT = Pattern.compile("(\\[[^\\]]+]|[^:/\\s]+):([0-9]{1,5})");
 
     private Addresses() {}
 
-    /** As it was meant: without what a copy brings along, and with protocols in lower case. */
+    /** Removes copy-and-paste artefacts and converts protocol names to lower case. */
     private static String tidy(String address) {
         String bare = Texts.pasted(address);
         return bare.startsWith("/")
@@ -34,8 +37,8 @@ public final class Addresses {
     }
 
     /**
-     * Whether an address is one of libp2p's, for some way to connect, and none of the Stream Relay Protocol: anything but {@code
-     * HOST:PORT}, {@code /ip4/A/udp/P} and {@code /ip6/A/udp/P}.
+     * Returns whether an address belongs to a libp2p transport and not to the Stream Relay Protocol. The SRP forms are
+     * {@code HOST:PORT}, {@code /ip4/A/udp/P} and {@code /ip6/A/udp/P}.
      */
     static boolean isOfHost(String address) {
         String bare = tidy(address);
@@ -46,7 +49,7 @@ public final class Addresses {
         try {
             return ways(Multiaddr.parse(bare));
         } catch (IllegalArgumentException e) {
-            // What is wrong with it is said by who reads it.
+            // The parser that the caller then selects reports the error.
             return names.contains("tcp") || names.contains("dnsaddr");
         }
     }
@@ -56,7 +59,10 @@ public final class Addresses {
         return HOST_PORT.matcher(tidy(address)).matches();
     }
 
-    /** Whether something makes connections of what the address names: TCP, a list of addresses, or a protocol over UDP. */
+    /**
+     * Returns whether an address names a connection-oriented transport: TCP, a dnsaddr list, or a protocol on top of
+     * UDP.
+     */
     private static boolean ways(Multiaddr address) {
         List<Component> components = address.withoutPeerId().orElse(address).components();
         return components.stream().map(Component::protocol).anyMatch(protocol -> switch (protocol) {
@@ -66,10 +72,10 @@ public final class Addresses {
     }
 
     /**
-     * The UDP endpoint of {@code /ip4/A/udp/P} or {@code /ip6/A/udp/P}, either with or without a {@code /p2p/ID} behind
-     * it, which is not checked, or of {@code HOST:PORT}. Names are not resolved.
+     * Parses a UDP endpoint given as {@code /ip4/A/udp/P}, {@code /ip6/A/udp/P} or {@code IP:PORT}. A trailing
+     * {@code /p2p/ID} is allowed and ignored.
      *
-     * @throws PeerException with {@link PeerException.Code#BAD_ADDRESS} for anything else
+     * @throws PeerException with {@link PeerException.Code#BAD_ADDRESS} for any other form, including host names
      */
     public static Endpoint udp(String address) {
         try {
@@ -82,10 +88,10 @@ public final class Addresses {
     }
 
     /**
-     * A multiaddr of a byte stream, such as {@code /ip4/A/tcp/P}, {@code …/tcp/P/ws}, {@code /dns4/NAME/tcp/P}, with or
-     * without {@code /p2p/ID}; or {@code HOST:PORT} for TCP.
+     * Parses the address of a libp2p transport, such as {@code /ip4/A/tcp/P}, {@code …/tcp/P/ws} or
+     * {@code /dns4/NAME/tcp/P}, with or without {@code /p2p/ID}. {@code HOST:PORT} is converted to a TCP multiaddr.
      *
-     * @throws PeerException with {@link PeerException.Code#BAD_ADDRESS} for anything else
+     * @throws PeerException with {@link PeerException.Code#BAD_ADDRESS} for any other form
      */
     public static Multiaddr stream(String address) {
         try {
@@ -112,7 +118,7 @@ public final class Addresses {
         }
     }
 
-    /** The examples replace those of the parser that has failed. */
+    /** Returns the exception for an invalid address. The given examples replace those in the message of the cause. */
     private static PeerException invalid(String address, IllegalArgumentException cause, String examples) {
         String reason = String.valueOf(cause.getMessage()).replaceFirst("(?s); expected e\\.g\\. .*", "");
         return new PeerException(
@@ -121,7 +127,7 @@ public final class Addresses {
                 cause);
     }
 
-    /** Whether it names a host and nothing on it. */
+    /** Returns whether an address names only a host, without a port or a transport. */
     private static boolean placeOnly(Multiaddr address) {
         return address.components().stream().map(Component::protocol).allMatch(protocol -> switch (protocol) {
             case IP4, IP6, IP6ZONE, DNS, DNS4, DNS6 -> true;
@@ -143,9 +149,9 @@ public final class Addresses {
     }
 
     /**
-     * The one peer that all these addresses are of; empty where they name none.
+     * Returns the peer id with which these addresses end, or empty if none of them has a peer id.
      *
-     * @throws PeerException with {@link PeerException.Code#BAD_ADDRESS} when they name different ones
+     * @throws PeerException with {@link PeerException.Code#BAD_ADDRESS} if they have different peer ids
      */
     public static Optional<PeerId> common(List<Multiaddr> addresses) {
         List<PeerId> named = addresses.stream()
@@ -156,12 +162,12 @@ public final class Addresses {
         if (named.size() > 1) {
             throw new PeerException(
                     PeerException.Code.BAD_ADDRESS,
-                    "addresses of different peers, connect to each by itself: " + named);
+                    "the addresses belong to different peers; connect to each peer separately: " + named);
         }
         return named.stream().findFirst();
     }
 
-    /** Those that say more than who the peer is. */
+    /** Returns the addresses that contain a network location, omitting those that are only {@code /p2p/ID}. */
     public static List<Multiaddr> places(List<Multiaddr> addresses) {
         return addresses.stream()
                 .filter(address -> address.withoutPeerId().isPresent())

@@ -3,5 +3,10 @@ package dev.starling.peer;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 
-/** An answer to an own question, and the peer that handed it over. */
+/**
+ * A response to {@link Cluster#query}. Instances are immutable and thread-safe.
+ *
+ * @param from the endpoint of the neighbour that delivered the response, which need not be the responder
+ * @param payload the content of the response
+ */
 public record Answer(Endpoint from, Bytes payload) {}

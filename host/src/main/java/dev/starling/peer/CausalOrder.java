@@ -13,15 +13,21 @@ import java.util.SequencedSet;
 import java.util.function.Consumer;
 
 /**
- * Hands messages on in causal order: none before the one that it follows (docs/protocol/srp.md §3). Packets arrive in any
- * order and the missing ones are asked for; meanwhile what follows them waits here.
+ * A reorder buffer that passes messages to a handler in causal order, so that each message comes after its predecessor
+ * (docs/protocol/srp.md §3). Packets arrive in any order. While the peer requests a missing message, its successors
+ * wait in this buffer.
  *
  * <pre>{@code cluster.subscribe(CausalOrder.of(message -> show(message)));}</pre>
  *
- * It has no clock: {@link Cluster#subscribeInOrder} adds a time-out, and with a store it alone keeps for the next life what still waits. At most {@code waitingMax} messages wait. When one more would have to, the message that came first is handed on without
- * its predecessor, which may never come: it has expired, or never was. {@link #overtaken()} counts those. Of the
- * messages handed on, the last {@code rememberedMax} are known as predecessors. One message at a time, as subscriptions
- * do.
+ * <p>Most applications should use {@link Cluster#subscribeInOrder} instead. It adds a timeout, and with a
+ * {@link PeerStore} it delivers buffered messages again after a restart. This class does neither.
+ *
+ * <p>If more than {@code waitingMax} messages are buffered, the oldest is delivered without its predecessor, which may
+ * have expired or never existed. {@link #overtaken()} counts these deliveries. The ids of the last
+ * {@code rememberedMax} delivered messages are remembered as predecessors.
+ *
+ * <p>This class is not thread-safe. It expects one message at a time, as a subscription delivers them, and calls the
+ * handler on the calling thread.
  */
 public final class CausalOrder implements Consumer<Message> {
     private static final int WAITING_MAX = 256;
@@ -37,24 +43,25 @@ public final class CausalOrder implements Consumer<Message> {
 
     private CausalOrder(Consumer<Message> handler, int waitingMax, int rememberedMax) {
         if (waitingMax < 0 || rememberedMax < 1) {
-            throw new IllegalArgumentException(
-                    "cannot hold " + waitingMax + " messages and remember " + rememberedMax + ": take 0 and 1 or more");
+            throw new IllegalArgumentException("waitingMax must be at least 0 and rememberedMax at least 1, not "
+                    + waitingMax + " and " + rememberedMax);
         }
         this.handler = handler;
         this.waitingMax = waitingMax;
         this.rememberedMax = rememberedMax;
     }
 
-    /** In front of this handler, with at most 256 waiting messages and 16,384 remembered ids. */
+    /** Returns a buffer for {@code handler} that holds at most 256 messages and remembers 16,384 ids. */
     public static CausalOrder of(Consumer<Message> handler) {
         return of(handler, WAITING_MAX, REMEMBERED_MAX);
     }
 
     /**
-     * In front of this handler.
+     * Returns a buffer for {@code handler} with the given limits.
      *
-     * @param waitingMax messages, from 0
-     * @param rememberedMax ids, from 1
+     * @param waitingMax the maximum number of buffered messages, at least 0
+     * @param rememberedMax the number of delivered message ids to remember, at least 1
+     * @throws IllegalArgumentException if a limit is too small
      */
     public static CausalOrder of(Consumer<Message> handler, int waitingMax, int rememberedMax) {
         return new CausalOrder(handler, waitingMax, rememberedMax);
@@ -77,7 +84,10 @@ public final class CausalOrder implements Consumer<Message> {
         }
     }
 
-    /** The message with this id counts as handed on: it is an own one, or came before. */
+    /**
+     * Marks a message as already delivered and delivers its buffered successors. Use this for messages that this peer
+     * published itself or processed earlier.
+     */
     public void assume(Bytes packetId) {
         if (!waiting.containsKey(packetId)) {
             remember(packetId);
@@ -95,10 +105,13 @@ public final class CausalOrder implements Consumer<Message> {
         }
     }
 
-    /** Hands this message on now if it waits, after those of its predecessors that wait, too. */
+    /**
+     * Stops waiting for the missing predecessor of a buffered message. Delivers the message now, after any of its
+     * predecessors that are also buffered. Does nothing if the message is not buffered.
+     */
     public void release(Bytes packetId) {
         Message first = waiting.get(packetId);
-        // A stranger may link messages in a circle.
+        // An untrusted peer may link messages in a cycle.
         for (int steps = 0; first != null; steps++) {
             Message before = first.previousId().map(waiting::get).orElse(null);
             if (before == null || steps > waiting.size()) {
@@ -122,7 +135,10 @@ public final class CausalOrder implements Consumer<Message> {
         handOn(message);
     }
 
-    /** Without recursion: a stranger decides how long the chain is. */
+    /**
+     * Delivers a message and its successors. This is iterative because an untrusted peer controls the length of the
+     * chain.
+     */
     private void handOn(Message first) {
         Deque<Message> ready = new ArrayDeque<>();
         ready.add(first);
@@ -138,17 +154,17 @@ public final class CausalOrder implements Consumer<Message> {
         }
     }
 
-    /** Whether this message waits for its predecessor. */
+    /** Returns whether the message with this id is buffered, waiting for its predecessor. */
     public boolean waits(Bytes packetId) {
         return waiting.containsKey(packetId);
     }
 
-    /** How many messages wait for a predecessor. */
+    /** Returns the number of buffered messages. */
     public int waiting() {
         return waiting.size();
     }
 
-    /** How many messages were handed on without their predecessor. */
+    /** Returns the number of messages that were delivered without their predecessor. */
     public long overtaken() {
         return overtaken;
     }

@@ -10,101 +10,143 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A group of the Stream Relay Protocol, joined by one peer. Handlers run one message at a time, each subscription with a
- * bounded queue of its own, and may block through this package's types. Subscribe right after joining: only in the first second
- * does a message that no handler has had wait for one.
+ * A group of the Stream Relay Protocol (SRP) that this peer has joined with {@link Peer#cluster(String, String)}.
+ * Members publish messages that are encrypted with the group's key. Other peers cache and forward them, so members that
+ * are offline can receive them later.
+ *
+ * <p>Each subscription calls its handler on its own thread, one message at a time, so the handler may block. A
+ * subscription queues up to 4,096 messages. Further messages are dropped and counted in {@link Subscription#dropped()}.
+ * Subscribe immediately after joining: a message that no handler has received waits for a subscriber only during the
+ * first second.
+ *
+ * <p>This type is thread-safe, and its methods do not block unless stated. Methods that send throw a
+ * {@link PeerException} with {@code CLOSED} if the peer is closed, or with {@code BUSY} if its command queue is full.
  */
 public interface Cluster {
-    /** The ids and keys. */
+    /** Returns the ids and keys of this group. */
     ClusterKeys keys();
 
-    /** Publishes under the event name "message", signed. */
+    /** Publishes a signed message with the event name "message". See {@link #publish(PublishOptions, byte[])}. */
     default Publication publish(byte[] message) {
         return publish(PublishOptions.DEFAULT, message);
     }
 
-    /** Publishes UTF-8 text under the event name "message", signed. */
+    /**
+     * Publishes text in UTF-8 as a signed message with the event name "message". See
+     * {@link #publish(PublishOptions, byte[])}.
+     */
     default Publication publish(String message) {
         return publish(Bytes.utf8(message).shared());
     }
 
     /**
-     * Seals the message for the group, cuts it into fragments where it is larger than 864 bytes, and multicasts it.
+     * Encrypts a message for the group and multicasts it. A message larger than 864 bytes is fragmented. This peer's
+     * own subscriptions do not receive it.
      *
-     * @throws PeerException with TOO_LARGE beyond {@link dev.starling.srp.SrpConfig}'s limit of fragments, or CLOSED
+     * @return a handle for tracking the storage and replication of the message
+     * @throws PeerException with {@code TOO_LARGE} if the message exceeds the fragment limit of
+     *     {@link dev.starling.srp.SrpConfig}, which is about 1 MB by default, or with {@code CLOSED} or {@code BUSY}
      */
     Publication publish(PublishOptions options, byte[] message);
 
-    /** Every message of the group, in order of arrival; with a store, first those that no handler of an earlier life has had. */
+    /**
+     * Subscribes to all messages of the group, in order of arrival. If the peer has a {@link PeerStore}, the handler
+     * first receives the messages that no handler processed before the last restart.
+     */
     Subscription subscribe(Consumer<Message> handler);
 
-    /** The messages of one event name. */
+    /**
+     * Subscribes like {@link #subscribe(Consumer)}, but only to messages with the given
+     * {@linkplain PublishOptions#event(String) event name}.
+     */
     Subscription subscribe(String event, Consumer<Message> handler);
 
     /**
-     * Every message of the group in causal order: none before the one that it follows ({@link PublishOptions#after}), which is asked for
-     * meanwhile.
+     * Subscribes to all messages of the group in causal order, so that each message is delivered after its
+     * {@linkplain PublishOptions#after(Bytes) predecessor}. The peer requests missing predecessors from its neighbours.
+     * If 4,096 messages or 32 MiB are waiting, the oldest is delivered early.
      *
-     * @param patience after which, or an eighth of it later, a message comes without its predecessor, which may have expired; so does the oldest when 4,096 wait, or 32 MiB
+     * @param patience the time after which a message is delivered without its predecessor, which may have expired; the
+     *     actual delay can be one eighth longer
+     * @throws IllegalArgumentException if that time is less than 10 ms
      */
     default Subscription subscribeInOrder(Duration patience, Consumer<Message> handler) {
-        throw new PeerException(PeerException.Code.UNSUPPORTED, "this group has no causal order");
+        throw new PeerException(PeerException.Code.UNSUPPORTED, "this Cluster does not support causal order");
     }
 
     /**
-     * A message of the group by its id: from the own cache, or else from neighbours, who are asked for some seconds. One that comes is delivered
-     * to the subscriptions as well. Stays pending while nobody has it.
+     * Retrieves a message of this group by its id. If it is not in the local cache, the peer requests it from its
+     * neighbours for a few seconds, and also delivers it to the subscriptions when it arrives.
      *
-     * @throws IllegalArgumentException when the id has not 32 bytes
+     * @return a result that remains pending if no peer has the message. It fails with {@code CLOSED} when the group is
+     *     left, or with {@code BUSY} when 4,096 later fetches are pending
+     * @throws IllegalArgumentException if the id is not 32 bytes long
      */
     default Pending<Message> fetch(Bytes packetId) {
-        throw new PeerException(PeerException.Code.UNSUPPORTED, "this group cannot be asked for a message");
+        throw new PeerException(PeerException.Code.UNSUPPORTED, "this Cluster does not support fetch");
     }
 
     /**
-     * Tells some members of a strict group the keys with which it goes on without the others. The message lives for seven days; join the next
-     * group yourself, and keep its {@link ClusterKeys#sharedKey()} as you have kept this one's.
+     * Rotates the keys of a {@linkplain ClusterKeys#strict() strict} group by sending the keys of a successor group to
+     * selected members, which excludes all others. The members receive them through {@link #onRotation}, and the
+     * message lives for seven days. The caller must join the successor group itself and persist its
+     * {@link ClusterKeys#sharedKey()}.
      *
-     * @param next from a secret that nobody can guess
-     * @param members their Ed25519 keys, as {@link Message#signer()} has them; at most 10,000
-     * @throws IllegalArgumentException when a group is not strict, or a key is none
+     * @param next the keys of the successor group, derived from an unguessable secret
+     * @param members the Ed25519 public keys of at most 10,000 members, as returned by {@link Message#signer()}
+     * @throws IllegalArgumentException if either group is not strict, both have the same key, or the member list is too
+     *     long or contains an invalid key
      */
     default Publication rotate(ClusterKeys next, Collection<Bytes> members) {
-        throw new PeerException(PeerException.Code.UNSUPPORTED, "this group cannot change its keys");
+        throw new PeerException(PeerException.Code.UNSUPPORTED, "this Cluster does not support key rotation");
     }
 
     /**
-     * The keys of the next group, whenever the member with this Ed25519 key tells them to this peer; others' word is not taken.
-     * Also those from before this call that no handler has had, of the last sixteen.
+     * Subscribes to the key rotations that {@code owner} addresses to this peer. Rotations by other members are
+     * ignored. The handler also receives up to 16 earlier rotations that no handler has processed.
      *
-     * @throws IllegalArgumentException when this group is not strict
+     * @param owner the Ed25519 public key of the member that may rotate the keys
+     * @throws IllegalArgumentException if this group is not strict or {@code owner} is not a valid key
      */
     default Subscription onRotation(Bytes owner, Consumer<ClusterKeys> handler) {
-        throw new PeerException(PeerException.Code.UNSUPPORTED, "this group cannot change its keys");
+        throw new PeerException(PeerException.Code.UNSUPPORTED, "this Cluster does not support key rotation");
     }
 
     /**
-     * Sends to one known peer, directly or by its proxy; unreliable. Nothing is sent again, and one lost packet of a kilobyte loses the
-     * whole message: publish what is large.
+     * Sends an unreliable unicast message to one known peer, directly or through its proxy. Despite the name, this is
+     * unrelated to libp2p {@link Stream}s. Nothing is retransmitted, and the loss of any packet of about 1 kB loses the
+     * whole message, so publish large messages instead.
      *
-     * @param peerId 32 bytes
-     * @return resolves to true when the packets have left, which takes as long as the path does; to false when the peer is not known or goes
-     *     meanwhile, or 2 MB wait for it already
+     * @param peerId the recipient's 32-byte SRP id, as returned by {@link Peer#id()}
+     * @param event the event name
+     * @return a result that becomes true when all packets have been sent at the pace of the path. It becomes false if
+     *     the peer is unknown, disconnects in the meantime, or already has 2 MB queued
      */
     Pending<Boolean> stream(Bytes peerId, String event, byte[] message);
 
-    /** Messages sent to this peer alone. */
+    /** Subscribes to the unicast messages that other members send to this peer with {@link #stream}. */
     Subscription onStream(Consumer<StreamMessage> handler);
 
-    /** Asks all peers a question (a JSON object in ASCII); answers come until the subscription is closed. */
+    /**
+     * Sends a query to all peers and passes their responses to {@code handler} until the subscription is closed.
+     *
+     * @param json the query, a JSON object in ASCII
+     * @throws PeerException with {@code TOO_LARGE} if the query does not fit into one packet, or with {@code CLOSED} or
+     *     {@code BUSY}
+     */
     Subscription query(String json, Consumer<Answer> handler);
 
-    /** Answers questions; empty leaves it to others. */
+    /**
+     * Registers a handler for the queries of other peers. The handler returns a response, or empty to send no response.
+     */
     Subscription onQuery(Function<Question, Optional<byte[]>> handler);
 
-    /** Ids of the peers of this group that are known now, sorted. */
+    /**
+     * Returns the sorted SRP ids of the currently known members of this group. Blocks briefly while it consults the
+     * event loop.
+     */
     List<Bytes> peers();
 
-    /** Leaves the group. */
+    /** Leaves the group and closes all its subscriptions. */
     void leave();
 }

@@ -7,54 +7,68 @@ import dev.starling.identify.IdentifyMessage;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A secure connection with another libp2p host. Safe to use from any thread. */
+/**
+ * An authenticated and encrypted libp2p connection to another peer, which multiplexes {@link Stream}s. This type is
+ * thread-safe, and its methods do not block unless stated.
+ */
 public interface Connection {
-    /** Names the connection within its peer; never used twice. */
+    /** Returns a number that identifies this connection within the local peer and is never reused. */
     long number();
 
-    /** Who the other side has proven to be. */
+    /** Returns the authenticated id of the remote peer. */
     PeerId remote();
 
+    /** Returns the address of the remote end of this connection. */
     Multiaddr remoteAddress();
 
+    /** Returns the address of the local end of this connection. */
     Multiaddr localAddress();
 
-    /** Whether we have dialed it. */
+    /** Returns whether the local peer dialed this connection. */
     boolean outbound();
 
     /**
-     * Whether it goes by way of a relay, which may end it at its {@link #limit}. Where the two can reach each other they get a direct
-     * connection beside it within moments: streams opened from then on go there, also those opened on this one.
+     * Returns whether this connection goes through a relay, which may close it at its {@link #limit}. If the two peers
+     * can reach each other, they soon establish an additional direct connection. New streams then use the direct
+     * connection, even if they are opened on this object.
      */
     default boolean relayed() {
         return remoteAddress().has(MultiaddrProtocol.P2P_CIRCUIT);
     }
 
-    /** What its relay still carries; empty for a direct connection, and for a relay that has named no limit. */
+    /**
+     * Returns the remaining allowance of a relayed connection. The result is empty for a direct connection and for a
+     * relay without limits.
+     */
     default Optional<RelayLimit> limit() {
         return Optional.empty();
     }
 
-    /** {@code /noise} or {@code /tls/1.0.0}. */
+    /** Returns the id of the security protocol, such as {@code /noise} or {@code /tls/1.0.0}. */
     String security();
 
-    /** {@code /yamux/1.0.0}. */
+    /** Returns the id of the stream multiplexer, such as {@code /yamux/1.0.0}. */
     String muxer();
 
-    /** Whether the muxer was agreed on within the handshake. */
+    /** Returns whether the multiplexer was negotiated during the security handshake, which saves a round trip. */
     boolean earlyMuxer();
 
     /**
-     * Opens a stream for the first of these protocols that the other side speaks. With a single one it is open without
-     * asking; should the other side not speak it, its use fails with {@code PROTOCOL}.
+     * Opens a stream for the first of the given protocols that the remote peer supports, blocking for up to 30 seconds.
+     * With a single protocol, the stream opens without waiting for confirmation. If the remote peer does not support
+     * it, a later read or write fails with {@code PROTOCOL}.
      *
-     * @throws PeerException with {@code PROTOCOL} where none is spoken, {@code CLOSED}, {@code BUSY}, {@code TIMEOUT}
+     * @param protocols one or more protocol ids, such as {@code /echo/1.0.0}, most preferred first
+     * @throws PeerException with {@code PROTOCOL} if the remote peer supports none of them, {@code CLOSED} if the
+     *     connection is closed, {@code BUSY} if a stream limit is reached, {@code RESET} if the remote peer resets the
+     *     stream, or {@code TIMEOUT}
      */
     Stream open(String... protocols);
 
     /**
-     * As {@link #open(String...)}, with this timeout instead of 30 seconds. It does not become the stream's {@link Stream#timeout}. The
-     * connections of both worlds override the default implementation, which ignores the timeout.
+     * Opens a stream like {@link #open(String...)}, with this timeout instead of 30 seconds. It does not become the
+     * stream's {@link Stream#timeout}. The connections of both worlds override the default implementation, which
+     * ignores the timeout.
      */
     default Stream open(Duration timeout, String... protocols) {
         return open(protocols);
@@ -67,23 +81,31 @@ public interface Connection {
     Pending<Identified> identified();
 
     /**
-     * The other side's word about itself, as last pushed.
+     * The remote peer's identify information, with all pushed updates applied. Instances are immutable and thread-safe.
      *
-     * @param recordVerified whether it came with a signed record that is its own and holds
+     * @param message the peer's addresses, supported protocols and agent version
+     * @param recordVerified whether the peer sent a peer record that it has validly signed
      */
     record Identified(IdentifyMessage message, boolean recordVerified) {}
 
     /**
-     * A round trip by the ping protocol: 32 random bytes there and back. Those who ask at once take turns, as the protocol
-     * permits one stream for it.
+     * Measures the round-trip time with the libp2p ping protocol, which echoes 32 random bytes. Blocks until the
+     * response arrives. Concurrent calls run one after another, because the protocol permits only one stream.
+     *
+     * @throws PeerException with {@code TIMEOUT} if no response arrives in time, {@code PROTOCOL} if the peer does not
+     *     support ping or echoes other bytes, {@code RESET} or {@code CLOSED}
      */
     Duration ping(Duration timeout);
 
-    /** Streams open or being agreed on. */
+    /** Returns the number of streams that are in use on this connection. */
     int streams();
 
+    /** Returns true until either side starts to close this connection or it fails. */
     boolean isOpen();
 
-    /** No new streams; closes once nobody here uses one any more and what was written to them has arrived. */
+    /**
+     * Starts a graceful close and returns immediately. No new streams can be opened. The connection closes when the
+     * application has closed its streams and their data has been delivered.
+     */
     void close();
 }

@@ -3,23 +3,25 @@ package dev.starling.peer;
 import dev.starling.core.Endpoint;
 
 /**
- * Sees each datagram of a peer as its machine does, and may stop it: for testbeds, which draw what peers say to each other
- * and cut links between them. Called on the peer's loop: must not block, nor change the data.
+ * A hook that observes and can drop the Stream Relay Protocol datagrams of a peer. Testbeds use it to visualise traffic
+ * and to cut links. It runs on the peer's datagram event loop, one call at a time, and must neither block nor modify
+ * the data.
  */
 public interface DatagramTap {
     /**
-     * A datagram is about to leave.
+     * Called before a datagram is sent.
      *
-     * @param nowNs nanoseconds since the world began
-     * @return false to lose it
+     * @param nowNs the nanoseconds since the world started
+     * @return true to send the datagram, or false to drop it
      */
     boolean sends(long nowNs, Endpoint to, byte[] data);
 
     /**
-     * A datagram has come.
+     * Called when a datagram has been received.
      *
-     * @param from the observed source
-     * @return false to lose it
+     * @param nowNs the nanoseconds since the world started
+     * @param from the observed source address
+     * @return true to deliver the datagram, or false to drop it
      */
     boolean receives(long nowNs, Endpoint from, byte[] data);
 }

@@ -13,7 +13,10 @@ import java.util.Set;
 final class DefaultListeners {
     private DefaultListeners() {}
 
-    /** One free port for each IP family and transport of the bootstrap peers; on loopback only, if they are all on this machine. */
+    /**
+     * Returns one free port for each IP family and transport of the bootstrap peers. The ports are on loopback if all
+     * of those peers are on this machine.
+     */
     static List<Multiaddr> of(List<Multiaddr> bootstrap) {
         boolean local = bootstrap.stream().allMatch(DefaultListeners::isLocal);
         Set<Multiaddr> listeners = new LinkedHashSet<>();

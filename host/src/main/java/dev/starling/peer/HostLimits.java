@@ -7,8 +7,9 @@ import dev.starling.resources.ResourceLimits.Limit;
 import dev.starling.swarm.SwarmConfig;
 
 /**
- * Resources that fit what the swarm and the multiplexer are permitted. Those know better whom to let go, so their limits
- * are met first; these hold where they do not look: all streams of a peer, of a protocol, of the host, and memory in use.
+ * Derives the default resource limits from the swarm and yamux settings. The swarm and the multiplexer make better
+ * eviction decisions, so their limits are reached first. These limits cover what they do not track: the total streams
+ * per peer, per protocol and per host, and memory in use.
  */
 final class HostLimits {
     private static final long MIB = 1L << 20;
@@ -23,7 +24,7 @@ final class HostLimits {
         int dials = swarm.dialing().limits().dialsMax();
         int in = yamux.streams().inboundMax();
         int out = yamux.streams().outboundMax();
-        // Of the other side's streams as many again may only wait to be read here; ours may wait to be opened.
+        // As many inbound streams again may be waiting only to be read. Outbound streams may be waiting to be opened.
         int inAll = sum(in, in);
         int asked = sum(out, yamux.streams().waitingMax());
         long connectionBytes =
@@ -45,7 +46,8 @@ final class HostLimits {
                         new Count(sum(inAll, in), sum(asked, asked), sum(sum(inAll, in), sum(asked, asked))),
                         base.transients().memoryBytes()))
                 .peer(new Limit(
-                        // One more than may stay: which of them goes is known only once the new one is there.
+                        // Allow for connections above the per-peer limit, because the swarm chooses which one to close
+                        // only after the new one exists.
                         new Count(
                                 sum(connections.perPeerMax(), pendingIn),
                                 sum(connections.perPeerMax(), dials),
@@ -57,7 +59,7 @@ final class HostLimits {
                 .protocolOfPeer(new Limit(
                         Count.ANY_NUMBER, new Count(inAll, sum(out, out), sum(inAll, sum(out, out))), connectionBytes))
                 .connection(new Limit(new Count(1, 1, 1), Count.ANY_NUMBER, connectionBytes))
-                // Windows stop growing where 60 % of a limit are in use: one may reach its maximum within that.
+                // Windows stop growing at 60 % of a memory limit, so this lets one window reach its maximum size.
                 .stream(new Limit(
                 Count.ANY_NUMBER, new Count(1, 1, 1), 2L * yamux.windows().bytesMax()));
     }

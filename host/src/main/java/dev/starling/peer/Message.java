@@ -4,16 +4,20 @@ import dev.starling.core.Bytes;
 import java.util.Optional;
 
 /**
- * A message of a cluster.
+ * A message received in a {@link Cluster}. Instances are immutable and thread-safe.
  *
- * @param packetId names the message everywhere; give it to {@link Cluster#publish(PublishOptions, byte[])} as the
- *     predecessor of an answer
- * @param previousId the message that this one follows, if any
- * @param eventHash SHA-256 of the event's name; empty bytes for a bare packet
- * @param signer the sender's Ed25519 key as it claims, empty if none
- * @param verified whether the signature holds; version 6 leaves the first 64 bytes of a message unsigned, except in a
- *     {@linkplain dev.starling.srp.ClusterKeys#strict() strict} group, where nothing else is delivered
- * @param hops how many peers it has passed
+ * @param clusterId the id of the cluster, which identifies the group together with {@code subclusterId}
+ * @param subclusterId the id of the subcluster
+ * @param packetId the globally unique id of this message; pass it to {@link PublishOptions#after(Bytes)} to publish a
+ *     reply in causal order
+ * @param previousId the id of the message that this one follows, if any
+ * @param eventHash the SHA-256 hash of the event name, or empty bytes for a {@linkplain PublishOptions#bare() bare}
+ *     packet
+ * @param signer the Ed25519 public key that the sender claims, or empty bytes if the message is unsigned
+ * @param verified whether the signature is valid. SRP version 6 leaves the first 64 bytes of a message unsigned, except
+ *     in a {@linkplain dev.starling.srp.ClusterKeys#strict() strict} group, which delivers only fully signed messages
+ * @param hops the number of peers that the message has passed through
+ * @param payload the decrypted content
  */
 public record Message(
         Bytes clusterId,
@@ -25,7 +29,7 @@ public record Message(
         boolean verified,
         long hops,
         Bytes payload) {
-    /** The payload as UTF-8 text; malformed input becomes U+FFFD. */
+    /** Returns the payload decoded as UTF-8. Malformed input becomes U+FFFD. */
     public String text() {
         return payload.text();
     }

@@ -3,13 +3,18 @@ package dev.starling.peer;
 import dev.starling.core.Endpoint;
 
 /**
- * Holds back what has come to a peer, as a long path would: for testbeds whose peers share a machine. Datagrams are held one
- * by one, the bytes of a stream in their order. Any thread; must not block.
+ * A hook that adds artificial latency to a peer's inbound traffic, for testbeds whose peers share one machine.
+ * Datagrams are delayed individually, and the bytes of a connection stay in order. The methods are called on event
+ * loops, so they must be thread-safe and must not block.
  */
 public interface PathDelay {
-    /** For so many nanoseconds what comes from there is held back; 0 for not at all. */
+    /** Returns the delay in nanoseconds for traffic from an endpoint, or 0 for no delay. */
     long delayNs(Endpoint from);
 
-    /** The peer has begun a stream, whose own end is there: the other side sees it come from this endpoint. */
+    /**
+     * Called when the peer has dialed a connection.
+     *
+     * @param local the local endpoint, which the remote peer sees as the source of that connection
+     */
     void began(Endpoint local);
 }

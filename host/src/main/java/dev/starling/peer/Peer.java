@@ -12,170 +12,270 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** One peer: an identity, its sockets, and the protocols it speaks. Safe to use from any thread. */
+/**
+ * A local peer with an identity, its sockets and its protocols. Open one with {@link World#peer(Consumer)}. A peer has
+ * two independent protocol stacks, each with its own peer id:
+ *
+ * <ul>
+ *   <li><b>libp2p</b> provides connections and streams. The main methods are {@link #peerId()}, {@link #addresses()},
+ *       {@link #handle}, {@link #connect(Multiaddr)} and {@link #open(PeerId, String...)}.
+ *   <li>The <b>Stream Relay Protocol</b> (SRP) provides groups over UDP. Its methods are {@link #id()},
+ *       {@link #cluster(String, String)}, {@link #ready()}, {@link #localEndpoint()}, {@link #introduce},
+ *       {@link #onPacket}, {@link #publish}, {@link #link} and {@link #awaitLinks}. If the peer was opened with
+ *       {@link PeerOptions#srp(boolean) srp(false)}, they fail with {@code UNSUPPORTED}, except for {@code id} and
+ *       {@code link}.
+ * </ul>
+ *
+ * <p>This type is thread-safe. Do not call its blocking methods from a callback that runs on an event loop.
+ */
 public interface Peer extends AutoCloseable {
+    /** Returns this peer's key pair. */
     Identity identity();
 
-    /** The id in the Stream Relay Protocol: SHA-256 of the public key, 32 bytes. */
+    /**
+     * Returns this peer's SRP id, which is the 32-byte SHA-256 hash of its public key. For libp2p, use
+     * {@link #peerId()}.
+     */
     Bytes id();
 
-    /** The short name given in the options, or the first digits of the id. */
+    /**
+     * Returns the {@linkplain PeerOptions#label(String) label} from the options, or by default the first eight
+     * hexadecimal digits of {@link #id()}.
+     */
     String label();
 
     /**
-     * Where the peer's main socket is bound.
+     * Returns the address to which the main SRP socket is bound.
      *
-     * @throws PeerException with {@code UNSUPPORTED} where the peer was opened without the Stream Relay Protocol, as do all
-     *     methods that need it
+     * @throws PeerException with {@code UNSUPPORTED} if the peer was opened without the Stream Relay Protocol
      */
     Endpoint localEndpoint();
 
-    /** What is known of the NAT before it, and the endpoint others see. */
+    /**
+     * The result of SRP's NAT detection. Instances are immutable and thread-safe.
+     *
+     * @param natType the type of the NAT in front of this peer
+     * @param endpoint the address at which other peers see this peer
+     */
     record Reachability(NatType natType, Endpoint endpoint) {}
 
-    /** Resolves once the peer knows its reachability and can join and publish. */
+    /**
+     * Returns a result that completes when SRP has detected the NAT type, after which the peer can join groups and
+     * publish. It fails with {@code CLOSED} if the peer is closed first. For libp2p, use {@link #awaitReachable}.
+     */
     Pending<Reachability> ready();
 
-    /** One more peer of the Stream Relay Protocol to begin with: it is pinged, and linked with if it answers. */
+    /**
+     * Adds an SRP bootstrap peer at run time, without blocking. This peer pings it and links with it if it responds.
+     */
     void introduce(Endpoint endpoint);
 
-    /** The group named {@code name}, whose name is also its secret: this hides nothing from who knows the name. */
+    /**
+     * Joins the group whose name is also its secret, so anyone who knows the name can read its messages. See
+     * {@link #cluster(ClusterKeys)}.
+     */
     default Cluster cluster(String name) {
         return cluster(ClusterKeys.derive(name, name));
     }
 
-    /** The group with a secret of its own. */
+    /** Joins the group with the given name and shared secret. See {@link #cluster(ClusterKeys)}. */
     default Cluster cluster(String name, String secret) {
         return cluster(ClusterKeys.derive(name, secret));
     }
 
-    /** Joins a group, once; further calls with equal keys return the same object. */
+    /**
+     * Joins an SRP group without waiting for other members. Further calls with equal keys return the same object.
+     *
+     * @throws PeerException with {@code UNSUPPORTED} if the peer was opened without SRP, {@code CLOSED} if it is
+     *     closed, or {@code BUSY} if its command queue is full
+     */
     Cluster cluster(ClusterKeys keys);
 
-    /** Each message of every group joined, as in the web document's {@code onPacket}. */
+    /**
+     * Subscribes to the messages of all joined groups. The handler runs on its own thread, one message at a time, and
+     * may block.
+     */
     Subscription onPacket(Consumer<Message> handler);
 
-    /** The web document's {@code publish({clusterId, message})}: to the group joined under this id. */
+    /**
+     * A request for {@link Peer#publish(Publish)}. Instances are thread-safe as long as the array is not modified.
+     *
+     * @param clusterId the {@link ClusterKeys#clusterId()} of a joined group
+     * @param message the content to publish
+     */
     record Publish(Bytes clusterId, byte[] message) {}
 
     /**
-     * Publishes to a group that was joined before.
+     * Publishes a message to a joined group, like {@link Cluster#publish(byte[])}, without blocking.
      *
-     * @throws PeerException with UNSUPPORTED when no group with this cluster id was joined
+     * @throws PeerException with {@code UNSUPPORTED} if no group with this cluster id has been joined
      */
     Publication publish(Publish request);
 
-    /** The id in libp2p, which contains the public key. */
+    /** Returns this peer's libp2p id, which other peers use to connect to it. */
     default PeerId peerId() {
         return identity().peerId();
     }
 
     /**
-     * Where others can connect by libp2p, each with the peer id; empty where this peer does not listen for that. Where it listens for the
-     * Stream Relay Protocol is {@link #localEndpoint()}.
+     * Returns the libp2p addresses at which other peers can connect, each ending with this peer's id. The list can
+     * include relay addresses and changes over time. It is empty if the peer has no libp2p listener. The SRP address is
+     * {@link #localEndpoint()}.
      */
     List<Multiaddr> addresses();
 
     /**
-     * Serves the streams that others open for a protocol, each on a thread of its own, until the subscription is closed.
-     * Those threads do not keep the process alive: the {@code main} of a server ends with {@link World#awaitClose}. A stream is
-     * closed when its handler returns; where it throws the other side sees a reset, and this side is told of the first such
-     * failure of a protocol with its cause, then of one a minute.
+     * Registers a handler for the streams that other peers open with a protocol id, until the subscription is closed.
+     * Each stream is served on its own thread. These threads do not prevent the JVM from exiting, so end a server's
+     * {@code main} with {@link World#awaitClose}.
      *
-     * @throws PeerException with {@code UNSUPPORTED} when it is handled already
+     * <p>A stream is closed when its handler returns, and reset if the handler throws. A {@link PeerException} is only
+     * counted. Other exceptions are reported to the world's failure handler: the first for each protocol immediately,
+     * and then at most one per minute.
+     *
+     * @param protocol a protocol id such as {@code /echo/1.0.0}
+     * @throws PeerException with {@code UNSUPPORTED} if the protocol already has a handler, or {@code PROTOCOL} if the
+     *     id is empty, is too long or contains a line break
      */
     Subscription handle(String protocol, StreamHandler handler);
 
     /**
-     * A secure connection: the one that exists, or a new one.
+     * Returns an existing connection to a peer, or dials a new one and blocks until its handshake is complete.
      *
-     * @param addresses of one peer, tried side by side; what follows {@code /p2p/} must be what the other side proves to be
-     * @throws PeerException with {@code UNREACHABLE} and what became of each address, {@code BAD_ADDRESS}, {@code TIMEOUT}
+     * @param addresses the addresses of one peer, which are dialed concurrently. If they end with {@code /p2p/ID}, the
+     *     remote peer must authenticate with that id
+     * @param timeout the maximum time to wait
+     * @throws PeerException with {@code UNREACHABLE} and the result of each attempt, {@code BAD_ADDRESS} if the
+     *     addresses name different peers, {@code TIMEOUT}, or {@code CLOSED} if this peer is closed
      */
     Connection connect(List<Multiaddr> addresses, Duration timeout);
 
-    /** As {@link #connect(List, Duration)}, to one address within 30 seconds. */
+    /** Connects to one address like {@link #connect(List, Duration)}, blocking for up to 30 seconds. */
     default Connection connect(Multiaddr address) {
         return connect(List.of(address), Duration.ofSeconds(30));
     }
 
-    /** As {@link #connect(List, Duration)}, to one address. */
+    /** Connects to one address like {@link #connect(List, Duration)}, blocking for up to {@code timeout}. */
     default Connection connect(Multiaddr address, Duration timeout) {
         return connect(List.of(address), timeout);
     }
 
-    /** As {@link #connect(List, Duration)}, to a peer that is found in the address book, at a shared relay or in the DHT. */
+    /**
+     * Connects to a peer by id like {@link #connect(List, Duration)}, blocking for up to {@code timeout}. The peer is
+     * looked up in the peer store, at the relays that both peers use, and in any DHT that this peer has joined.
+     */
     default Connection connect(PeerId peer, Duration timeout) {
         return connect(Multiaddr.parse("/p2p/" + peer), timeout);
     }
 
     /**
-     * Waits until peers in other networks can connect to this peer: it holds a relay reservation, or it has a public address and no
-     * bootstrap peer that relays.
+     * Blocks until peers in other networks can connect to this peer over libp2p: it holds a relay reservation, or it
+     * has a public address and no bootstrap peer that relays.
      *
-     * @return false if the time ends first
+     * @return false if the timeout elapses first
+     * @throws PeerException with {@code CLOSED} if this peer is closed
      */
     default boolean awaitReachable(Duration timeout) {
         throw new PeerException(PeerException.Code.UNSUPPORTED, "this peer does not know whether it is reachable");
     }
 
-    /** A connection of its own even where one exists. */
+    /**
+     * Dials a new connection even if one to the same peer exists. Otherwise it blocks and fails like
+     * {@link #connect(List, Duration)}.
+     */
     Connection connectAnew(List<Multiaddr> addresses, Duration timeout);
 
-    /** Opens a stream for the first of the protocols that the peer at the address speaks; connects where needed. */
+    /**
+     * Connects to an address if necessary and opens a stream for the first of the protocols that the remote peer
+     * supports. Each of the two steps blocks for up to 30 seconds.
+     *
+     * @throws PeerException with the codes of {@link #connect(List, Duration)} and {@link Connection#open(String...)}
+     */
     default Stream open(Multiaddr address, String... protocols) {
         return connect(address).open(protocols);
     }
 
-    /** As {@link #open(Multiaddr, String...)}, to a peer that is connected or whose addresses are known. */
+    /**
+     * Opens a stream like {@link #open(Multiaddr, String...)}, to a peer that is looked up as in
+     * {@link #connect(PeerId, Duration)}.
+     */
     Stream open(PeerId peer, String... protocols);
 
-    /** As {@link #open(Multiaddr, String...)}; the timeout limits the connection attempt, and then the protocol negotiation. */
+    /**
+     * Opens a stream like {@link #open(Multiaddr, String...)}. The timeout applies separately to the connection attempt
+     * and to the protocol negotiation.
+     */
     default Stream open(Multiaddr address, Duration timeout, String... protocols) {
         return connect(address, timeout).open(timeout, protocols);
     }
 
-    /** As {@link #open(PeerId, String...)}; the timeout limits the connection attempt, and then the protocol negotiation. */
+    /**
+     * Opens a stream like {@link #open(PeerId, String...)}. The timeout applies separately to the connection attempt
+     * and to the protocol negotiation.
+     */
     default Stream open(PeerId peer, Duration timeout, String... protocols) {
         return connect(peer, timeout).open(timeout, protocols);
     }
 
-    /** libp2p connections, oldest first. */
+    /** Returns a snapshot of the established libp2p connections, oldest first. */
     List<Connection> connections();
 
-    /** Told of what becomes of libp2p connections and streams, in order; must not block. */
+    /**
+     * Adds a listener for libp2p connection and stream events, until the subscription is closed. The listener runs on
+     * the host's event loop, receives events in order, and must not block. To see events from the start, use
+     * {@link PeerOptions#onConnection}.
+     */
     Subscription onConnection(Consumer<ConnectionEvent> listener);
 
     /**
-     * Neither dials nor admits a peer for so long, by libp2p, and drops its connections. {@link Duration#ZERO} lifts it.
-     * Forgotten when this peer is closed.
+     * Drops the libp2p connections to a peer, and neither dials nor accepts it for the given duration.
+     * {@link Duration#ZERO} lifts the ban. Bans are not persisted. This method does not block.
      */
     void ban(PeerId peer, Duration duration);
 
     /**
-     * How much the application cares for a peer, connected or not: where there are too many connections those of the least
-     * regarded go first, and those of protected ones never. Values under several names add up.
+     * Sets a connection manager tag for a peer, whether or not it is connected. When there are too many connections,
+     * those to the peers with the lowest sum of tag values are closed first. This method does not block.
      *
-     * @param name whose word this is; the same name again takes its place
-     * @param value 0 takes the tag away, unless it protects
-     * @param protect whether its connections stay whatever happens
+     * @param name the name of the tag; setting the same name again replaces the tag
+     * @param value the weight of the tag; 0 removes it unless {@code protect} is true
+     * @param protect whether the peer's connections are exempt from trimming
      */
     void tag(PeerId peer, String name, int value, boolean protect);
 
-    /** Counters, peers and queues, as they were a moment ago. */
+    /**
+     * Returns a snapshot of this peer's counters, SRP links and message cache. Blocks briefly while it consults the
+     * event loops.
+     *
+     * @throws PeerException with {@code TIMEOUT} if the SRP event loop does not respond within 5 seconds
+     */
     PeerStatus status();
 
-    /** Resolves with true once a peer with this id is connected, directly or by proxy. */
+    /**
+     * Returns the SRP link to a peer, whether direct or proxied, or empty if there is no link. Blocks briefly while it
+     * consults the event loop. For libp2p, use {@link #connections()}.
+     *
+     * @param peerId the remote peer's 32-byte SRP id
+     * @throws PeerException with {@code TIMEOUT} if the event loop does not respond within 5 seconds
+     */
     Optional<PeerStatus.Link> link(Bytes peerId);
 
-    /** Waits until {@code count} other peers of any kind are connected; false when the time is over first. */
+    /**
+     * Blocks until this peer has SRP links to at least {@code count} peers, including bootstrap nodes. libp2p
+     * connections do not count.
+     *
+     * @return false if the timeout elapses first
+     */
     boolean awaitLinks(int count, Duration timeout);
 
     /**
-     * Makes the state durable, closes the sockets and ends the handlers. What was written to streams still arrives: a stream
-     * that nobody has ended ends behind it, and is reset where more was to be written. A peer that takes nothing is waited for
-     * half a minute at most; what could not be delivered then is counted as {@code host.undelivered-bytes} and told to whoever
-     * hears of the world's failures. Waiting calls fail with {@code CLOSED}.
+     * Closes this peer: persists its state, closes its sockets and stops its handlers. Blocked calls fail with
+     * {@code CLOSED}.
+     *
+     * <p>This method blocks while data written to streams is delivered. An open stream is closed after its data, or
+     * reset if a write was refused because of the shutdown. The wait ends after 30 seconds without progress, or after
+     * 10 minutes in total. Undelivered data is counted in {@code host.undelivered-bytes} and reported to the world's
+     * failure handler.
      */
     @Override
     void close();

@@ -1,55 +1,65 @@
 package dev.starling.peer;
 
-/** The one exception that users of the API meet. The code is stable; the message says what, which value, what to do. */
+/**
+ * The unchecked exception for network, storage and lifecycle failures in Starling. Programs should branch on
+ * {@link #code()}, which is stable. The message is for humans and may change. Instances are safe to share between
+ * threads.
+ */
 public final class PeerException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Why something cannot be done. */
+    /** The category of a failure. */
     public enum Code {
-        /** The peer or the world is closed. */
+        /** The stream, connection, peer or world is closed, or the operation was cancelled. */
         CLOSED,
-        /** An address is malformed or not of a kind that this peer speaks. */
+        /** An address is malformed or uses a transport that this peer does not support. */
         BAD_ADDRESS,
-        /** An address cannot be bound. */
+        /** A listen address cannot be bound. */
         CANNOT_BIND,
-        /** The peer that a message is for is not known. */
+        /** The recipient of a message is unknown. */
         UNKNOWN_PEER,
-        /** Nobody in the network who was asked knows it. */
+        /** No queried peer has the requested item. */
         NOT_FOUND,
-        /** No address of a peer could be connected to; the message tells of each. */
+        /** No address of a peer could be reached. The message gives the result of each attempt. */
         UNREACHABLE,
-        /** The other side speaks none of the protocols asked for. */
+        /** The remote peer supports none of the requested protocols, or has violated the protocol. */
         PROTOCOL,
-        /** The other side, or we, gave a stream up. */
+        /** The stream was reset by either side, or ended before the expected data arrived. */
         RESET,
-        /** A value is larger than a limit. */
+        /** A value exceeds a size limit. */
         TOO_LARGE,
-        /** A queue is full; try again later. */
+        /** A queue is full or a resource limit has been reached. Try again later. */
         BUSY,
         /** The state folder cannot be read or written. */
         STORAGE,
-        /** A result did not come in time. */
+        /** An operation did not complete in time. */
         TIMEOUT,
-        /** The option or the operation does not fit this world or this peer. */
+        /** This world or peer does not support the option or operation. */
         UNSUPPORTED,
-        /** The waiting thread was interrupted, and stays so; the cause is an {@link InterruptedException}. */
+        /**
+         * The waiting thread was interrupted. Its interrupt status remains set, and the cause is an
+         * {@link InterruptedException}.
+         */
         INTERRUPTED,
-        /** The relay by which a connection goes would end it before this has arrived; see {@link RelayLimit}. */
+        /** The data would exceed the time or byte limit of a relayed connection. See {@link RelayLimit}. */
         LIMITED
     }
 
     private final Code code;
 
+    /** Creates an exception with a code and a human-readable message. */
     public PeerException(Code code, String message) {
         super(message);
         this.code = code;
     }
 
+    /** Creates an exception with a code, a human-readable message and a cause. */
     public PeerException(Code code, String message, Throwable cause) {
         super(message, cause);
         this.code = code;
     }
 
+    /** Returns the category of this failure. */
     public Code code() {
         return code;
     }

@@ -22,7 +22,21 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** What can be set when a peer is opened. Every option has a default that works offline on loopback. */
+/**
+ * The configuration of a peer, which {@link World#peer(Consumer)} passes to a callback. The defaults work offline and
+ * listen only on loopback.
+ *
+ * <pre>{@code
+ * Peer peer = world.peer(options -> options.listen("/ip4/0.0.0.0/tcp/4001").bootstrap("192.0.2.7:9001"));
+ * }</pre>
+ *
+ * <p>Most applications need only {@link #listen}, {@link #bootstrap(String)} and perhaps {@link #store(PeerStore)},
+ * {@link #mdns(boolean)} or {@link #mapPorts(boolean)}. Each setter modifies and returns this object. The methods
+ * without parameters are getters for world implementations. "SRP" stands for the Stream Relay Protocol, on which
+ * {@link Cluster}s run.
+ *
+ * <p>No method blocks. This class is not thread-safe. Do not modify an instance after the callback has returned.
+ */
 public final class PeerOptions {
     private String listen = "/ip4/127.0.0.1/udp/0";
     private boolean listensForDatagrams;
@@ -58,13 +72,21 @@ public final class PeerOptions {
     private String label = "";
     private Tracing tracing = Tracing.NONE;
 
-    /** All defaults. */
+    /** Creates options with all defaults. */
     public PeerOptions() {}
 
     /**
-     * Where to listen; port 0 for any. {@code /ip4/0.0.0.0/udp/0}, or {@code HOST:PORT}, is the one main socket of the
-     * Stream Relay Protocol; {@code /ip4/0.0.0.0/tcp/4001} and {@code …/tcp/4002/ws} are libp2p's, as many as wanted. Of a peer
-     * without that protocol {@code HOST:PORT} is libp2p's, too, over TCP.
+     * Sets or adds a listen address. Port 0 selects any free port.
+     *
+     * <ul>
+     *   <li>A libp2p address, such as {@code /ip4/0.0.0.0/tcp/4001} or {@code /ip4/0.0.0.0/tcp/4002/ws}, adds a
+     *       listener. A peer can have any number of them.
+     *   <li>{@code /ip4/0.0.0.0/udp/0} or {@code HOST:PORT} sets the single main SRP socket, which defaults to a free
+     *       port on loopback. With {@link #srp(boolean) srp(false)}, {@code HOST:PORT} is a libp2p TCP address instead.
+     * </ul>
+     *
+     * @throws PeerException with {@code BAD_ADDRESS} if a libp2p address is malformed. Other addresses are checked when
+     *     the peer is opened
      */
     public PeerOptions listen(String address) {
         if (Addresses.isOfHost(address)) {
@@ -77,9 +99,9 @@ public final class PeerOptions {
     }
 
     /**
-     * Whether a peer that has libp2p bootstrap peers and no libp2p {@link #listen} address listens on a free port. This is on unless it is
-     * turned off, because only a peer that listens can be reached through a relay and get direct connections through NATs. If all bootstrap
-     * peers are on this machine, the port is on loopback.
+     * Sets whether a peer that has libp2p bootstrap peers but no libp2p {@link #listen} address listens on a free port.
+     * The default is true, because only a peer that listens can be reached through a relay and get direct connections
+     * through NATs. If all bootstrap peers are on this machine, the port is on loopback.
      */
     public PeerOptions listenByDefault(boolean value) {
         listensByDefault = value;
@@ -87,8 +109,10 @@ public final class PeerOptions {
     }
 
     /**
-     * Adds a libp2p address at which others reach this peer though it does not listen there itself, as behind a NAT that
-     * forwards a port, a proxy, or in a container: they are told of it beside those of {@link #listen}.
+     * Adds an external libp2p address to advertise in addition to the listen addresses. Use this behind a port
+     * forwarding, a reverse proxy or a container's NAT.
+     *
+     * @throws PeerException with {@code BAD_ADDRESS} if the address is malformed or has a wildcard IP address or port 0
      */
     public PeerOptions announce(String address) {
         Multiaddr parsed = Addresses.stream(address);
@@ -101,30 +125,34 @@ public final class PeerOptions {
             throw new PeerException(
                     PeerException.Code.BAD_ADDRESS,
                     "cannot announce " + address
-                            + ": nobody can be reached at it; name the address and port that others use");
+                            + ": a wildcard address or port 0 cannot be dialed;"
+                            + " give the address and port that other peers use");
         }
         streamAnnounced.add(parsed);
         return this;
     }
 
     /**
-     * Whether a peer in a home asks the router there to let strangers in to the ports on which it listens (PCP, NAT-PMP or
-     * UPnP), that of the Stream Relay Protocol among them. What is mapped is told to others, and taken back when the peer is closed. Off unless set: it changes what the
-     * router does. A peer that listens on loopback only asks for nothing.
+     * Sets whether the peer asks the local router to forward its listening ports, including the SRP port, using PCP,
+     * NAT-PMP or UPnP. The peer advertises the mapped addresses and removes the mappings when it is closed. A peer that
+     * listens only on loopback requests nothing. The default is false, because this changes the router's configuration.
      */
     public PeerOptions mapPorts(boolean value) {
         return mapPorts(value ? Duration.ofSeconds(DoorConfig.LEASE_SECONDS) : Duration.ZERO);
     }
 
-    /** The same with leases of this length, which are renewed at half of it; zero for off. */
+    /**
+     * Enables port mapping like {@link #mapPorts(boolean)} with the given lease time instead of two hours. Leases are
+     * renewed at half their lifetime. A zero duration disables port mapping.
+     */
     public PeerOptions mapPorts(Duration lease) {
         portLease = lease;
         return this;
     }
 
     /**
-     * Tells people, a sentence at a time, what becomes of {@link #mapPorts}: where strangers reach the peer now, or why they do not.
-     * On the peer's home loop; must not block.
+     * Sets a listener for human-readable status messages about {@linkplain #mapPorts(boolean) port mapping}, such as
+     * the external address or the reason for a failure. The listener runs on the host's event loop and must not block.
      */
     public PeerOptions onPortMapping(Consumer<? super String> listener) {
         portNews = listener;
@@ -132,35 +160,42 @@ public final class PeerOptions {
     }
 
     /**
-     * Tells people in a sentence, once for each address, that a peer to begin with has another id than its address names. On the peer's
-     * home loop; must not block.
+     * Sets a listener that receives a human-readable warning when a bootstrap peer's id differs from the id in its
+     * address. It is called once for each such address, on the host's event loop, and must not block.
      */
     public PeerOptions onWrongBootstrap(Consumer<? super String> listener) {
         bootstrapNews = listener;
         return this;
     }
 
-    /** How libp2p connections are secured, preferred first: {@code noise}, {@code tls}. */
+    /**
+     * Sets the libp2p security protocols, most preferred first. The valid names are {@code noise} and {@code tls}, and
+     * the default is both in that order. An empty list or another name causes a {@link PeerException} with
+     * {@code UNSUPPORTED} when libp2p starts.
+     */
     public PeerOptions security(List<String> names) {
         security = List.copyOf(names);
         return this;
     }
 
-    /** Changes the numbers of libp2p's stream multiplexer. */
+    /**
+     * Modifies the window sizes and stream limits of the yamux multiplexer. The function receives the current settings.
+     */
     public PeerOptions yamux(UnaryOperator<YamuxConfig> change) {
         yamux = change.apply(yamux);
         return this;
     }
 
-    /** Changes whom libp2p connects to and how many it lets in. */
+    /** Modifies the libp2p dialing rules and connection limits. The function receives the current settings. */
     public PeerOptions swarm(UnaryOperator<SwarmConfig> change) {
         swarm = change.apply(swarm);
         return this;
     }
 
     /**
-     * Changes what libp2p's connections and streams may take of this machine. What is given to change follows from the
-     * numbers of {@link #swarm} and {@link #yamux}, whichever of these is called first.
+     * Modifies the resource limits for libp2p connections, streams and memory. The function receives limits derived
+     * from the final {@link #swarm(UnaryOperator) swarm} and {@link #yamux(UnaryOperator) yamux} settings, regardless
+     * of the order of the calls.
      */
     public PeerOptions resources(UnaryOperator<ResourceLimits> change) {
         UnaryOperator<ResourceLimits> before = resources;
@@ -169,40 +204,51 @@ public final class PeerOptions {
     }
 
     /**
-     * Tells of what becomes of libp2p connections and streams from the very first on, as {@link Peer#onConnection} does
-     * from its call on.
+     * Adds a listener like {@link Peer#onConnection}, but before the peer starts, so that it misses no event. The
+     * listener runs on the host's event loop and must not block.
      */
     public PeerOptions onConnection(Consumer<? super ConnectionEvent> listener) {
         listeners.add(listener);
         return this;
     }
 
-    /** Adds a protocol that the libp2p host speaks from the very first on; {@link ProtocolHost#add} does so later. */
+    /**
+     * Adds a protocol that the libp2p host runs from the start, such as a {@code RelayService}. To add one later, use
+     * {@link ProtocolHost#add}.
+     */
     public PeerOptions protocol(HostProtocol value) {
         protocols.add(value);
         return this;
     }
 
     /**
-     * Protocols that a libp2p host brings along where there is one; a peer that has no use for a host gets none for their sake. For
-     * worlds.
+     * Sets the factory for the built-in protocols of the libp2p host. Unlike {@link #protocol}, this does not cause
+     * libp2p to start. It is meant for world implementations.
      */
     public PeerOptions brings(Supplier<List<HostProtocol>> value) {
         brought = value;
         return this;
     }
 
-    /** Asks the application about each libp2p connection. */
+    /** Sets a filter that can reject libp2p connections. By default, all connections are permitted. */
     public PeerOptions gate(ConnectionGate value) {
         gate = value;
         return this;
     }
 
     /**
-     * Adds a bootstrap peer. {@code HOST:PORT} names a seed for both stacks: the Stream Relay Protocol uses that UDP port, and libp2p
-     * dials that TCP port once the application uses libp2p. {@code /ip4/…/udp/PORT} is for the Stream Relay Protocol only. {@code
-     * /ip4/…/tcp/PORT}, {@code /dns4/NAME/tcp/PORT/…} and {@code /dnsaddr/NAME}, which stands for a list, are for libp2p only: they are
-     * dialed at the start, and again while there are too few connections.
+     * Adds a bootstrap peer, through which this peer joins the network.
+     *
+     * <ul>
+     *   <li>{@code HOST:PORT} names a bootstrap node for both stacks. SRP uses that UDP port, and libp2p dials that TCP
+     *       port once the application uses libp2p.
+     *   <li>{@code /ip4/…/udp/PORT} is for SRP only.
+     *   <li>{@code /ip4/…/tcp/PORT}, {@code /dns4/NAME/tcp/PORT/…} and {@code /dnsaddr/NAME}, which resolves to a list,
+     *       are for libp2p only. They are dialed at startup, and again while there are
+     *       {@linkplain #bootstrapBelow(int) too few connections}.
+     * </ul>
+     *
+     * @throws PeerException with {@code BAD_ADDRESS} if the address is malformed
      */
     public PeerOptions bootstrap(String address) {
         if (Addresses.isOfHost(address)) {
@@ -217,99 +263,119 @@ public final class PeerOptions {
         return this;
     }
 
-    /** With fewer libp2p connections than this the peers to begin with are dialed again; 4 where nobody says more. */
+    /**
+     * Sets the number of libp2p connections below which the bootstrap peers are dialed again, with backoff. The default
+     * is 4.
+     */
     public PeerOptions bootstrapBelow(int connections) {
         bootstrapBelow = connections;
         return this;
     }
 
     /**
-     * Whether the peer looks for others in the local network by multicast DNS, and lets them find it. Who is found is kept
-     * in the book of peers, so that {@link Peer#open(dev.starling.encoding.PeerId, String...)} reaches them.
+     * Sets whether the peer advertises itself and discovers others in the local network with multicast DNS. Discovered
+     * peers are added to the peer store, so {@link Peer#open(dev.starling.encoding.PeerId, String...)} can reach them.
+     * The default is false.
      */
     public PeerOptions mdns(boolean value) {
         mdns = value;
         return this;
     }
 
-    /** Whether who is found by {@link #mdns} is connected to at once. */
+    /**
+     * Sets whether peers that {@linkplain #mdns(boolean) multicast DNS} discovers are dialed immediately. The default
+     * is false.
+     */
     public PeerOptions mdnsDials(boolean value) {
         mdnsDials = value;
         return this;
     }
 
-    /** Adds several, as {@link #bootstrap(String)}. */
+    /** Adds several bootstrap peers. See {@link #bootstrap(String)}. */
     public PeerOptions bootstrap(List<String> addresses) {
         addresses.forEach(this::bootstrap);
         return this;
     }
 
-    /** Whether this is an indexed peer ("seed"): publicly reachable, without a cluster, never asking for its NAT type. */
+    /**
+     * Sets whether this peer is an SRP bootstrap node, which the specification calls an indexed peer. Such a node must
+     * be publicly reachable, has no cluster and skips NAT detection. The default is false.
+     */
     public PeerOptions indexed(boolean value) {
         indexed = value;
         return this;
     }
 
-    /** The application's cluster id (32 bytes) that stands in the peer's own pings; empty for none. */
+    /**
+     * Sets the application's 32-byte cluster id, which the peer includes in its SRP pings. The default is empty bytes,
+     * for no id.
+     */
     public PeerOptions clusterId(Bytes value) {
         clusterId = value;
         return this;
     }
 
     /**
-     * Whether the peer speaks the Stream Relay Protocol; one that does not opens no UDP socket, and what needs the protocol
-     * fails with {@code UNSUPPORTED}.
+     * Sets whether the peer runs SRP. Without it, the peer opens no SRP socket, and the methods that need SRP fail with
+     * {@code UNSUPPORTED}. The default is true.
      */
     public PeerOptions srp(boolean value) {
         withSrp = value;
         return this;
     }
 
-    /** Changes the protocol's settings. */
+    /** Modifies the SRP timers and limits. The function receives the current settings. */
     public PeerOptions srp(UnaryOperator<SrpConfig> change) {
         srp = change.apply(srp);
         return this;
     }
 
-    /** Where the peer's state outlives it; without one it lives in memory. Closed with the peer. */
+    /**
+     * Sets the store that persists the peer's state across restarts. The peer closes the store when it is closed. By
+     * default, state is held only in memory.
+     */
     public PeerOptions store(PeerStore value) {
         store = value;
         return this;
     }
 
-    /** Who sees, and may stop, the datagrams of the Stream Relay Protocol. */
+    /** Sets a hook that observes and can drop the peer's SRP datagrams, for testing. */
     public PeerOptions tap(DatagramTap value) {
         tap = value;
         return this;
     }
 
-    /** How long everything that comes is held back before the peer sees it. */
+    /** Sets a hook that delays the peer's inbound traffic, for testing. */
     public PeerOptions pathDelay(PathDelay value) {
         pathDelay = value;
         return this;
     }
 
-    /** A short name for people, in traces and on pages. */
+    /** Sets a short human-readable name, which appears in traces, messages and web pages. */
     public PeerOptions label(String value) {
         label = value;
         return this;
     }
 
     /**
-     * Records spans of what the peer does: dials, streams, packets that come by. With it on, peers tell each other the trace
-     * that a stream belongs to, where both do so (docs/protocol/tracing.md). Off unless set.
+     * Enables tracing of dials, streams and forwarded packets. If both peers have tracing enabled, they propagate the
+     * trace context of each stream (docs/protocol/tracing.md). Tracing is off by default.
      */
     public PeerOptions tracing(Tracing value) {
         tracing = value;
         return this;
     }
 
-    /** The endpoint to bind. */
+    /**
+     * Returns the endpoint to which the main SRP socket should be bound.
+     *
+     * @throws PeerException with {@code BAD_ADDRESS} if the configured address is not a UDP endpoint
+     */
     public Endpoint listenEndpoint() {
         return Addresses.udp(listen);
     }
 
-    /** The bootstrap peers of the Stream Relay Protocol that are given by IP address. */
+    /** Returns the SRP bootstrap peers that were given by IP address. */
     public List<Endpoint> bootstrapEndpoints() {
         List<Endpoint> endpoints = new ArrayList<>(bootstrap);
         if (!withSrp) {
@@ -318,19 +384,22 @@ public final class PeerOptions {
         return List.copyOf(endpoints);
     }
 
-    /** The bootstrap peers that are given as {@code NAME:PORT}, which both stacks have to resolve. */
+    /** Returns the bootstrap peers that were given as {@code NAME:PORT}, which both stacks have to resolve. */
     public List<Multiaddr> bootstrapNames() {
         return seeds.stream().filter(seed -> seed.endpoint().isEmpty()).toList();
     }
 
-    /** The libp2p bootstrap peers. */
+    /** Returns the libp2p bootstrap peers. */
     public List<Multiaddr> streamBootstrap() {
         List<Multiaddr> all = new ArrayList<>(streamBootstrap);
         all.addAll(seeds);
         return List.copyOf(all);
     }
 
-    /** Whether these options ask for libp2p. If they do not, the peer starts libp2p when the application first uses it. */
+    /**
+     * Returns whether these options require libp2p at startup. Otherwise the peer starts libp2p when the application
+     * first uses it.
+     */
     public boolean startsLibp2p() {
         return !streamAddresses().isEmpty()
                 || !streamBootstrap.isEmpty()
@@ -339,24 +408,27 @@ public final class PeerOptions {
                 || mdns;
     }
 
-    /** The addresses of {@link #listenByDefault}; empty where it does not apply. */
+    /** Returns the listen addresses that {@link #listenByDefault} implies, or an empty list if it does not apply. */
     public List<Multiaddr> defaultStreamAddresses() {
         return listensByDefault && streamAddresses().isEmpty() ? DefaultListeners.of(streamBootstrap()) : List.of();
     }
 
+    /** Returns whether multicast DNS is enabled. */
     public boolean mdns() {
         return mdns;
     }
 
+    /** Returns whether peers that multicast DNS discovers are dialed immediately. */
     public boolean mdnsDials() {
         return mdnsDials;
     }
 
+    /** Returns the number of libp2p connections below which the bootstrap peers are dialed again. */
     public int bootstrapBelow() {
         return bootstrapBelow;
     }
 
-    /** Where to listen for libp2p connections. */
+    /** Returns the configured libp2p listen addresses. */
     public List<Multiaddr> streamAddresses() {
         List<Multiaddr> all = new ArrayList<>(streamListen);
         if (!withSrp && listensForDatagrams && !isMultiaddr(listen)) {
@@ -365,7 +437,7 @@ public final class PeerOptions {
         return List.copyOf(all);
     }
 
-    /** An address of the Stream Relay Protocol that is of no use, as the peer does not speak it. */
+    /** Returns the configured SRP listen address if it is ignored because SRP is disabled. */
     public Optional<String> unusedAddress() {
         return !withSrp && listensForDatagrams && isMultiaddr(listen) ? Optional.of(listen) : Optional.empty();
     }
@@ -374,93 +446,107 @@ public final class PeerOptions {
         return address.strip().startsWith("/");
     }
 
-    /** What others are told of beside {@link #streamAddresses}. */
+    /** Returns the addresses that were added with {@link #announce}. */
     public List<Multiaddr> announced() {
         return List.copyOf(streamAnnounced);
     }
 
-    /** How long a router is to let strangers in before it is asked again; zero where it is not asked. */
+    /** Returns the lease time for port mappings, or zero if port mapping is disabled. */
     public Duration portLease() {
         return portLease;
     }
 
-    /** Who is told by {@link #onWrongBootstrap}. */
+    /** Returns the listener that was set with {@link #onWrongBootstrap}. */
     public Consumer<? super String> bootstrapNews() {
         return bootstrapNews;
     }
 
-    /** Who is told by {@link #onPortMapping}. */
+    /** Returns the listener that was set with {@link #onPortMapping}. */
     public Consumer<? super String> portNews() {
         return portNews;
     }
 
+    /** Returns the names of the libp2p security protocols, most preferred first. */
     public List<String> security() {
         return security;
     }
 
+    /** Returns the yamux settings. */
     public YamuxConfig yamux() {
         return yamux;
     }
 
+    /** Returns the libp2p dialing rules and connection limits. */
     public SwarmConfig swarm() {
         return swarm;
     }
 
+    /** Computes the resource limits from the swarm and yamux settings and applies the application's modifications. */
     public ResourceLimits resources() {
         return resources.apply(HostLimits.of(swarm, yamux));
     }
 
-    /** Who is told of connections from the beginning. */
+    /** Returns the listeners that were added with {@link #onConnection}. */
     public List<Consumer<? super ConnectionEvent>> listeners() {
         return List.copyOf(listeners);
     }
 
-    /** What the libp2p host speaks beside its own protocols. */
+    /** Returns the protocols that were added with {@link #protocol}. */
     public List<HostProtocol> protocols() {
         return List.copyOf(protocols);
     }
 
-    /** Those of {@link #brings}, made now. */
+    /** Creates the built-in protocols by calling the factory that was set with {@link #brings}. */
     public List<HostProtocol> brought() {
         return brought.get();
     }
 
+    /** Returns the filter for libp2p connections. */
     public ConnectionGate gate() {
         return gate;
     }
 
+    /** Returns whether this peer is an SRP bootstrap node. */
     public boolean isIndexed() {
         return indexed;
     }
 
+    /** Returns the cluster id for SRP pings, or empty bytes if it is not set. */
     public Bytes clusterId() {
         return clusterId;
     }
 
+    /** Returns whether the peer runs SRP. */
     public boolean withSrp() {
         return withSrp;
     }
 
+    /** Returns the SRP timers and limits. */
     public SrpConfig srp() {
         return srp;
     }
 
+    /** Returns the persistent store, or null if state is held only in memory. */
     public @Nullable PeerStore store() {
         return store;
     }
 
+    /** Returns the datagram hook, or null if it is not set. */
     public @Nullable DatagramTap tap() {
         return tap;
     }
 
+    /** Returns the delay hook, or null if it is not set. */
     public @Nullable PathDelay pathDelay() {
         return pathDelay;
     }
 
+    /** Returns the sink for trace spans, which is {@link Tracing#NONE} by default. */
     public Tracing tracing() {
         return tracing;
     }
 
+    /** Returns the label, or an empty string if it is not set. */
     public String label() {
         return label;
     }

@@ -6,23 +6,30 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * A peer as it was a moment ago.
+ * A snapshot of a peer's state, returned by {@link Peer#status()}. The peer does not change a snapshot after returning
+ * it, so threads can share it for reading.
  *
- * @param links connected peers, sorted by id
- * @param counters by name: {@code srp.} its messages by type, rejections by reason; {@code net.} datagrams, drops and byte
- *     streams of the world; of a libp2p host {@code swarm.} connections and dials by what became of them, {@code
- *     resources.} what is in use and what was refused, {@code host.} ends of connections and handlers by reason, {@code
- *     links.}, {@code book.}, {@code bootstrap.}, {@code mdns.}
- * @param cachePackets packets in the cache
- * @param cacheBytes their size
+ * @param natType the NAT type that the Stream Relay Protocol (SRP) has detected, such as {@code port-restricted}, or
+ *     {@code unknown}
+ * @param links the SRP links, sorted by peer id
+ * @param counters the counters and gauges by name. The prefix gives the source: {@code srp.} for SRP messages by type
+ *     and rejections by reason; {@code net.} for the world's datagrams, drops and byte streams; {@code swarm.} for
+ *     libp2p connections and dials by outcome; {@code resources.} for resource use and refusals; {@code host.} for
+ *     closed connections and failed handlers by reason; and {@code links.}, {@code book.} (the peer store),
+ *     {@code bootstrap.} and {@code mdns.}
+ * @param cachePackets the number of packets in the SRP message cache
+ * @param cacheBytes the size of those packets in bytes
  */
 public record PeerStatus(
         String natType, List<Link> links, SortedMap<String, Long> counters, int cachePackets, long cacheBytes) {
     /**
-     * A connected peer.
+     * An SRP link to another peer. Instances are immutable and thread-safe.
      *
-     * @param path "direct" or "proxied"
-     * @param indexed whether it is a seed
+     * @param peerId the remote peer's 32-byte SRP id
+     * @param endpoint the remote peer's UDP endpoint
+     * @param natType the remote peer's NAT type, or {@code unknown}
+     * @param path {@code direct} or {@code proxied}
+     * @param indexed whether the remote peer is a bootstrap node
      */
     public record Link(Bytes peerId, Endpoint endpoint, String natType, String path, boolean indexed) {}
 }

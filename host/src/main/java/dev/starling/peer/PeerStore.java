@@ -6,61 +6,72 @@ import dev.starling.srp.SrpState;
 import java.util.List;
 
 /**
- * Where a peer's state outlives it. Called from the peer's loop: no method blocks on a disk; writes are grouped and
- * made durable behind. A store that cannot write any more says so once through its own channel and goes on in memory.
+ * The persistent storage for a peer's state: cached messages, known peers and the data of its protocols. Applications
+ * pass an implementation, such as {@code FolderStore} or the simulator's {@code MemoryStore}, to
+ * {@link PeerOptions#store(PeerStore)} and do not call it themselves.
+ *
+ * <p>The peer calls the store from several threads, including its event loops. An implementation must therefore be
+ * thread-safe and must not block unless a method allows it. It batches writes and makes them durable in the background.
+ * If it can no longer write, it reports that once through its own error channel and continues in memory.
  */
 public interface PeerStore extends AutoCloseable {
-    /** The state of the last life; called once, before the peer starts. May block. */
+    /**
+     * Loads the Stream Relay Protocol (SRP) state of the previous run. Called once, before the peer starts. May block.
+     */
     SrpState load();
 
-    /** Keeps a packet. */
+    /** Stores a packet. */
     void put(SrpPacket packet);
 
-    /** Lets packets go. */
+    /** Deletes the packets with the given ids. */
     void remove(List<Bytes> packetIds);
 
-    /** Keeps the list of known peers and the join counter in place of the one before. */
+    /** Replaces the stored list of known SRP peers and the join counter {@code clock}. */
     void peers(List<SrpState.KnownPeer> peers, long clock);
 
-    /** What the last life knew of libp2p peers, a {@code PeerBook}'s snapshot; empty when there is none. May block. */
+    /**
+     * Returns the stored {@code PeerBook} snapshot of known libp2p peers, or empty bytes if there is no snapshot. May
+     * block.
+     */
     default Bytes book() {
         return Bytes.EMPTY;
     }
 
     /**
-     * What {@link #book()} returned is no book of peers: puts it aside, so that it is not lost for those who look into it,
-     * and warns.
+     * Reports that the snapshot returned by {@link #book()} is corrupt. The store should move it aside for inspection
+     * and issue a warning.
      *
-     * @param reason for people
+     * @param reason a human-readable description of the problem
      */
     default void bookUnusable(String reason) {}
 
-    /** Keeps what is known of libp2p peers in place of what was before. A store without room for it ignores it. */
+    /** Replaces the stored snapshot of known libp2p peers. A store that does not support snapshots ignores the call. */
     default void book(Bytes snapshot) {}
 
     /**
-     * What a protocol keeps here under its name; the same object for the same name. May block when it is asked for first.
+     * Returns the storage area with the given name, which is the same object each time. The first call for a name may
+     * block.
      *
-     * @param name 1 to 32 small letters, digits and dashes, such as {@code kad}
-     * @throws IllegalArgumentException for another name
+     * @param name 1 to 32 lower-case letters, digits and dashes, such as {@code kad}
+     * @throws IllegalArgumentException if the name is invalid
      */
     default Shelf shelf(String name) {
         return Shelf.inMemory();
     }
 
     /**
-     * A shelf is not used any more until it is asked for again, and may be another object then. What it was given is still written; an empty
-     * one leaves nothing behind.
+     * Releases the {@link Shelf} with the given name. Its pending writes are still completed, and an empty one leaves
+     * no trace in storage. A later call of {@link #shelf} may return a new object.
      */
     default void putAway(String name) {}
 
     /**
-     * Calls back once everything handed over before is durable: true, or false when it could not be made so. On any
-     * thread, possibly at once.
+     * Calls {@code callback} with true once all earlier writes are durable, or with false if they could not be made
+     * durable. The callback may run on any thread, possibly before this method returns.
      */
     void whenDurable(java.util.function.Consumer<Boolean> callback);
 
-    /** Makes everything durable and closes. May block. */
+    /** Makes all writes durable and closes the store. May block. */
     @Override
     void close();
 }

@@ -11,10 +11,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * A result that comes later, once. The waiting follows the world: real threads block, simulated handlers give way to
- * the event loop, and the code that drives a simulation lets virtual time pass.
+ * A future that is completed once, with a value or a {@link PeerException}, and that works in both worlds. Create one
+ * with {@link World#pending()}.
  *
- * @param <T> the result's type
+ * <p>In the real world, {@link #await} blocks the thread. In a simulation, it suspends the calling handler, or advances
+ * virtual time if the caller is the thread that drives the simulation. This class is thread-safe, and only
+ * {@code await} blocks.
+ *
+ * @param <T> the type of the value
  */
 public final class Pending<T> {
     private sealed interface Outcome<T> {
@@ -27,17 +31,19 @@ public final class Pending<T> {
     private final AtomicReference<Outcome<T>> outcome = new AtomicReference<>();
     private final List<Consumer<? super Outcome<T>>> listeners = new ArrayList<>();
 
-    /** For worlds; applications use {@link World#pending()}. */
+    /**
+     * Creates an incomplete result. This is meant for world implementations; applications use {@link World#pending()}.
+     */
     public Pending(WaitPoint waitPoint) {
         this.waitPoint = waitPoint;
     }
 
-    /** Resolves with a value; only the first resolution counts. Returns whether this was it. */
+    /** Completes this result with a non-null value. Returns false, and has no effect, if it is already done. */
     public boolean complete(T value) {
         return resolve(new Outcome.Value<>(value));
     }
 
-    /** Resolves with a failure; only the first resolution counts. Returns whether this was it. */
+    /** Completes this result with a failure. Returns false, and has no effect, if it is already done. */
     public boolean fail(PeerException cause) {
         return resolve(new Outcome.Failure<>(cause));
     }
@@ -56,11 +62,15 @@ public final class Pending<T> {
         return true;
     }
 
+    /** Returns whether this result has been completed with a value or a failure. */
     public boolean isDone() {
         return outcome.get() != null;
     }
 
-    /** Calls back with the value: now if it is there, else on the thread that resolves it. Must not block. */
+    /**
+     * Adds a listener for the value. It runs immediately if the value is available, and otherwise on the thread that
+     * completes this result. That may be an event loop, so the listener must not block. It is not called on failure.
+     */
     public void onValue(Consumer<? super T> listener) {
         onOutcome(result -> {
             if (result instanceof Outcome.Value<T>(T value)) {
@@ -82,9 +92,11 @@ public final class Pending<T> {
     }
 
     /**
-     * The same result for code that composes stages. What depends on it without {@code Async} runs on the thread that resolves this,
-     * and must not block; to complete the stage does nothing here. Nor does blocking on it, as by {@code CompletableFuture.get}, let
-     * time pass in the simulated world, where it would wait for ever: {@link #await} does.
+     * Returns this result as a {@link CompletionStage}. Dependent stages without {@code Async} run on the thread that
+     * completes this result and must not block. Completing the returned stage does not affect this result.
+     *
+     * <p>In a simulation, use {@link #await} to wait. {@code CompletableFuture.get} does not advance virtual time, so
+     * it would block forever.
      */
     public CompletionStage<T> toCompletionStage() {
         CompletableFuture<T> stage = new CompletableFuture<>();
@@ -98,11 +110,11 @@ public final class Pending<T> {
     }
 
     /**
-     * Waits for the result at most {@code timeout}.
+     * Blocks until this result is done or the timeout elapses.
      *
-     * @return the value, or empty when the time is over
-     * @throws PeerException when it failed, with the same code and message and the failure as its cause; {@code INTERRUPTED}
-     *     when the thread is interrupted before
+     * @return the value, or empty if the timeout elapsed first
+     * @throws PeerException if the result failed, with the failure's code and message and the failure as its cause; or
+     *     with {@code INTERRUPTED} if the thread is interrupted
      */
     public Optional<T> await(Duration timeout) {
         waitPoint.await(this::isDone, timeout);
@@ -110,7 +122,7 @@ public final class Pending<T> {
         return switch (done) {
             case null -> Optional.empty();
             case Outcome.Value<T>(T value) -> Optional.of(value);
-            // Made anew: the caller looks for its own frames, and the other thread's are in the cause.
+            // A new exception carries the caller's stack trace. The completing thread's stack trace is in the cause.
             case Outcome.Failure<T>(PeerException cause) ->
                 throw new PeerException(cause.code(), String.valueOf(cause.getMessage()), cause);
         };

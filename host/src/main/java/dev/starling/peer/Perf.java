@@ -5,10 +5,12 @@ import java.time.Duration;
 import java.util.function.LongConsumer;
 
 /**
- * The perf protocol (libp2p specs, perf/perf.md): the client says how many bytes it wants back, sends as many as it likes,
- * half-closes, and reads. Costs whoever serves it bandwidth: serve it only on purpose.
+ * The libp2p perf protocol for measuring throughput (libp2p specs, perf/perf.md). The client sends the number of bytes
+ * that it wants to download, uploads any amount, half-closes the stream and reads the response. Any client can make a
+ * server send unlimited data, so enable the server only deliberately. All methods are thread-safe.
  */
 public final class Perf {
+    /** The protocol id. */
     public static final String PROTOCOL = "/perf/1.0.0";
 
     private static final int BLOCK_BYTES = 64 << 10;
@@ -16,13 +18,15 @@ public final class Perf {
     private Perf() {}
 
     /**
-     * What one run came to.
+     * The measurements of one run. Instances are immutable and thread-safe.
      *
-     * @param connected from the call until the stream was open
-     * @param firstByte from the call until the first byte came back; zero when none was asked for
-     * @param upload from the first byte sent until the other side had read them all, as seen by its first byte or its end
-     * @param download from the first byte back to the last
-     * @param total from the call to the end
+     * @param uploadBytes the number of payload bytes sent
+     * @param downloadBytes the number of bytes received
+     * @param connected the time from the call until the stream was open
+     * @param firstByte the time from the call until the first byte arrived, or zero if nothing was downloaded
+     * @param upload the time from the first byte sent until the server's first byte or end of stream arrived
+     * @param download the time from the first byte received to the last
+     * @param total the time from the call to the end of the run
      */
     public record Result(
             long uploadBytes,
@@ -33,7 +37,7 @@ public final class Perf {
             Duration download,
             Duration total) {}
 
-    /** Serves it. */
+    /** Returns the server's handler, for {@code peer.handle(Perf.PROTOCOL, Perf.server())}. */
     public static StreamHandler server() {
         return Perf::serve;
     }
@@ -47,7 +51,7 @@ public final class Perf {
         } while (bytes >= 0);
         long left = wanted;
         while (left != 0) {
-            // An unsigned count: what looks negative is more than anybody will wait for.
+            // The count is unsigned, so a negative value stands for a practically unlimited amount.
             int next = left < 0 ? block.length : (int) Math.min(left, block.length);
             stream.write(block, 0, next);
             left -= next;
@@ -56,16 +60,20 @@ public final class Perf {
     }
 
     /**
-     * One run over a new stream.
+     * Runs one measurement on a new stream and blocks until it is complete.
      *
-     * @param world whose clock is used
-     * @param progress told of the bytes moved so far, both ways together, about every block
-     * @throws PeerException with {@code PROTOCOL} when it is not spoken or other than the wanted number of bytes came back
+     * @param world the world whose clock is used
+     * @param progress receives the total bytes sent and received so far, on the calling thread, after each block of up
+     *     to 64 KiB
+     * @throws PeerException with {@code PROTOCOL} if the server does not support the protocol or returns the wrong
+     *     number of bytes, or with the other codes of {@link Stream}
+     * @throws IllegalArgumentException if a byte count is negative
      */
     public static Result run(
             World world, Connection connection, long uploadBytes, long downloadBytes, LongConsumer progress) {
         if (uploadBytes < 0 || downloadBytes < 0) {
-            throw new IllegalArgumentException("fewer than no bytes: " + uploadBytes + ", " + downloadBytes);
+            throw new IllegalArgumentException(
+                    "byte counts must not be negative: upload " + uploadBytes + ", download " + downloadBytes);
         }
         Duration began = world.elapsed();
         Stream stream = connection.open(PROTOCOL);
@@ -91,7 +99,8 @@ public final class Perf {
             }
             if (got != downloadBytes) {
                 throw new PeerException(
-                        PeerException.Code.PROTOCOL, got + " bytes came back, not " + downloadBytes + " as asked for");
+                        PeerException.Code.PROTOCOL,
+                        "the perf server sent " + got + " bytes instead of the requested " + downloadBytes);
             }
             Duration end = world.elapsed();
             return new Result(

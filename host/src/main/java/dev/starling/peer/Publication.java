@@ -3,23 +3,40 @@ package dev.starling.peer;
 import dev.starling.core.Bytes;
 import java.time.Duration;
 
-/** A message on its way. */
+/**
+ * A handle for tracking a message that was published with {@link Cluster#publish(byte[])}. This type is thread-safe.
+ */
 public interface Publication {
-    /** Resolves with the message's packet id once it is sealed, cached and, where the peer has a store, durable. */
+    /**
+     * Returns a result that completes with the message's packet id once the message is encrypted, cached locally and,
+     * if the peer has a store, durable. It fails with {@code STORAGE} if the message could not be persisted,
+     * {@code TOO_LARGE} if the protocol rejected it, or {@code CLOSED} if the peer was closed first.
+     */
     Pending<Bytes> stored();
 
-    /** How many other peers have shown so far that they hold all of it. */
+    /**
+     * Returns the number of other peers that have confirmed so far that they hold the whole message, without blocking.
+     * Unless {@link PublishOptions#confirm(boolean)} was set, confirmations are requested only after the first call of
+     * this method or {@link #awaitHolders}.
+     */
     int holders();
 
     /**
-     * How many members of the group are known now, this peer not counted. While there is none, the message may be held by
-     * peers that pass it on, but by nobody who is known to read it: perhaps nobody has come yet, perhaps the group's name
-     * or secret is another one.
+     * Returns the number of currently known members of the group, excluding this peer. Blocks briefly while it consults
+     * the event loop. If the result is 0, other peers may hold and forward the message, but no known peer can read it.
+     * Either no other member has joined yet, or the others use a different name or secret.
      */
     default int members() {
         return 0;
     }
 
-    /** Waits until at least {@code count} other peers hold it; false when the time is over first. Holders are counted for a peer's latest 8,192 messages while its cache has them, for 64 at a time. */
+    /**
+     * Blocks until at least {@code count} other peers hold the message. Holders need not be members of the group. They
+     * are tracked for the peer's latest 8,192 messages while these are in its cache, and for 64 messages at a time.
+     *
+     * @return false if the timeout elapses first
+     * @throws PeerException with {@code CLOSED} if the peer is closed, or {@code TOO_LARGE} if the protocol rejected
+     *     the message
+     */
     boolean awaitHolders(int count, Duration timeout);
 }

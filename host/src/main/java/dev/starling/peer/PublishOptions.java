@@ -5,37 +5,49 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How a message is published.
+ * The options for {@link Cluster#publish(PublishOptions, byte[])}. Start from {@link #DEFAULT}. Instances are immutable
+ * and thread-safe.
  *
- * @param event the event's name; empty publishes a bare packet without signature
- * @param after the message that this one follows
- * @param ttl lifetime, counted from the publication on and kept by all Starling peers, whoever hands the message on;
- *     seconds on the way come on top, and reference peers begin anew. 6 to 12 h is no limit of your own: then the
- *     group's members keep the message for 12 h at most, others for 6. Beyond that Starling peers keep it so long, 7 days at most; each copy ends somewhere
- *     in the last quarter
- * @param confirm whether to find out at once which peers hold it, without being asked
+ * @param event the event name, or empty to publish a bare packet without a signature
+ * @param after the id of the message that this one follows in causal order
+ * @param ttl the time to live, counted from publication. Starling peers honour it across forwarding, excluding transit
+ *     time, but the reference implementation restarts it at each hop. A value from 6 to 12 hours selects the default,
+ *     in which members store the message for up to 12 hours and other peers for 6. Starling peers honour longer values
+ *     up to 7 days, and each copy then expires at some point in the last quarter
+ * @param confirm whether to request confirmations from the holders immediately, instead of when
+ *     {@link Publication#holders()} is first called
  */
 public record PublishOptions(Optional<String> event, Optional<Bytes> after, Duration ttl, boolean confirm) {
-    /** Signed, under the event name "message", without a lifetime of its own, confirmed only when somebody asks who holds it. */
+    /**
+     * The default options: signed, with the event name "message", no predecessor, the default lifetime, and
+     * confirmations only on demand.
+     */
     public static final PublishOptions DEFAULT =
             new PublishOptions(Optional.of("message"), Optional.empty(), Duration.ofHours(6), false);
 
+    /** Returns a copy with the given event name, by which subscribers can filter messages. */
     public PublishOptions event(String name) {
         return new PublishOptions(Optional.of(name), after, ttl, confirm);
     }
 
+    /** Returns a copy that publishes a bare packet, which has no event name and no signature. */
     public PublishOptions bare() {
         return new PublishOptions(Optional.empty(), after, ttl, confirm);
     }
 
+    /**
+     * Returns a copy that makes the message a causal successor of the given one. See {@link Cluster#subscribeInOrder}.
+     */
     public PublishOptions after(Bytes packetId) {
         return new PublishOptions(event, Optional.of(packetId), ttl, confirm);
     }
 
+    /** Returns a copy with the given time to live, which is at most 7 days. */
     public PublishOptions ttl(Duration value) {
         return new PublishOptions(event, after, value, confirm);
     }
 
+    /** Returns a copy that sets whether confirmations are requested from the holders immediately. */
     public PublishOptions confirm(boolean value) {
         return new PublishOptions(event, after, ttl, value);
     }

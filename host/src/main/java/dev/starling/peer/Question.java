@@ -2,5 +2,10 @@ package dev.starling.peer;
 
 import dev.starling.core.Bytes;
 
-/** A question that somebody asked all peers: a JSON object in ASCII. */
+/**
+ * A query that another peer has sent with {@link Cluster#query}. Instances are immutable and thread-safe.
+ *
+ * @param queryId the id by which responses are routed back
+ * @param json the query, a JSON object in ASCII
+ */
 public record Question(Bytes queryId, Bytes json) {}

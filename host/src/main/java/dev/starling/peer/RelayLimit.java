@@ -5,19 +5,24 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What is left of a connection that its relay carries only for some time, or for some bytes. A {@link Stream#write} that cannot arrive
- * any more takes nothing and fails with {@code LIMITED}. Safe to use from any thread.
+ * The remaining allowance of a connection through a relay that limits its duration or data volume. A
+ * {@link Stream#write} that would exceed the allowance writes nothing and fails with {@code LIMITED}. This type is
+ * thread-safe, and its methods do not block.
  */
 public interface RelayLimit {
-    /** For how long streams can still be written to; empty where time is not limited. */
+    /** Returns the time for which streams can still be written to, or empty if the relay has no time limit. */
     Optional<Duration> timeLeft();
 
-    /** How much they can still take, less some 40 bytes a write; what the other side sends counts too. Empty where bytes are not limited. */
+    /**
+     * Returns the number of bytes that the relay will still carry, or empty if it has no byte limit. Both directions
+     * count, and each write has about 40 bytes of overhead.
+     */
     OptionalLong bytesLeft();
 
     /**
-     * Resolves when three quarters of the time or of the bytes are used up, with words for people: the moment to bring streams to an end.
-     * From then on {@link Peer#open} takes another connection. Fails with {@code CLOSED} where the connection has ended before.
+     * Returns a result that completes with a human-readable message when three quarters of the time or the bytes are
+     * used. The application should then finish its streams, and {@link Peer#open} uses another connection. The result
+     * fails with {@code CLOSED} if the connection ends first.
      */
     Pending<String> nearlyReached();
 }

@@ -6,41 +6,46 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What one protocol keeps beyond the life of its peer, under a name of its own: a set of small records, and one larger piece that is
- * replaced as a whole. Safe to use from any thread; writing never waits for a disk ({@link PeerStore#whenDurable} tells when it is
- * there).
+ * A named persistent store for one protocol, obtained from {@link PeerStore#shelf}. It holds a set of small records and
+ * one larger blob that is replaced as a whole.
+ *
+ * <p>This type is thread-safe. Writes never wait for the disk, and {@link PeerStore#whenDurable} reports when they are
+ * durable.
  */
 public interface Shelf {
-    /** The longest record, in bytes. */
+    /** The maximum length of a record, in bytes. */
     int RECORD_BYTES_MAX = 4096;
 
-    /** The longest whole piece, in bytes. */
+    /** The maximum length of the blob, in bytes. */
     int WHOLE_BYTES_MAX = 16 << 20;
 
-    /** The records that the last life left, oldest first, without those added or removed since. */
+    /**
+     * Returns the records of the previous run, oldest first. A persistent store omits records that were added or
+     * removed since it was opened.
+     */
     List<Bytes> records();
 
     /**
-     * Adds a record; one that is there already is not added again. Where a shelf is full the oldest go.
+     * Adds a record unless an equal one exists. If the store is full, the oldest records are evicted.
      *
-     * @throws IllegalArgumentException for an empty one, or one beyond {@link #RECORD_BYTES_MAX}
+     * @throws IllegalArgumentException if the record is empty or longer than {@link #RECORD_BYTES_MAX}
      */
     void add(Bytes record);
 
-    /** Takes a record out. */
+    /** Removes a record if it exists. */
     void remove(Bytes record);
 
-    /** The whole piece as it was given last, in this life or an earlier one; empty when there is none. */
+    /** Returns the blob that was last written in this or an earlier run, or empty bytes if there is no blob. */
     Bytes whole();
 
     /**
-     * Replaces the whole piece. It is durable before any record is gone that was taken out afterwards.
+     * Replaces the blob. The new blob becomes durable before any later removal of a record does.
      *
-     * @throws IllegalArgumentException beyond {@link #WHOLE_BYTES_MAX}
+     * @throws IllegalArgumentException if the blob is longer than {@link #WHOLE_BYTES_MAX}
      */
     void whole(Bytes content);
 
-    /** One that lives in memory, for peers without a store. */
+    /** Returns a new in-memory implementation, for peers without a persistent store. */
     static Shelf inMemory() {
         return new Shelf() {
             private final Set<Bytes> records = new LinkedHashSet<>();
@@ -73,7 +78,11 @@ public interface Shelf {
         };
     }
 
-    /** The record, where it has a length that shelves take. */
+    /**
+     * Validates the length of a record and returns the record. This is a helper for implementations.
+     *
+     * @throws IllegalArgumentException if the record is empty or longer than {@link #RECORD_BYTES_MAX}
+     */
     static Bytes checked(Bytes record) {
         if (record.isEmpty() || record.length() > RECORD_BYTES_MAX) {
             throw new IllegalArgumentException(
@@ -82,11 +91,15 @@ public interface Shelf {
         return record;
     }
 
-    /** The whole piece, likewise. */
+    /**
+     * Validates the length of a blob and returns the blob. This is a helper for implementations.
+     *
+     * @throws IllegalArgumentException if the blob is longer than {@link #WHOLE_BYTES_MAX}
+     */
     static Bytes checkedWhole(Bytes content) {
         if (content.length() > WHOLE_BYTES_MAX) {
             throw new IllegalArgumentException(
-                    "a shelf keeps at most " + WHOLE_BYTES_MAX + " bytes as a whole, not " + content.length());
+                    "a stored blob has at most " + WHOLE_BYTES_MAX + " bytes, not " + content.length());
         }
         return content;
     }

@@ -5,70 +5,106 @@ import java.io.OutputStream;
 import java.time.Duration;
 
 /**
- * A byte stream with another peer, for one protocol. Blocking, in the manner of the world it lives in; one thread may
- * read while another writes. Back-pressure is real: {@link #write} waits until the other side's window and the socket
- * have room, and what is not read here holds the other side back.
+ * A reliable, ordered, bidirectional byte stream to another peer for one protocol. Reads and writes block, in real or
+ * virtual time. The stream applies back-pressure: {@link #write} blocks until the remote window and the socket have
+ * room, and unread data eventually blocks the remote writer.
  *
- * <p>Every method may throw {@link PeerException}: {@code RESET} when the other side (or we) gave the stream up, {@code
- * CLOSED} when its connection or peer is closed, {@code TIMEOUT} when the deadline has passed.
+ * <p>One thread may read while another writes, and any thread may close or reset the stream. Reads and writes can throw
+ * a {@link PeerException} with these codes:
+ *
+ * <ul>
+ *   <li>{@code RESET}: either side has reset the stream.
+ *   <li>{@code CLOSED}: that direction of the stream, its connection or the peer is closed.
+ *   <li>{@code TIMEOUT}: the {@linkplain #timeout timeout} has elapsed.
+ *   <li>{@code PROTOCOL}: the remote peer does not support the protocol.
+ *   <li>{@code BUSY}: the stream was reset because there was no memory for unread data.
+ * </ul>
  */
 public interface Stream extends AutoCloseable {
-    /** The protocol agreed on. */
+    /** Returns the id of the negotiated protocol. */
     String protocol();
 
+    /** Returns the connection that carries this stream, which identifies the remote peer. */
     Connection connection();
 
     /**
-     * Waits for bytes of the other side.
+     * Blocks until data is available and reads up to {@code length} bytes.
      *
-     * @return how many were read, at least one where {@code length} is; −1 once the other side has finished and all is read
+     * @return the number of bytes read, which is at least 1 unless {@code length} is 0, or −1 at the end of the stream
      */
     int read(byte[] into, int offset, int length);
 
-    /** Waits for bytes and returns those at hand, at most 64 KiB; empty at the end of the stream. */
+    /** Blocks until data is available and returns up to 64 KiB. Returns an empty array at the end of the stream. */
     byte[] read();
 
     /**
-     * Waits for so many bytes.
+     * Blocks until exactly {@code length} bytes have been read.
      *
-     * @throws PeerException with {@code RESET} when the other side finishes before
+     * @throws PeerException with {@code RESET} if the stream ends first
      */
     byte[] readExactly(int length);
 
-    /** Reads until the other side finishes; {@code TOO_LARGE} when more than {@code max} bytes come. */
+    /**
+     * Blocks until the remote peer has closed its side for writing, and returns all remaining data.
+     *
+     * @param max the maximum number of bytes to accept
+     * @throws PeerException with {@code TOO_LARGE} if more than {@code max} bytes arrive
+     */
     byte[] readAll(int max);
 
     /**
-     * Takes all the bytes; waits while there is no room for them. They leave without further ado.
+     * Writes {@code length} bytes, blocking while there is no room for them. No flush is needed.
      *
-     * @throws PeerException with {@code LIMITED}, before any is taken, where they are beyond {@link Connection#limit}
+     * @throws PeerException with {@code LIMITED}, before anything is written, if the data exceeds the relay's
+     *     {@link Connection#limit}
      */
     void write(byte[] from, int offset, int length);
 
-    /** As {@link #write(byte[], int, int)}, of all. */
+    /** Writes the whole array like {@link #write(byte[], int, int)}. */
     default void write(byte[] data) {
         write(data, 0, data.length);
     }
 
-    /** Half-close: the other side sees the end; reading goes on. Idempotent. */
+    /**
+     * Half-closes the stream without blocking. The remote peer sees the end of the stream after the data written so
+     * far, and this side can still read. This method is idempotent.
+     */
     void closeWrite();
 
-    /** Nothing more is read: what comes is thrown away, the other side is not held back. Idempotent. */
+    /**
+     * Stops reading, without blocking. Further inbound data is discarded, so it does not block the remote writer. This
+     * method is idempotent.
+     */
     void closeRead();
 
-    /** Gives up both directions at once; the other side's calls fail with {@code RESET}. Idempotent. */
+    /**
+     * Aborts both directions without blocking and discards buffered data. The remote peer's calls fail with
+     * {@code RESET}. This method is idempotent.
+     */
     void reset();
 
-    /** From now on a call that waits longer fails with {@code TIMEOUT}; {@link Duration#ZERO} waits for ever, as at first. */
+    /**
+     * Sets the maximum time that a read or write waits for progress before it fails with {@code TIMEOUT}. The stream
+     * remains usable afterwards. {@link Duration#ZERO}, the default, means no timeout.
+     */
     void timeout(Duration each);
 
-    /** The reading half; closing it is {@link #closeRead}. Fails with {@link java.io.IOException} around the cause. */
+    /**
+     * Returns a view for reading. Closing it calls {@link #closeRead}. It throws {@link java.io.IOException} with the
+     * {@link PeerException} as its cause.
+     */
     InputStream input();
 
-    /** The writing half, unbuffered; closing it is {@link #closeWrite}. */
+    /**
+     * Returns an unbuffered view for writing. Closing it calls {@link #closeWrite}. It throws
+     * {@link java.io.IOException} with the {@link PeerException} as its cause.
+     */
     OutputStream output();
 
-    /** {@link #closeWrite} and {@link #closeRead}: what was written still arrives. */
+    /**
+     * Calls {@link #closeWrite} and {@link #closeRead}, without blocking. Data that was already written is still
+     * delivered.
+     */
     @Override
     void close();
 }

@@ -1,8 +1,11 @@
 package dev.starling.peer;
 
-/** Serves the streams that others open, each on a thread of its own. */
+/**
+ * A handler for inbound streams, registered with {@link Peer#handle}. Each stream is served on its own thread, so a
+ * handler must be thread-safe.
+ */
 @FunctionalInterface
 public interface StreamHandler {
-    /** Serves one stream, which is closed when this returns, and reset when this throws. May block. */
+    /** Serves one stream and may block. The stream is closed when this method returns, and reset if it throws. */
     void serve(Stream stream) throws Exception;
 }

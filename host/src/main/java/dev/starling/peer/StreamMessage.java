@@ -3,14 +3,17 @@ package dev.starling.peer;
 import dev.starling.core.Bytes;
 
 /**
- * A message sent to this peer alone; unreliable, like a datagram.
+ * An unreliable unicast message that a group member has sent with {@link Cluster#stream}. Instances are immutable and
+ * thread-safe.
  *
- * @param from the sender's id as it claims
- * @param eventHash SHA-256 of the event's name, empty bytes if none
- * @param verified whether it carries a valid signature (see {@link Message#verified})
+ * @param from the SRP id that the sender claims
+ * @param eventHash the SHA-256 hash of the event name, or empty bytes if there is no event name
+ * @param signer the Ed25519 public key that the sender claims, or empty bytes if the message is unsigned
+ * @param verified whether the signature is valid (see {@link Message#verified})
+ * @param payload the decrypted content
  */
 public record StreamMessage(Bytes from, Bytes eventHash, Bytes signer, boolean verified, Bytes payload) {
-    /** The payload as UTF-8 text. */
+    /** Returns the payload decoded as UTF-8. Malformed input becomes U+FFFD. */
     public String text() {
         return payload.text();
     }

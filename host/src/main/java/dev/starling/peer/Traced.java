@@ -15,8 +15,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A span that is open. What runs within it on the same thread, and what it opens at other peers by streams, becomes part of
- * it. A handler of a stream runs within the span of the stream.
+ * An open trace span. Spans that start within it on the same thread become its children, and so do the spans of remote
+ * handlers for streams that are opened within it. A stream handler runs within the span of its stream.
+ *
+ * <p>This class is thread-safe. Its methods block only if the code that they run does.
  */
 public final class Traced implements Span {
     private static final ThreadLocal<@Nullable TraceContext> CURRENT = new ThreadLocal<>();
@@ -56,27 +58,36 @@ public final class Traced implements Span {
         startNs = parent.sampled() ? tracing.nowNs() : 0;
     }
 
-    /** The span that this thread runs in; null where there is none. */
+    /** Returns the context of the calling thread's current span, or null if it has no span. */
     public static @Nullable TraceContext current() {
         return CURRENT.get();
     }
 
     /**
-     * Opens a span in that of this thread, or as the first of a new trace.
+     * Starts a child of the calling thread's current span, or the root span of a new trace if there is no current span.
+     * The caller must end it with {@link #end} or {@link #within(Operation)}.
      *
-     * @param peer the label of the peer that does it
+     * @param peer the label of the peer that performs the operation
      */
     public static Traced begin(Tracing tracing, String peer, String name, Kind kind) {
         TraceContext parent = current();
         return begin(tracing, parent == null ? tracing.newTrace() : parent, peer, name, kind);
     }
 
-    /** Opens a span in another one. */
+    /**
+     * Starts a child of the span {@code parent}. The caller must end it with {@link #end} or
+     * {@link #within(Operation)}.
+     *
+     * @param peer the label of the peer that performs the operation
+     */
     public static Traced begin(Tracing tracing, TraceContext parent, String peer, String name, Kind kind) {
         return new Traced(tracing, parent, peer, name, kind);
     }
 
-    /** Runs {@code body} within a span that ends with it; without tracing it just runs. */
+    /**
+     * Runs {@code body} on the calling thread within a new span, and ends the span afterwards. If tracing is off, it
+     * only runs {@code body}.
+     */
     public static <T> T call(Tracing tracing, String peer, String name, Kind kind, Function<Span, T> body) {
         if (!tracing.on()) {
             return body.apply(Span.NONE);
@@ -85,7 +96,10 @@ public final class Traced implements Span {
         return span.within(() -> body.apply(span));
     }
 
-    /** Runs {@code body} within this span, which ends with it. */
+    /**
+     * Runs {@code body} on the calling thread within this span, and then ends the span. A runtime exception marks the
+     * span as failed and is rethrown.
+     */
     public <T> T within(Operation<? extends T, RuntimeException> body) {
         try {
             return in(body);
@@ -97,7 +111,7 @@ public final class Traced implements Span {
         }
     }
 
-    /** Runs {@code body} within this span, which goes on. */
+    /** Runs {@code body} on the calling thread within this span, and leaves the span open. */
     public <T, X extends Throwable> T in(Operation<? extends T, X> body) throws X {
         TraceContext outer = CURRENT.get();
         CURRENT.set(context);
@@ -145,7 +159,7 @@ public final class Traced implements Span {
         }
     }
 
-    /** What others need in order to become part of this span. */
+    /** Returns the context of this span, which can be the parent of spans on other threads or peers. */
     public TraceContext context() {
         return context;
     }
@@ -162,7 +176,7 @@ public final class Traced implements Span {
         }
     }
 
-    /** Adds what is to be known about it; a value under the same key again takes the place of the first. */
+    /** Sets an attribute, replacing any earlier value for the key, and returns this span. */
     public synchronized Traced with(String key, String value) {
         if (recording()) {
             attributes.put(key, value);
@@ -170,13 +184,13 @@ public final class Traced implements Span {
         return this;
     }
 
-    /** It came to nothing, and why. */
+    /** Marks this span as failed, and stores the reason in its {@code error} attribute. */
     public synchronized void fail(String why) {
         failed = true;
         with("error", why);
     }
 
-    /** Ends and records it; only the first call counts. */
+    /** Ends this span and records it if it is sampled. Later calls have no effect. */
     public synchronized void end() {
         if (!ended && recording()) {
             tracing.record(new SpanRecord(

@@ -7,70 +7,88 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Where peers live: real sockets and wall clock, or the deterministic simulation. Application code that waits only
- * through this package's types ({@link #sleep}, {@link Pending#await}) runs in either.
+ * The runtime in which peers run: either real sockets and the system clock ({@code RealWorld}), or a deterministic
+ * simulation with virtual time ({@code SimulatedWorld}). Application code runs unchanged in both if it starts threads
+ * only with {@link #spawn} and waits only through Starling's methods, such as {@link #sleep} and {@link Pending#await}.
+ *
+ * <p>The real world is thread-safe. A simulated world may be used only from the thread that drives it and from the
+ * handlers and tasks that it runs.
  */
 public interface World extends AutoCloseable {
     /**
-     * Opens a peer with a given identity.
+     * Opens a peer with the given identity and binds its listen addresses. Does not wait for connections to bootstrap
+     * peers.
      *
-     * @param options sets what differs from the defaults
-     * @throws PeerException when an address cannot be bound or the state cannot be used
+     * @param options a callback that configures the peer, called once on the calling thread
+     * @throws PeerException with {@code BAD_ADDRESS} if an address is malformed, {@code CANNOT_BIND} if it cannot be
+     *     bound, {@code STORAGE} if the stored state cannot be used, {@code UNSUPPORTED} if options conflict, or
+     *     {@code CLOSED} if the world is closed
      */
     Peer peer(Identity identity, Consumer<PeerOptions> options);
 
-    /** Opens a peer with a new identity. */
+    /** Opens a peer with a new identity. See {@link #peer(Identity, Consumer)}. */
     default Peer peer(Consumer<PeerOptions> options) {
         return peer(newIdentity(), options);
     }
 
     /**
-     * The byte streams of one more host, without a peer above them: for protocols that bring their own handshakes, such as
-     * Gnutella's. The caller closes them, and the world at its end.
+     * Returns a new driver for raw byte streams, without a peer. It is meant for protocols with their own handshake,
+     * such as Gnutella. The caller should close it; otherwise it is closed with the world.
      */
     LinkDriver links();
 
     /**
-     * The datagrams of one more host, without a peer above them: runs any machine that speaks in them, such as one of your own
-     * protocol. The caller closes them, and the world at its end.
+     * Returns a new driver for datagram state machines, without a peer. It is meant for custom UDP protocols. The
+     * caller should close it; otherwise it is closed with the world.
+     *
+     * @throws PeerException with {@code UNSUPPORTED} if this world does not support datagrams
      */
     default DatagramDriver datagrams() {
-        throw new PeerException(PeerException.Code.UNSUPPORTED, "the " + name() + " world has no datagrams");
+        throw new PeerException(PeerException.Code.UNSUPPORTED, "the " + name() + " world does not support datagrams");
     }
 
-    /** A new identity: from the system's secure random source, or from the simulation's seed. */
+    /**
+     * Generates an identity from the system's secure random source, or deterministically from the seed of a simulation.
+     */
     Identity newIdentity();
 
-    /** Time since the world began. */
+    /** Returns the real or virtual time since this world was created. */
     Duration elapsed();
 
     /**
-     * Waits. In the simulated world virtual time passes, from a handler as well as from the code that drives it.
+     * Blocks for the given duration. A simulation advances virtual time instead, whether the caller is a handler or the
+     * thread that drives it.
      *
-     * @throws PeerException with {@code INTERRUPTED} when the thread is interrupted before
+     * @throws PeerException with {@code INTERRUPTED} if the thread is interrupted
      */
     void sleep(Duration duration);
 
-    /** Runs application code beside the caller's; in the simulated world it takes its turn deterministically. */
+    /**
+     * Runs {@code body} on a new thread with the given name and returns immediately. A simulation schedules the thread
+     * deterministically.
+     */
     void spawn(String name, Runnable body);
 
-    /** An unresolved result that the caller completes; waiting for it works in this world. */
+    /** Returns a new incomplete result, for which threads can wait in this world. */
     <T> Pending<T> pending();
 
-    /** {@code "real"} or {@code "simulated"}. */
+    /** Returns {@code "real"} or {@code "simulated"}. */
     String name();
 
     /**
-     * Waits until the world has been closed: the last line of a server's {@code main}. No thread of a world keeps the process
-     * alive, so that a {@code main} that returns ends its peers, without a word.
+     * Blocks until this world has been closed. Call this at the end of a server's {@code main}. A world's threads do
+     * not prevent the JVM from exiting, so its peers would otherwise stop silently when {@code main} returns.
      *
-     * @throws PeerException with {@code INTERRUPTED} when the thread is interrupted before
+     * @throws PeerException with {@code INTERRUPTED} if the thread is interrupted
      */
     default void awaitClose() {
-        throw new PeerException(PeerException.Code.UNSUPPORTED, "the " + name() + " world does not tell of its end");
+        throw new PeerException(PeerException.Code.UNSUPPORTED, "the " + name() + " world does not support awaitClose");
     }
 
-    /** Closes all peers: what was written to streams still arrives, as {@link Peer#close} says. */
+    /**
+     * Closes all peers and then the world. Blocks while data written to streams is delivered, as described in
+     * {@link Peer#close}.
+     */
     @Override
     void close();
 }

@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * How long answers have taken of late, on all connections of a host. Where most are slow the host or its line is busy, and silence on one says
- * little; one slow peer changes nothing. On the home loop.
+ * The recent probe round-trip times over all connections of a host. If most are slow, the host or its uplink is busy,
+ * and silence on one connection means little. A single slow peer has no effect. Runs on the host's event loop.
  */
 final class Answers {
     private static final int KEPT = 9;
@@ -23,7 +23,7 @@ final class Answers {
         latest.add(new Answer(nowNs, ns));
     }
 
-    /** The median; 0 where too few are known. */
+    /** Returns the median, or 0 if there are too few samples. */
     long usualNs(long nowNs) {
         latest.removeIf(answer -> nowNs - answer.atNs > REMEMBERED_NS);
         long[] all = latest.stream().mapToLong(Answer::tookNs).sorted().toArray();

@@ -7,11 +7,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The searches of many datagrams that have come to nothing, by address, whoever they were for: where nobody answers there may be nobody.
- * On the home loop.
+ * Limits unanswered port sprays for each target IP address, regardless of the peer id. An address that never responds
+ * may belong to an uninvolved host. Runs on the host's event loop.
  */
 final class Bursts {
-    /** One peer's are a second, 10 s, 1 and 5 minutes apart: see {@link PunchFailures}. */
+    /** This allows one peer's retries after 1 s, 10 s, 1 min and 5 min. See {@link PunchFailures}. */
     private static final int AT_ONE_ADDRESS_MAX = 5;
 
     private static final long REMEMBERED_NS = 600_000_000_000L;
@@ -19,7 +19,7 @@ final class Bursts {
 
     private final Map<IpAddress, Deque<Long>> begun = new HashMap<>();
 
-    /** Whether another may go there. */
+    /** Returns whether another spray may be sent to this address. */
     boolean permits(IpAddress to, long nowNs) {
         begun.values().removeIf(times -> {
             times.removeIf(time -> nowNs - time >= REMEMBERED_NS);
@@ -29,12 +29,12 @@ final class Bursts {
         return there == null ? begun.size() < ADDRESSES_MAX : there.size() < AT_ONE_ADDRESS_MAX;
     }
 
-    /** One begins. */
+    /** Records the start of a spray. */
     void begins(IpAddress to, long nowNs) {
         begun.computeIfAbsent(to, ip -> new ArrayDeque<>()).add(nowNs);
     }
 
-    /** Somebody was there. */
+    /** Clears the history of an address that has responded. */
     void answered(IpAddress from) {
         begun.remove(from);
     }

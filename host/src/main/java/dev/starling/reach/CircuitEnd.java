@@ -10,11 +10,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the two streams that a relay joins. Each lives on the loop of its own connection; what one side does not take holds the
- * other back, so that a slow reader costs the relay a bounded piece of memory.
+ * One of the two streams that a relay splices into a circuit. Each runs on the event loop of its own connection.
+ * Back-pressure passes from one end to the other, so a slow reader costs the relay only a bounded amount of memory.
  */
 abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
-    /** What may be on its way from one end to the other. */
+    /** The maximum number of bytes in flight from one end to the other. */
     private static final int UNDER_WAY_MAX = 256 << 10;
 
     final HostConnection connection;
@@ -23,12 +23,12 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
     private long bytesMax;
     private long carried;
     private int underWay;
-    /** What the relay has said itself, ahead of what it carries. */
+    /** The unsent bytes of the relay's own messages, which precede the relayed data. */
     private int saidBytes;
 
-    /** Whether the other end is behind. */
+    /** Whether reading is suspended because the other end is slow. */
     private boolean held;
-    /** Whether this user has sent more than its share. */
+    /** Whether reading is suspended because this client has exceeded its rate. */
     private boolean paced;
 
     private long freeNs;
@@ -36,13 +36,16 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
     private final @Nullable Pace pace;
     private volatile boolean over;
 
-    /** @param pace of whoever is at this end; null for any */
+    /** @param pace the rate limiter of the client at this end, or null for no limit */
     CircuitEnd(HostConnection connection, @Nullable Pace pace) {
         this.connection = connection;
         this.pace = pace;
     }
 
-    /** On this end's loop, and at once: what waits is handed on in one go. */
+    /**
+     * Updates the reading state. It runs on this end's event loop and takes effect immediately, because buffered data
+     * is delivered in one batch.
+     */
     private void read() {
         OpenedStream open = stream;
         if (open != null) {
@@ -50,7 +53,7 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
         }
     }
 
-    /** Runs on the loop of this end, while its stream is there. */
+    /** Runs an action on this end's event loop if the stream is still open. */
     final void run(Consumer<OpenedStream> action) {
         connection.loop().execute(() -> {
             OpenedStream open = stream;
@@ -68,9 +71,9 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
     }
 
     /**
-     * From now on what comes here goes there. From any thread; both ends are told.
+     * Starts forwarding this end's data to {@code end}. It must be called for both ends, from any thread.
      *
-     * @param bytes how many at most; 0 for no limit
+     * @param bytes the maximum number of bytes to forward, or 0 for no limit
      */
     final void joins(CircuitEnd end, long bytes) {
         other = end;
@@ -80,13 +83,13 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
         });
     }
 
-    /** Says something of the relay's own; on this end's loop. */
+    /** Writes one of the relay's own messages. Runs on this end's event loop. */
     final void say(OpenedStream open, ByteBuffer message) {
         saidBytes += message.remaining();
         open.write(message);
     }
 
-    /** Whether its stream has gone. From any thread. */
+    /** Returns whether the stream has ended. May be called from any thread. */
     final boolean isOver() {
         return over;
     }
@@ -95,7 +98,7 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
         run(OpenedStream::reset);
     }
 
-    /** What follows waits until there is somewhere to send it. */
+    /** Suspends reading until the circuit is connected, and handles the message. */
     @Override
     public final void ready(RelayMessage message) {
         OpenedStream open = stream;
@@ -105,10 +108,10 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
         }
     }
 
-    /** The other side of this stream has said its message; on this end's loop. */
+    /** Handles the relay message from this stream's remote peer. Runs on this end's event loop. */
     abstract void said(OpenedStream open, RelayMessage message);
 
-    /** This stream is over; on its loop, once. */
+    /** Called once, on this end's event loop, when the stream has ended. */
     abstract void over(String code);
 
     @Override
@@ -151,7 +154,7 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
         }
     }
 
-    /** So much of what has come here has left at the other end. */
+    /** Called when the other end has sent this many of the bytes received here. */
     private void arrived(int bytes) {
         underWay -= bytes;
         if (held && underWay <= UNDER_WAY_MAX / 2) {
@@ -170,7 +173,7 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
         }
     }
 
-    /** Reads on when what has come is paid for. */
+    /** Suspends reading until the rate limit permits more data. */
     private void rest() {
         LinkLoop loop = connection.loop();
         boolean early = loop.nowNs() < freeNs;

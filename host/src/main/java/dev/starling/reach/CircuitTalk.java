@@ -10,10 +10,10 @@ import dev.starling.relay.RelayTalk;
 import java.util.function.Consumer;
 
 /**
- * The talk with a relay at the beginning of a connection, of which others hear too.
+ * Wraps the relay handshake at the start of a circuit and reports its results.
  *
- * @param ration learns the relay's limit
- * @param listener learns with what the talk is ready
+ * @param ration receives the relay's limit
+ * @param listener receives the relay message that completes the handshake
  */
 record CircuitTalk(RelayTalk talk, Ration ration, Consumer<RelayMessage> listener)
         implements Machine<LayerInput, LayerOutput<RelayMessage>> {

@@ -35,12 +35,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Dials others back who want to know whether strangers reach them (AutoNAT v1 and v2). Nobody can have third parties dialed for nothing:
- * an address elsewhere costs the asker more bytes than it gets there.
+ * The AutoNAT server (v1 and v2), which dials clients back so that they learn whether they are publicly reachable. To
+ * prevent amplification, a client must send more bytes than a dial to a different IP address produces.
  */
 final class DialService implements HostProtocol {
     private static final Duration DIAL_WITHIN = Duration.ofSeconds(10);
-    /** By version 1, one after another: who asks waits 30 s. */
+    /** The maximum number of sequential dials for a v1 request. The client waits 30 s. */
     private static final int DIALS_MAX = 4;
 
     private static final Duration EACH_WITHIN = Duration.ofSeconds(5);
@@ -49,20 +49,20 @@ final class DialService implements HostProtocol {
     private static final int OF_PEER_AT_ONCE = 2;
     private static final int OF_ALL = 60;
     private static final int PEERS_MAX = 1024;
-    /** Of all, those that lead elsewhere than to the asker. */
+    /** The limit per minute for dials to an IP address other than the client's. */
     private static final int ELSEWHERE = 12;
 
     private volatile @Nullable ProtocolHost host;
     private final RateTable<PeerId> ofPeers = new RateTable<>(OF_PEER, MINUTE_NS, OF_PEER, PEERS_MAX);
     private final RateTable<String> ofAll = new RateTable<>(OF_ALL, MINUTE_NS, OF_ALL, 1);
     private final RateTable<String> elsewhere = new RateTable<>(ELSEWHERE, MINUTE_NS, ELSEWHERE, 1);
-    /** How many questions of each are under way. */
+    /** The number of requests in progress for each client. */
     private final Map<PeerId, Integer> underWay = new HashMap<>();
 
     private ProtocolHost host() {
         ProtocolHost present = host;
         if (present == null) {
-            throw new IllegalStateException("this has joined no host yet");
+            throw new IllegalStateException("this protocol has not been added to a host yet");
         }
         return present;
     }
@@ -77,11 +77,11 @@ final class DialService implements HostProtocol {
         return Map.of(DialAsker.PROTOCOL, this::second, FirstVersion.PROTOCOL, this::first);
     }
 
-    /** On any connection's loop. */
+    /** Applies the rate limits to a new request. Runs on the event loop of any connection. */
     private synchronized boolean admits(HostConnection connection) {
         long nowNs = connection.loop().nowNs();
         PeerId peer = connection.remote();
-        // A relay would be told to dial whoever it is that nobody knows.
+        // A relayed client has no observed address, so the dial-back would go to the relay.
         boolean admits = !connection.relayed()
                 && underWay.getOrDefault(peer, 0) < OF_PEER_AT_ONCE
                 && ofPeers.take(peer, 1, nowNs)
@@ -98,8 +98,8 @@ final class DialService implements HostProtocol {
     }
 
     /**
-     * One question, from its stream to its answer; on its connection's loop. It is under way while somebody is dialed for it, also
-     * where the asker has given up the stream.
+     * One request from its stream to its response, on the connection's event loop. It counts as in progress during the
+     * dial-back, even if the client has reset the stream.
      */
     private abstract class Turn<R> implements StreamUse.Result<R> {
         final HostConnection connection;
@@ -114,7 +114,7 @@ final class DialService implements HostProtocol {
             refused = !counted;
         }
 
-        /** Ends with {@link #answer}. */
+        /** Performs the dial-back, and must finish by calling {@link #answer}. */
         abstract void dial(R wanted);
 
         @Override
@@ -128,7 +128,7 @@ final class DialService implements HostProtocol {
             dial(wanted);
         }
 
-        /** From any thread. */
+        /** Sends the response. May be called from any thread. */
         void answer(ByteBuffer answer) {
             connection.loop().execute(() -> {
                 letGo();
@@ -165,7 +165,10 @@ final class DialService implements HostProtocol {
         return SeenAddresses.isPublic(address) && PeerBook.acceptable(address, teller);
     }
 
-    /** Without a way into its family, a dial that fails would say nothing of the address. */
+    /**
+     * Returns whether this host has connectivity in the address's IP family. Otherwise a failed dial would prove
+     * nothing.
+     */
     private boolean hasFamily(Multiaddr address) {
         Optional<Boolean> family = ip(address).map(IpAddress::v4);
         return host().connections().stream()
@@ -199,7 +202,10 @@ final class DialService implements HostProtocol {
         return may;
     }
 
-    /** Only when it is paid for: who asks and does not pay takes nothing from others. */
+    /**
+     * Takes a token only after the client has sent its dial data, so a client that never sends it cannot exhaust the
+     * limit.
+     */
     private synchronized boolean goesElsewhere(long nowNs) {
         return elsewhere.take("", 1, nowNs);
     }
@@ -213,7 +219,7 @@ final class DialService implements HostProtocol {
         void dial(DialOrder order) {
             if (!ip(order.address()).equals(ip(connection.remoteAddress()))
                     && !goesElsewhere(connection.loop().nowNs())) {
-                // Others have paid sooner.
+                // Other clients have used up the limit in the meantime.
                 host().count("autonat-refused");
                 answer(order.rejection());
                 return;
@@ -263,8 +269,9 @@ final class DialService implements HostProtocol {
     }
 
     /**
-     * Where a stranger would look for the asker: at what it names of the address where it is seen, there itself, and there at the ports of its
-     * other addresses. At home it may know none but private ones, and wants to hear that nobody gets in.
+     * Returns the candidates for a v1 dial-back: the client's addresses at its observed IP address, the observed
+     * address itself, and that IP address with the ports of its other addresses. A client behind a NAT may know only
+     * private addresses and still needs a negative result.
      */
     static List<Multiaddr> meant(Multiaddr seen, List<Multiaddr> told) {
         Optional<IpAddress> at = ip(seen);
@@ -285,7 +292,7 @@ final class DialService implements HostProtocol {
         return List.copyOf(all);
     }
 
-    /** Addresses are tried one after another; only those where the asker is seen. */
+    /** A v1 request. It dials the candidates sequentially, and only at the client's observed IP address. */
     private final class Question extends Turn<List<Multiaddr>> {
         Question(HostConnection connection) {
             super(connection);

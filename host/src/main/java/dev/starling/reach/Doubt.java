@@ -17,26 +17,31 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Whether one connection still leads anywhere.
+ * A liveness probe, which determines whether the network path of one connection still works.
  *
  * <pre>
- *   ASKED --answer, or any other sign of life--> over
- *     | none for as long as one takes: the connection counts as silent, another is looked for
- *   SILENT --answer--> over
- *     | another connection with the peer, on which it answers that all its loops have gone round
- *   PROVEN: ours has gone round, too, and still nothing: new streams go elsewhere, open ones are told
+ *   PROBING --response, or any other inbound data--> done
+ *     | probe timeout: the connection is marked silent, and a second one is dialed
+ *   SILENT --response--> done
+ *     | on a second connection, the peer confirms that all its event loops have run
+ *   CONFIRMED: the local event loop has run too, and nothing has arrived:
+ *              new streams use the second connection, and open streams fail
  * </pre>
  *
- * Without another connection nothing ends: that is left to the time-outs of the transport. On the home loop, except where it says otherwise.
+ * <p>Without a second connection, the probe closes nothing and leaves that to the transport's timeouts. Runs on the
+ * host's event loop unless a method states otherwise.
  */
 final class Doubt {
     private static final long MS = 1_000_000L;
-    /** A lost packet is sent again after 200 ms, and after 400 ms more: so long silence is no proof. */
+    /**
+     * The minimum silence that proves a failure. A lost packet is retransmitted after 200 ms and again after another
+     * 400 ms.
+     */
     private static final long PROOF_NS = 850 * MS;
-    /** Nor is it while what was written may still be on its way, at 64 kB a second. */
+    /** The extra time for each byte that may still be in flight, assuming 64 kB/s. */
     private static final long BYTE_NS = 1_000_000_000L / 64_000;
 
-    /** An answer that takes longer may have waited for a busy loop. */
+    /** A slower response may have been delayed by a busy event loop. */
     private static final long SLOW_NS = 250 * MS;
 
     private static final int ASKED_BESIDE_MAX = 4;
@@ -54,16 +59,16 @@ final class Doubt {
     private long pauseNs = FIRST_PAUSE_NS;
     private boolean silent;
     private boolean over;
-    /** Those that were opened for this. */
+    /** The connections that this probe has dialed. */
     private final List<HostConnection> spare = new ArrayList<>(1);
 
     private int asksBeside;
     private boolean found;
-    /** From when on silence is a proof; never, until the question has left. */
+    /** The time from which silence proves a failure. It is {@link Env#NEVER} until the probe has been sent. */
     private long proofNs = Env.NEVER;
-    /** When the first slow answer came on another connection. */
+    /** The time of the first slow response on a second connection. */
     private long slowNs = Env.NEVER;
-    /** How often the connection had given a sign of life when it was asked; on its loop. */
+    /** The connection's receive count when the probe was sent. Accessed on the connection's event loop. */
     private long signs;
 
     Doubt(LostWays ways, ProtocolHost host, HostConnection connection) {
@@ -74,11 +79,14 @@ final class Doubt {
         next = home.timer(this::look);
     }
 
-    /** What is asked, and answered with the same. */
+    /** The type of a probe message. The response echoes it. */
     enum Word {
-        /** Does this connection lead to you? Answered at once. */
+        /** Tests whether the connection works. The peer responds immediately. */
         THERE,
-        /** Are you just busy? Answered once all loops that hold connections have gone round, and have said there what they had to say. */
+        /**
+         * Tests whether the peer is only busy. It responds after each of its event loops has run and sent its pending
+         * data.
+         */
         AWAKE;
 
         ByteBuffer framed() {
@@ -107,7 +115,7 @@ final class Doubt {
         again();
         connection.loop().execute(() -> {
             signs = connection.traffic().signs();
-            // From when it is really said: this loop may be late, too.
+            // Measure from the actual send, because this event loop may also be late.
             long provenNs = connection.loop().nowNs()
                     + PROOF_NS
                     + BYTE_NS * connection.traffic().unansweredBytes();
@@ -116,14 +124,17 @@ final class Doubt {
         });
     }
 
-    /** There is a further reason: how long to wait is looked at anew. */
+    /** Recomputes the probe timeout, because there is another reason to suspect the path. */
     void again() {
         if (!silent && !over) {
             next.at(askedNs + connection.traffic().patienceNs(ways.answers.usualNs(home.nowNs())));
         }
     }
 
-    /** Asks without a doubt, which comes of it where nothing is heard. On the connection's loop. */
+    /**
+     * Sends a keep-alive without starting a probe. A probe follows if nothing comes back. Runs on the connection's
+     * event loop.
+     */
     static void greet(HostConnection on) {
         OpenedStream stream = on.open(List.of(LostWays.PROTOCOL), StreamUse.of(new PathTalk()));
         stream.write(Word.THERE.framed());
@@ -134,7 +145,7 @@ final class Doubt {
         on.open(List.of(LostWays.PROTOCOL), new StreamUse<>(new PathTalk(), question));
     }
 
-    /** One question. On the loop of its connection; tells on the home loop. */
+    /** One probe message. It runs on its connection's event loop and reports to the host's event loop. */
     private final class Question implements StreamUse.Result<Boolean> {
         private final Word word;
         private final Runnable answered;
@@ -169,7 +180,7 @@ final class Doubt {
         end();
     }
 
-    /** It is answered, or nobody has to know any more. */
+    /** Ends the probe because it was answered or is no longer needed. */
     void end() {
         if (!over) {
             over = true;
@@ -215,10 +226,10 @@ final class Doubt {
         next.at(searchNs);
     }
 
-    /** Looks for another connection, beside this one; false where it has to wait for its turn. */
+    /** Dials a second connection to the peer. Returns false if the dial limit requires waiting. */
     private boolean search() {
         List<Multiaddr> to = ways.waysTo(connection);
-        // Whoever is not to be found comes himself.
+        // A peer without a usable address has to reconnect on its own.
         if (to.isEmpty()) {
             return true;
         }
@@ -255,7 +266,7 @@ final class Doubt {
                 });
     }
 
-    /** There is another connection with the same peer: does it answer there? */
+    /** Probes a second connection to the same peer. */
     void beside(HostConnection other) {
         if (over || asksBeside >= ASKED_BESIDE_MAX) {
             return;
@@ -267,13 +278,17 @@ final class Doubt {
                         ask(other, new Question(Word.AWAKE, () -> answeredOn(other, sinceNs), () -> asksBeside--)));
     }
 
-    /** @param sinceNs when it was asked there: a late answer to an early question proves nothing */
+    /**
+     * Handles a response on a second connection.
+     *
+     * @param sinceNs the time at which that probe was sent; a late response to an early probe proves nothing
+     */
     private void answeredOn(HostConnection other, long sinceNs) {
         if (over || !silent) {
             return;
         }
         if (!found) {
-            // What is open may still come back to life; nobody begins anything on it.
+            // Open streams may still recover, but no new ones start on this connection.
             found = true;
             connection.close();
             ways.found(other);
@@ -284,11 +299,12 @@ final class Doubt {
         if (proofNs > sinceNs) {
             home.timer(() -> beside(other)).at(Math.clamp(proofNs, home.nowNs(), home.nowNs() + PROOF_NS));
         } else if (home.nowNs() - sinceNs > SLOW_NS && sinceNs < slowNs) {
-            // Who has just woken up answers everywhere at once, and the other answer may still be on its way.
+            // A peer that has just woken up responds on all connections at once, so the other response may still be in
+            // flight.
             slowNs = Math.min(slowNs, home.nowNs());
             home.timer(() -> beside(other)).at(home.nowNs() + LostWays.ROUND_NS);
         } else if (connection.relayed()) {
-            // The relay may be the one who is busy. Where it is silent as well, it is in doubt itself.
+            // The relay may be the busy party. If it is silent too, its own probe handles that.
             ways.relayOf(connection)
                     .ifPresent(relay ->
                             relay.loop().execute(() -> ask(relay, new Question(Word.AWAKE, this::giveUp, () -> {}))));
@@ -297,12 +313,16 @@ final class Doubt {
         }
     }
 
-    /** The other side is awake, and has nothing for us on this connection; once our own loop has looked as well, that is a proof. */
+    /**
+     * Aborts the connection if it is still silent after the local event loop has run. The peer is known to be
+     * responsive at this point.
+     */
     private void giveUp() {
         LostWays.afterRound(connection.loop(), () -> {
             if (connection.traffic().signs() == signs) {
                 host.count("way-lost");
-                connection.abort("way-lost", "its way was gone, and there is another connection with the same peer");
+                connection.abort(
+                        "way-lost", "its network path failed, and there is another connection to the same peer");
             }
         });
     }

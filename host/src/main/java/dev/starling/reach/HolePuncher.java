@@ -29,15 +29,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces connections over relays by direct ones (DCUtR): both sides dial each other at the same moment, so that each router takes the
- * other side for an answer. On the home loop, except where it says otherwise.
+ * Upgrades relayed connections to direct ones with DCUtR. Both peers dial each other at the same time, so each NAT
+ * treats the other peer's packets as responses. Runs on the host's event loop unless a method states otherwise.
  */
 final class HolePuncher implements HostProtocol {
-    /** In the field 97.6 % of the successes come at the first (arXiv 2510.27500). */
+    /** In field measurements, 97.6 % of successful hole punches succeed at the first attempt (arXiv 2510.27500). */
     private static final int ATTEMPTS = 3;
 
     private static final Duration DIRECT_WITHIN = Duration.ofSeconds(5);
-    /** A public address that does not answer for so long has a firewall before it; it goes on being dialed. */
+    /**
+     * The head start of a plain dial. A public address that is silent for this long is assumed to be firewalled, but
+     * its dial continues.
+     */
     private static final long ALONE_NS = 1_000_000_000L;
 
     private static final Duration PUNCHED_WITHIN = Duration.ofSeconds(6);
@@ -48,11 +51,14 @@ final class HolePuncher implements HostProtocol {
     private final SeenAddresses seen;
     private final Paths paths;
     private volatile @Nullable ProtocolHost host;
-    /** Peers with whom it is being tried, each with the latest connection over a relay: an earlier one may have lost its way. */
+    /**
+     * The peers with a hole punch in progress, each with the number of its newest relayed connection. An older one may
+     * have a failed path.
+     */
     private final Map<PeerId, Long> trying = new HashMap<>();
 
     private final PunchFailures again = new PunchFailures(/* soon= */ false);
-    /** Those that we are dialing because they have asked us to: each once at a time. From any thread. */
+    /** The peers that this host is dialing at their request, with at most one dial each. Accessed from any thread. */
     private final Set<PeerId> answering = ConcurrentHashMap.newKeySet();
 
     HolePuncher(SeenAddresses seen, Paths paths) {
@@ -63,7 +69,7 @@ final class HolePuncher implements HostProtocol {
     private ProtocolHost host() {
         ProtocolHost present = host;
         if (present == null) {
-            throw new IllegalStateException("this has joined no host yet");
+            throw new IllegalStateException("this protocol has not been added to a host yet");
         }
         return present;
     }
@@ -78,7 +84,10 @@ final class HolePuncher implements HostProtocol {
         return Map.of(PunchTalk.PROTOCOL, this::asked);
     }
 
-    /** Where others may find us: what we know, and what a single one has seen. */
+    /**
+     * Returns the addresses to offer: the known public addresses, those that even a single peer has observed, and
+     * guesses.
+     */
     private List<Multiaddr> own() {
         List<Multiaddr> all = new ArrayList<>(seen.by(1));
         Stream.concat(host().addressesFor(RelayClient.ANYWHERE).stream(), seen.guessed().stream())
@@ -90,9 +99,9 @@ final class HolePuncher implements HostProtocol {
 
     private volatile List<Multiaddr> offered = List.of();
 
-    // ---- who has dialed over the relay
+    // ---- the responder, which dialed the relayed connection
 
-    /** On the connection's loop. */
+    /** Serves a DCUtR stream. Runs on the connection's event loop. */
     private StreamUse<?> asked(HostConnection connection) {
         PeerId peer = connection.remote();
         boolean welcome = connection.relayed() && connection.outbound();
@@ -119,9 +128,10 @@ final class HolePuncher implements HostProtocol {
     }
 
     /**
-     * A stranger's word leads to public addresses only, to no services of machines, and to one place of each family.
+     * Filters the addresses from an untrusted peer. It allows only public addresses, no well-known ports, and one IP
+     * address for each family.
      *
-     * @param by on which it was said
+     * @param by the connection on which the addresses were received
      */
     static List<Multiaddr> worthDialing(List<Multiaddr> told, HostConnection by) {
         Optional<IpAddress> teller =
@@ -140,7 +150,7 @@ final class HolePuncher implements HostProtocol {
                 .toList();
     }
 
-    /** From any thread. */
+    /** Filters and rate-limits the addresses to dial. May be called from any thread. */
     private List<Multiaddr> toBeDialed(List<Multiaddr> told, HostConnection by) {
         List<Multiaddr> worth = worthDialing(told, by);
         List<Multiaddr> may = places.take(worth, by.loop().nowNs());
@@ -150,7 +160,7 @@ final class HolePuncher implements HostProtocol {
         return may;
     }
 
-    /** On the connection's loop. */
+    /** Runs on the connection's event loop. */
     @Override
     public void opened(HostConnection connection) {
         if (!connection.relayed()) {
@@ -180,7 +190,7 @@ final class HolePuncher implements HostProtocol {
         }
     }
 
-    // ---- who was dialed over the relay
+    // ---- the initiator, which accepted the relayed connection
 
     @Override
     public void identified(HostConnection connection, Identified said) {
@@ -220,7 +230,7 @@ final class HolePuncher implements HostProtocol {
         });
     }
 
-    /** The direct connection beside this one has gone. */
+    /** Restarts hole punching because the direct connection to this peer has failed. */
     void anew(HostConnection relayed) {
         punch(relayed, 1);
     }
@@ -234,7 +244,8 @@ final class HolePuncher implements HostProtocol {
             return;
         }
         if (attempt > ATTEMPTS || done(connection) || !connection.speaks(PunchTalk.PROTOCOL)) {
-            // Each push of its identify would begin anew, so it counts as being tried until the peer has gone.
+            // The peer stays marked as in progress until it disconnects. Otherwise each identify push would restart the
+            // attempts.
             paths.meetsNot(connection.remote());
             host().count(done(connection) ? "punch-done" : "punch-given-up");
             if (attempt > ATTEMPTS && !done(connection)) {
@@ -250,7 +261,7 @@ final class HolePuncher implements HostProtocol {
                         List.of(PunchTalk.PROTOCOL), new StreamUse<>(talk, new Meeting(connection, attempt))));
     }
 
-    /** One attempt; the stream lives on the connection's loop, what follows on the home loop. */
+    /** One attempt. Its stream runs on the connection's event loop, and the dials on the host's event loop. */
     private final class Meeting implements StreamUse.Result<PunchPlan> {
         private final HostConnection connection;
         private final int attempt;

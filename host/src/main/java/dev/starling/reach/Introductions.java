@@ -17,23 +17,32 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A relay that brings two together tells each from where it has the other. Whoever calls dials there at once, while the called opens his router
- * for him, so that the direct way is there as soon as the one over the relay. Where it comes to nothing {@link HolePuncher} and {@link Ways} take over.
+ * Starts a hole punch as soon as a relay introduces two peers. The relay sends each peer the other's observed address.
+ * The caller dials it immediately while the callee opens its NAT, so the direct connection is ready about as soon as
+ * the relayed one. If this fails, {@link HolePuncher} and {@link Ways} take over.
  */
 final class Introductions implements HostProtocol {
-    /** Whoever is called knows nothing of the other side but the relay's word: a few datagrams open the router. */
+    /**
+     * The time for which the callee sends UDP packets. It has only the relay's claim about the caller, and a few
+     * datagrams open the NAT.
+     */
     private static final long OPENS_NS = 300_000_000L;
 
     /**
-     * So late the caller may still come. A SYN is kept up for as long, by both: a Linux router remembers the sequence number of one that was given up, and drops
-     * what a listening socket answers in its place.
+     * The time within which the caller may still arrive. Both sides sustain a SYN for this long, because a Linux router
+     * remembers the sequence number of an abandoned SYN and drops the listening socket's later response.
      */
     private static final long COMES_NS = 2_900_000_000L;
 
     private static final int OPENS_MAX = 64;
-    /** Within {@link #OPENS_NS}: those who come directly would push those out of the handshakes who have no way but the relay. */
+    /**
+     * The maximum number of introductions within {@link #OPENS_NS}. More direct handshakes would displace the peers
+     * that can only use the relay.
+     */
     private static final int AT_ONCE_MAX = 14;
-    /** In round trips to the relay: the dial takes as many as there are to the other side, which is no farther away than by the relay. */
+    /**
+     * The dial timeout in round trips to the relay. The direct path is assumed to be no longer than the relayed one.
+     */
     private static final int ROUND_TRIPS = 4;
 
     private static final long MARGIN_NS = 100_000_000L;
@@ -52,7 +61,7 @@ final class Introductions implements HostProtocol {
         host = given;
     }
 
-    /** We have asked a relay for a peer; on its loop. */
+    /** Called on the relay connection's event loop when this host has requested a circuit to a peer. */
     void calls(HostConnection relay, PeerId wanted) {
         ProtocolHost present = host;
         if (present == null || !relay.speaks(PathTalk.WITNESS)) {
@@ -92,7 +101,9 @@ final class Introductions implements HostProtocol {
                 });
     }
 
-    /** A relay with which we have a place brings somebody; on its loop. */
+    /**
+     * Called on the relay connection's event loop when a relay with this host's reservation opens an inbound circuit.
+     */
     void called(HostConnection relay, RelayMessage by) {
         ProtocolHost present = host;
         List<Multiaddr> from = HolePuncher.worthDialing(by.addresses(), relay);

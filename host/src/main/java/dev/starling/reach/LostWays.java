@@ -29,47 +29,54 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections whose way has gone: mappings die, routers restart, laptops come into other networks, and nobody says so. Where there is a reason for
- * doubt the other side is asked ({@link Doubt}), another connection is looked for beside the first, and the first ends only when it is proven
- * that its way is gone, and not that somebody is busy. On the home loop, except where it says otherwise.
+ * Detects and replaces connections whose network path has failed silently, for example because a NAT mapping expired, a
+ * router restarted or a laptop changed networks. It probes a suspicious connection ({@link Doubt}) and dials a second
+ * one. It closes the first only after proving that the path has failed and that neither side is just busy. Runs on the
+ * host's event loop unless a method states otherwise.
  */
 final class LostWays implements HostProtocol {
-    /** One of the {@link Doubt.Word}s, and the answer. */
+    /** The probe protocol, in which one {@link Doubt.Word} is sent and echoed. */
     static final String PROTOCOL = "/starling/pulse/1.0.0";
 
     private static final int DOUBTS_MAX = 64;
-    /** With one peer at a time. */
+    /** The maximum number of concurrent replacement dials to one peer. */
     private static final int SEARCHES_MAX = 2;
 
-    /** With one peer: many more, and the swarm would give up those in use. */
+    /** The maximum number of connections to one peer. With many more, the swarm would close those in use. */
     private static final int CONNECTIONS_MAX = 4;
 
     private static final int SEARCHES_AT_ONCE = 4;
     private static final long SEARCH_EVERY_NS = 5_000_000_000L;
     private static final long MOVED_NS = 10_000_000_000L;
     private static final long ROUNDS_APART_NS = 5_000_000_000L;
-    /** Enough for a loop to look at its sockets between two tasks. */
+    /** Enough time for an event loop to poll its sockets between two tasks. */
     static final long ROUND_NS = 5_000_000L;
 
     final Answers answers = new Answers();
 
     private volatile @Nullable ProtocolHost host;
-    /** By the connection's number. Each ends with the question that it has asked, at the latest with the connection. */
+    /**
+     * The active probes by connection number. Each ends with its probe stream, at the latest when the connection
+     * closes.
+     */
     private final Map<Long, Doubt> doubts = new LinkedHashMap<>();
 
     private DatagramDriver.@Nullable Watch watch;
-    /** Of the last look; by the thread that looks. */
+    /** The result of the last poll. Accessed only by the polling thread. */
     private @Nullable List<LocalNetwork> networks;
 
     private final Map<PeerId, Integer> searches = new HashMap<>();
-    /** Many that fall silent while our own way stands are busy, and further connections would make them busier. */
+    /**
+     * Limits replacement dials. If many peers fall silent while the local path works, they are overloaded, and more
+     * connections would make that worse.
+     */
     private final TokenBucket budget = new TokenBucket(1, SEARCH_EVERY_NS, SEARCHES_AT_ONCE);
-    /** Until then our own way counts as changed, and searches are not counted. */
+    /** Until this time, the local path is considered changed, and replacement dials are not rate-limited. */
     private long movedUntilNs = Long.MIN_VALUE;
-    /** From when on all connections may be asked again. */
+    /** The earliest time at which all connections may be probed again. */
     private long nextRoundNs = Long.MIN_VALUE;
 
-    /** Whether there is a connection with a peer that goes over no relay, and whose way is not in doubt. From any thread. */
+    /** Returns whether there is a direct connection to a peer that is not silent. May be called from any thread. */
     static boolean isDirect(ProtocolHost host, PeerId peer) {
         return host.connections().stream()
                 .anyMatch(one -> one.remote().equals(peer)
@@ -84,7 +91,7 @@ final class LostWays implements HostProtocol {
         watch = given.datagrams().networks(this::look);
     }
 
-    /** On a thread of the world. */
+    /** Handles a poll of the local networks. Runs on a thread of the world. */
     private void look(List<LocalNetwork> now) {
         List<LocalNetwork> before = networks;
         networks = now;
@@ -94,7 +101,7 @@ final class LostWays implements HostProtocol {
         }
     }
 
-    /** This machine is in other networks, or its router has another address: every connection is in doubt. */
+    /** Probes all connections, because the local networks or the router's external address have changed. */
     void moved() {
         ProtocolHost present = host;
         if (present != null) {
@@ -113,9 +120,9 @@ final class LostWays implements HostProtocol {
         host = null;
     }
 
-    // ---- reasons
+    // ---- probe triggers
 
-    /** On the connection's loop. */
+    /** Runs on the connection's event loop. */
     @Override
     public void opened(HostConnection connection) {
         ProtocolHost present = host;
@@ -128,7 +135,10 @@ final class LostWays implements HostProtocol {
         present.home().execute(() -> cameAgain(present, connection));
     }
 
-    /** Who has not said yet what it speaks cannot be asked; whether it is our own way that has gone, the relays tell. */
+    /**
+     * Handles a silent connection. One that has not finished identify cannot be probed, so the relays are probed to
+     * test the local path.
+     */
     private void quiet(ProtocolHost present, HostConnection connection) {
         if (connection.identified().isDone()) {
             doubt(connection);
@@ -139,7 +149,7 @@ final class LostWays implements HostProtocol {
         }
     }
 
-    /** How long an answer takes is better known before one is missed. */
+    /** Probes a new connection to measure its round-trip time before a timeout is needed. */
     @Override
     public void identified(HostConnection connection, Identified said) {
         if (isThroughRouter(connection) && !connection.traffic().isMeasured()) {
@@ -159,7 +169,10 @@ final class LostWays implements HostProtocol {
                         && SeenAddresses.isPublic(connection.remoteAddress()));
     }
 
-    /** Whoever comes again, from elsewhere or over a relay, may have lost the way by which he came before. */
+    /**
+     * Probes the older connections to a peer that has reconnected from another address or through a relay, because
+     * their path may have failed.
+     */
     private void cameAgain(ProtocolHost present, HostConnection connection) {
         for (HostConnection older : present.connections()) {
             if (older.number() == connection.number() || !older.remote().equals(connection.remote())) {
@@ -182,7 +195,7 @@ final class LostWays implements HostProtocol {
                 .equals(other.remoteAddress().endpoint().map(Endpoint::ip));
     }
 
-    /** Asks whether a connection still leads anywhere. */
+    /** Starts a probe on a connection. */
     private void doubt(HostConnection connection) {
         ProtocolHost present = host;
         Doubt before = doubts.get(connection.number());
@@ -198,7 +211,10 @@ final class LostWays implements HostProtocol {
         }
     }
 
-    /** A connection stays silent: what has cut it may have cut others, those with relays first of all. What else leads there, does it? */
+    /**
+     * Handles a probe timeout. It probes the other connections to the peer, and the relay connections, which the same
+     * failure may have affected.
+     */
     void silent(Doubt doubt) {
         ProtocolHost present = host;
         if (present != null) {
@@ -211,7 +227,7 @@ final class LostWays implements HostProtocol {
                     .toList();
             List<HostConnection> relays = all.stream().filter(LostWays::relays).toList();
             relays.forEach(this::doubt);
-            // While a relay answers it is not our own way that has gone.
+            // While a relay responds, the local path has not failed.
             boolean own = relays.isEmpty() || relays.stream().anyMatch(one -> one.number() == doubt.number());
             long nowNs = present.home().nowNs();
             if (own && nowNs >= nextRoundNs) {
@@ -225,7 +241,7 @@ final class LostWays implements HostProtocol {
         doubts.remove(connection.number());
     }
 
-    /** Here a peer answers; if it relays, it may lead to others. */
+    /** Called when a peer has responded on a connection. If it is a relay, silent peers may be reachable through it. */
     void found(HostConnection connection) {
         ProtocolHost present = host;
         if (present != null && relays(connection)) {
@@ -237,7 +253,10 @@ final class LostWays implements HostProtocol {
         }
     }
 
-    /** A direct way was given up, for whose sake no other was looked for when the peer called over a relay. */
+    /**
+     * Restarts hole punching after a direct path has failed. It was skipped for the peer's relayed connection while the
+     * direct one existed.
+     */
     void lostDirect(PeerId peer) {
         ProtocolHost present = host;
         if (present != null) {
@@ -251,7 +270,7 @@ final class LostWays implements HostProtocol {
         }
     }
 
-    /** The relay by which a connection goes, if we are connected with it. */
+    /** Returns the connection to the relay that carries a relayed connection, if there is one. */
     Optional<HostConnection> relayOf(HostConnection connection) {
         ProtocolHost present = host;
         return present == null
@@ -267,7 +286,7 @@ final class LostWays implements HostProtocol {
         return connection.speaks(RelayCodec.HOP.protocol()) && !connection.relayed() && connection.isOpen();
     }
 
-    /** Whether one more connection with a peer may be looked for. */
+    /** Takes a slot for a replacement dial. Returns false if a limit is reached. */
     boolean beginsSearch(HostConnection silent) {
         PeerId peer = silent.remote();
         ProtocolHost present = host;
@@ -296,7 +315,10 @@ final class LostWays implements HostProtocol {
         searches.computeIfPresent(peer, (id, count) -> count > 1 ? count - 1 : null);
     }
 
-    /** Where a peer may be found that is silent where it was: at relays that are not in doubt themselves. */
+    /**
+     * Returns the addresses at which to redial a silent peer: its dialed address, and circuits through relays that are
+     * not silent.
+     */
     List<Multiaddr> waysTo(HostConnection silent) {
         ProtocolHost present = host;
         List<Multiaddr> all = new ArrayList<>();
@@ -313,14 +335,14 @@ final class LostWays implements HostProtocol {
         return all;
     }
 
-    // ---- answers
+    // ---- responding to probes
 
     @Override
     public Map<String, StreamService> serves() {
         return Map.of(PROTOCOL, connection -> new StreamUse<>(new PathTalk(), new Answering(connection)));
     }
 
-    /** On the connection's loop. */
+    /** Responds to one probe. Runs on the connection's event loop. */
     private final class Answering implements StreamUse.Result<Boolean> {
         private final HostConnection connection;
         private @Nullable OpenedStream stream;
@@ -343,7 +365,7 @@ final class LostWays implements HostProtocol {
             }
             asked = true;
             if (!Doubt.Word.isAwake(question)) {
-                // Not in here: what the stream itself has to say in answer to its beginning goes first.
+                // Respond in a separate task, so that the stream's protocol confirmation is sent first.
                 connection.loop().execute(() -> answer(Doubt.Word.THERE));
                 return;
             }
@@ -375,7 +397,9 @@ final class LostWays implements HostProtocol {
         }
     }
 
-    /** Runs a task on a loop that has handed over what had come for it before. From any thread. */
+    /**
+     * Runs a task after an event loop has delivered the data that had already arrived. May be called from any thread.
+     */
     static void afterRound(LinkLoop loop, Runnable task) {
         loop.execute(() -> loop.timer(task).at(loop.nowNs() + ROUND_NS));
     }

@@ -9,14 +9,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Tells a caller that it has come in by a mapped port, which looks like any public address from outside. */
+/**
+ * Notifies a dialer that it has connected through a mapped port, which it cannot distinguish from any other public
+ * address.
+ */
 final class MappedCallers implements HostProtocol {
     private static final String PROTOCOL = "/starling/mapped/1.0.0";
 
     private final Paths paths;
     private final Supplier<List<Multiaddr>> mapped;
 
-    /** @param mapped what the router lets in at present; asked on the home loop */
+    /** @param mapped returns the currently mapped addresses; called on the host's event loop */
     MappedCallers(Paths paths, Supplier<List<Multiaddr>> mapped) {
         this.paths = paths;
         this.mapped = mapped;

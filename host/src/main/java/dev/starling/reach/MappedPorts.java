@@ -28,16 +28,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the router of the home that this host is in to let strangers in to the ports on which it listens, and tells others of the
- * addresses. Nobody but the default gateway is asked, and only from a private address in its network. On the home loop, except where it
- * says otherwise.
+ * Requests port mappings for the host's listening ports from the local router, and advertises the mapped addresses. It
+ * contacts only the default gateway, and only from a private address in the gateway's subnet. Runs on the host's event
+ * loop unless a method states otherwise.
  */
 final class MappedPorts implements HostProtocol {
     private static final String WAY = "mapped";
 
-    /** Whom to ask, and from where. */
+    /** The router to contact and the local address to use. */
     private record Place(IpAddress router, IpAddress self) {
-        /** The router has to be a neighbour in a private network. */
+        /** Returns the gateway if the router is in one of the local private subnets. */
         static Optional<Place> of(IpAddress router, List<LocalNetwork> networks) {
             return networks.stream()
                     .flatMap(network -> network.subnets().stream())
@@ -54,29 +54,33 @@ final class MappedPorts implements HostProtocol {
     private Predicate<Multiaddr> shut = address -> false;
     private volatile @Nullable ProtocolHost host;
     private DatagramDriver.@Nullable Watch watch;
-    /** Of the last look; by the thread that looks. */
+    /** The result of the last poll. Accessed only by the polling thread. */
     private List<LocalNetwork> networks = List.of();
 
     private volatile Optional<Place> place = Optional.empty();
     private volatile @Nullable RouterTalk talk;
-    /** The ports that are listened on, with what is spoken there. */
+    /** The ports to map, each with its listen addresses. */
     private Map<Door, List<Multiaddr>> wanted = Map.of();
 
     private final Map<Door, Endpoint> outer = new LinkedHashMap<>();
     private List<Multiaddr> told = List.of();
     private final Map<DatagramDoor, Endpoint> toldBeside = new HashMap<>();
-    /** Of the last failure, so that people read of it once. */
+    /** The reason of the last failure, so that it is reported only once. */
     private String failure = "";
 
     private @Nullable Pending<Boolean> farewell;
 
-    /** @param news told, in sentences, what becomes of it */
+    /** @param news receives human-readable status messages */
     MappedPorts(Duration lease, Consumer<? super String> news) {
         this.lease = lease;
         this.news = news;
     }
 
-    /** @param isShut whether strangers were shown not to reach an address, whatever the router says */
+    /**
+     * Sets the filter for addresses that must not be advertised.
+     *
+     * @param isShut tests whether AutoNAT has found an address unreachable despite its mapping
+     */
     void without(Predicate<Multiaddr> isShut) {
         shut = isShut;
     }
@@ -84,7 +88,7 @@ final class MappedPorts implements HostProtocol {
     private ProtocolHost host() {
         ProtocolHost present = host;
         if (present == null) {
-            throw new IllegalStateException("this has joined no host yet");
+            throw new IllegalStateException("this protocol has not been added to a host yet");
         }
         return present;
     }
@@ -95,7 +99,7 @@ final class MappedPorts implements HostProtocol {
         watch = given.datagrams().networks(this::look);
     }
 
-    /** On a thread of the world. */
+    /** Handles a poll of the local networks. Runs on a thread of the world. */
     private void look(List<LocalNetwork> now) {
         if (now.equals(networks) && place.isPresent()) {
             return;
@@ -118,7 +122,7 @@ final class MappedPorts implements HostProtocol {
         }
     }
 
-    /** Tells the router what has changed of the ports that are listened on. */
+    /** Requests and releases mappings to match the current listening ports. */
     private void want() {
         Map<Door, List<Multiaddr>> now = farewell != null
                 ? Map.of()
@@ -170,7 +174,7 @@ final class MappedPorts implements HostProtocol {
         DoorConfig config =
                 DoorConfig.of(here.router(), here.self()).lease((int) Math.min(lease.toSeconds(), Integer.MAX_VALUE));
         try {
-            // What an earlier talk still says is nobody's business any more.
+            // The callback identifies its session, so that events of an earlier session are ignored.
             RouterTalk[] made = new RouterTalk[1];
             made[0] = new RouterTalk(host(), config, event -> heard(made[0], event), this::failed);
             talk = made[0];
@@ -198,8 +202,8 @@ final class MappedPorts implements HostProtocol {
                     host().count("mapping-renewed");
                 } else {
                     host().count("mapped-by-" + way);
-                    news.accept("the router lets strangers in to " + door + " at " + at + " (" + way + ")"
-                            + (at.ip().isPrivate() ? ", a private address: another router stands before it" : ""));
+                    news.accept("the router has mapped " + door + " to " + at + " (" + way + ")"
+                            + (at.ip().isPrivate() ? ", a private address: the router is behind another NAT" : ""));
                 }
                 failure = "";
                 look();
@@ -217,7 +221,8 @@ final class MappedPorts implements HostProtocol {
                     waited.complete(true);
                 }
             }
-            case DoorEvent.Call call -> throw new IllegalStateException("calls are made elsewhere: " + call);
+            case DoorEvent.Call call ->
+                throw new IllegalStateException("the router session should have handled this call: " + call);
         }
     }
 
@@ -225,12 +230,12 @@ final class MappedPorts implements HostProtocol {
         host().count("mapping-failed");
         if (!reason.equals(failure)) {
             failure = reason;
-            news.accept("the router lets no strangers in: " + reason
-                    + "; switch on UPnP or NAT-PMP there, or forward the port by hand and announce it");
+            news.accept("port mapping failed: " + reason
+                    + "; enable UPnP or NAT-PMP on the router, or forward the port manually and announce it");
         }
     }
 
-    /** What the router has mapped at public addresses, whether strangers get through or not. */
+    /** Returns the mapped public addresses, whether or not they have been found reachable. */
     List<Multiaddr> addresses() {
         List<Multiaddr> all = new ArrayList<>();
         outer.forEach((door, at) -> wanted.getOrDefault(door, List.of()).forEach(inner -> all.add(moved(inner, at))));
@@ -245,7 +250,10 @@ final class MappedPorts implements HostProtocol {
         return Multiaddr.of(components);
     }
 
-    /** Tells others of what has changed. An address of a private network is kept and not told: another router stands before it. */
+    /**
+     * Advertises the changed addresses. A mapping with a private external address is retained but not advertised,
+     * because the router is behind another NAT.
+     */
     void look() {
         List<Multiaddr> now =
                 addresses().stream().filter(address -> !shut.test(address)).toList();

@@ -8,13 +8,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How often a place is dialed because somebody has named it as his. It may be a victim's, so this is counted by the place, in whatever name
- * it was said, until a connection comes of it. From any thread.
+ * Rate-limits dials to addresses that remote peers claim as their own. Such an address may belong to a victim, so the
+ * limit applies to the target IP address, regardless of the peer id. A successful connection resets it. This class is
+ * thread-safe.
  */
 final class NamedPlaces {
-    /** Four peers behind one router, with two addresses each, may fail in all their attempts. */
+    /** The burst size, which lets four peers behind one router, with two addresses each, fail all their attempts. */
     private static final int AT_FIRST = 32;
-    /** An attempt at one address is up to 20 small packets: one a second. */
+    /** The interval between attempts. One attempt is up to 20 small packets, so this averages one packet per second. */
     private static final long EACH_NS = 20_000_000_000L;
 
     private static final int PLACES_MAX = 4096;
@@ -25,7 +26,7 @@ final class NamedPlaces {
         return address.endpoint().map(Endpoint::ip).map(ip -> ip.v4() ? ip : ip.prefix());
     }
 
-    /** Those that may be dialed now. */
+    /** Returns the addresses that may be dialed now, and takes a token for each. */
     synchronized List<Multiaddr> take(List<Multiaddr> named, long nowNs) {
         return named.stream()
                 .filter(address ->

@@ -31,45 +31,52 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which of our addresses strangers reach: others are asked to dial them (AutoNAT), from several networks where there are several. What
- * is reached is told to everybody, what is not is not relied on. On the home loop, except where it says otherwise.
+ * The AutoNAT client, which finds out which of this host's addresses are publicly reachable. It asks servers to dial
+ * back, from several networks if possible. Reachable addresses are advertised, and unreachable ones are not relied on.
+ * Runs on the host's event loop unless a method states otherwise.
  */
 final class OpenAddresses implements HostProtocol {
     private static final long SECOND = 1_000_000_000L;
-    /** Somebody who has just come has more to do. */
+    /** The delay before the first request, because a newly connected peer has other work to do. */
     private static final long FIRST_NS = SECOND;
 
     private static final long AGAIN_NS = 90 * SECOND;
     private static final long REFRESH_NS = 900 * SECOND;
-    /** So many networks have to agree; fewer where fewer are known. */
+    /** The number of networks that must agree, or fewer if fewer are available. */
     private static final int AGREEING = 3;
 
-    /** So many who have no way there are enough for a round: nobody may have one. */
+    /**
+     * The maximum number of servers in a round that decline to dial. It is possible that no server supports the
+     * address.
+     */
     private static final int NOT_TRIED_MAX = 8;
 
-    /** One real stranger who does not get in may lie. */
+    /** The number of uncontacted networks whose dial-back must fail, because a single server may lie. */
     private static final int STRANGERS_MISSED = 2;
 
     private static final int ADDRESSES_MAX = 4;
     private static final int SERVERS_MAX = 64;
 
-    /** What is known of one address. */
+    /** The test state of one address. */
     private static final class Tried {
-        /** Of the present round, by network. */
+        /** The results of the current round, by the server's network. */
         final Set<IpAddress> reachedFrom = new HashSet<>();
 
         final Set<IpAddress> missedFrom = new HashSet<>();
         final Set<IpAddress> notTriedFrom = new HashSet<>();
         boolean open;
         boolean shut;
-        /** Neither an interface has it, nor has a router or the user named it. */
+        /**
+         * Whether the address was only observed, and does not come from an interface, a port mapping or the
+         * application.
+         */
         boolean onlySeen;
-        /** Networks to which nothing had gone from here, and that did not get in; see {@link Strangers}. */
+        /** The networks that this host had not contacted and whose dial-back failed. See {@link Strangers}. */
         final Set<IpAddress> strangersMissed = new HashSet<>();
-        /** Of the present round. */
+        /** Whether the current round has a verdict. */
         boolean decided;
 
-        /** When the next round begins; nothing to wait for before anybody has been asked in this one. */
+        /** The start of the next round. It is {@link Env#NEVER} until a server has been asked in this round. */
         long nextNs = Env.NEVER;
 
         boolean asked(IpAddress network) {
@@ -102,13 +109,13 @@ final class OpenAddresses implements HostProtocol {
     private final Runnable changed;
     private volatile @Nullable ProtocolHost host;
     private final Map<Multiaddr, Tried> tried = new LinkedHashMap<>();
-    /** Who dials others back; the youngest connection with each. */
+    /** The AutoNAT servers, each with its newest connection. */
     private final Map<PeerId, HostConnection> servers = new LinkedHashMap<>();
 
-    /** What others are told of because a stranger has seen and reached us there. */
+    /** The observed addresses that are advertised because a dial-back has confirmed them. */
     private List<Multiaddr> told = List.of();
 
-    /** Where somebody has come in to whom nothing had gone from there. */
+    /** The addresses that have accepted an unsolicited inbound connection. */
     private final Set<Multiaddr> proven = new HashSet<>();
 
     private volatile List<Multiaddr> doubtful = List.of();
@@ -118,15 +125,15 @@ final class OpenAddresses implements HostProtocol {
     private LinkLoop.@Nullable Timer next;
     private long plannedNs = Env.NEVER;
     private boolean asking;
-    /** Of the question that waits for an answer. */
+    /** The nonce of the request in flight. */
     private volatile long nonce;
 
-    /** Whether the number has come back by UDP; null while it has not come. */
+    /** Whether the nonce came back over UDP, or null if it has not come back. */
     private volatile @Nullable Boolean dialedBackByUdp;
 
     /**
-     * @param mapped what a router says that it lets in; whoever asked it tells others of that
-     * @param changed told when an address turns out to be open, or not to be
+     * @param mapped returns the addresses that the router has mapped, which the port mapper advertises itself
+     * @param changed called when an address is found reachable or unreachable
      */
     OpenAddresses(SeenAddresses seen, Supplier<List<Multiaddr>> mapped, Runnable changed) {
         this.seen = seen;
@@ -137,7 +144,7 @@ final class OpenAddresses implements HostProtocol {
     private ProtocolHost host() {
         ProtocolHost present = host;
         if (present == null) {
-            throw new IllegalStateException("this has joined no host yet");
+            throw new IllegalStateException("this protocol has not been added to a host yet");
         }
         return present;
     }
@@ -148,7 +155,9 @@ final class OpenAddresses implements HostProtocol {
         next = given.home().timer(this::ask);
     }
 
-    /** Who dials us back says the number that we have given the server: its word alone proves nothing. */
+    /**
+     * Serves the dial-back stream, which carries the nonce of the request. The server's response alone proves nothing.
+     */
     @Override
     public Map<String, StreamService> serves() {
         return Map.of(
@@ -163,7 +172,7 @@ final class OpenAddresses implements HostProtocol {
 
                     @Override
                     public void ended(String code, String reason) {
-                        // The answer comes on the stream on which we have asked.
+                        // The verdict arrives on the request stream.
                     }
                 }));
     }
@@ -195,7 +204,7 @@ final class OpenAddresses implements HostProtocol {
         }
     }
 
-    /** Looks at that moment; what was planned for earlier stays. */
+    /** Schedules the next check, unless an earlier one is scheduled. */
     private void plan(long atNs) {
         LinkLoop.Timer timer = next;
         if (timer != null && atNs < plannedNs) {
@@ -204,28 +213,28 @@ final class OpenAddresses implements HostProtocol {
         }
     }
 
-    /** Whether strangers were shown not to reach an address. */
+    /** Returns whether an address has been found unreachable. */
     boolean isShut(Multiaddr address) {
         Tried known = tried.get(address);
         return known != null && known.shut;
     }
 
-    /** Whether a stranger has reached it. */
+    /** Returns whether a dial-back to an address has succeeded. */
     boolean isOpen(Multiaddr address) {
         Tried known = tried.get(address);
         return known != null && known.open;
     }
 
     /**
-     * Whether an address is a router's that has promised nothing. Whoever dials back is somebody to whom we have talked, and some routers let in
-     * just those.
+     * Returns whether an address is only an observed NAT address without a port mapping. A successful dial-back to it
+     * proves little, because an address-restricted NAT admits the servers that this host has contacted.
      */
     boolean isOnlySeen(Multiaddr address) {
         Tried known = tried.get(address);
         return known != null && known.onlySeen && !mapped.get().contains(address);
     }
 
-    /** Whether a stranger has reached any, and not only somebody whom the router knows. */
+    /** Returns whether any address is reachable for peers that this host has not contacted. */
     boolean anyOpen() {
         return tried.keySet().stream().anyMatch(address -> isOpen(address) && !isDoubtful(address));
     }
@@ -234,24 +243,27 @@ final class OpenAddresses implements HostProtocol {
         return isOpen(address) && isOnlySeen(address) && !proven.contains(address);
     }
 
-    /** Those that are told, though only peers that we had dialed have reached them so far. From any thread. */
+    /**
+     * Returns the advertised addresses that only previously contacted peers have reached so far. May be called from any
+     * thread.
+     */
     List<Multiaddr> doubtful() {
         return doubtful;
     }
 
-    /** Those at which somebody has dialed us back. From any thread. */
+    /** Returns the addresses at which a dial-back has succeeded. May be called from any thread. */
     List<Multiaddr> reached() {
         return reached;
     }
 
-    /** Somebody to whom nothing had gone has come in there. */
+    /** Records an unsolicited inbound connection at an address. */
     void strangerCame(Multiaddr address) {
         if (proven.add(address)) {
             tell();
         }
     }
 
-    /** Somebody like that has tried in vain. */
+    /** Records a failed dial-back from a network that this host had not contacted. */
     void strangerMissed(Multiaddr address, IpAddress network) {
         Tried known = tried.get(address);
         if (known != null
@@ -259,20 +271,23 @@ final class OpenAddresses implements HostProtocol {
                 && known.strangersMissed.add(network)
                 && known.strangersMissed.size() >= STRANGERS_MISSED) {
             known.decided(false, host().home().nowNs());
-            // Those whom the router knows would say the opposite again.
+            // Postpone the next round, because the contacted servers would report the address as reachable again.
             known.nextNs = host().home().nowNs() + REFRESH_NS;
             tell();
             soon(0);
         }
     }
 
-    /** Calls back on the home loop whenever a verdict may have changed; returns what ends that. From any thread. */
+    /**
+     * Adds a callback that runs on the host's event loop whenever a verdict may have changed. Returns a task that
+     * removes it. May be called from any thread.
+     */
     Runnable watch(Runnable watcher) {
         watchers.add(watcher);
         return () -> watchers.remove(watcher);
     }
 
-    /** So many networks have to agree; fewer where fewer are known. */
+    /** Returns the number of networks that must agree. */
     private int needed() {
         long networks =
                 servers.values().stream().map(OpenAddresses::network).distinct().count();
@@ -288,7 +303,7 @@ final class OpenAddresses implements HostProtocol {
         seen.believed().stream().filter(address -> !all.contains(address)).forEach(all::add);
         host().addressesFor(RelayClient.ANYWHERE).stream()
                 .filter(SeenAddresses::isPublic)
-                // Where we were seen once is no address of our own.
+                // An address that is advertised only because it was observed is no candidate once the observations end.
                 .filter(address -> !told.contains(address))
                 .filter(address -> !all.contains(address))
                 .forEach(all::add);
@@ -325,7 +340,10 @@ final class OpenAddresses implements HostProtocol {
         plan(soonestNs);
     }
 
-    /** What few have said has to do; where they have said nothing, whoever comes next is asked at once. */
+    /**
+     * Decides with the available results when no server is left. Without any result, the next server that connects is
+     * asked immediately.
+     */
     private void nobodyLeft(Tried known, long nowNs) {
         boolean before = known.shut;
         if (known.reachedFrom.isEmpty() && !known.missedFrom.isEmpty()) {
@@ -338,7 +356,7 @@ final class OpenAddresses implements HostProtocol {
         }
     }
 
-    /** One in a network that has not been asked about this address. */
+    /** Returns a server in a network that has not been asked about this address. */
     private Optional<HostConnection> server(Tried known) {
         if (known.notTriedFrom.size() >= NOT_TRIED_MAX) {
             return Optional.empty();
@@ -372,7 +390,7 @@ final class OpenAddresses implements HostProtocol {
         private final boolean proves;
         private DialVerdict.Outcome outcome = DialVerdict.Outcome.NOT_TRIED;
 
-        /** @param proves whether the number has to have come back over a connection of its own */
+        /** @param proves whether the nonce must have come back on a separate connection (AutoNAT v2) */
         Answer(IpAddress network, Multiaddr address, Tried known, boolean proves) {
             this.address = address;
             this.proves = proves;
@@ -382,7 +400,7 @@ final class OpenAddresses implements HostProtocol {
 
         @Override
         public void ready(DialVerdict verdict) {
-            // A server that has come by another transport has shown nothing of this address.
+            // A dial-back over another transport proves nothing about this address.
             boolean came = Objects.equals(dialedBackByUdp, address.has(MultiaddrProtocol.UDP));
             boolean unproven = proves && verdict.outcome() == DialVerdict.Outcome.REACHED && !came;
             outcome = unproven ? DialVerdict.Outcome.NOT_TRIED : verdict.outcome();
@@ -410,7 +428,7 @@ final class OpenAddresses implements HostProtocol {
                             known.decided(false, nowNs);
                         }
                     }
-                    // It has no time for us, or no way there: the next one may.
+                    // The server is busy or cannot dial the address, so try the next one.
                     case NOT_TRIED -> known.notTriedFrom.add(network);
                 }
                 if (known.open != open || known.shut != shut) {

@@ -17,28 +17,31 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** How the connections of a host came to be, for those who show it. From any thread. */
+/**
+ * Reports how a peer's connections were established, for status displays and diagnostics. Applications use only the
+ * static methods, which are thread-safe and do not block. The instance methods are called by the host.
+ */
 public final class Paths implements HostProtocol {
-    /** A way to a peer. */
+    /** The kind of network path to a peer. */
     public enum Way {
-        /** By way of a relay. */
+        /** The connection goes through a relay. */
         RELAYED,
-        /** One side has dialed the other, and nothing was in between. */
+        /** One peer dialed the other directly, without NAT traversal. */
         DIALED,
-        /** Both have dialed at the same moment, through the routers before them. */
+        /** TCP simultaneous open: both peers dialed at the same time through their NATs. */
         TCP_OPEN,
-        /** The same over UDP: one has dialed, and the other has opened his router for him. */
+        /** UDP hole punching: one peer dialed while the other opened its NAT. */
         PUNCHED,
-        /** As punched, but it took many datagrams to find a port. */
+        /** UDP hole punching that had to probe many ports, as symmetric NATs require. */
         SPRAYED,
-        /** One side has dialed a port that the other's router has mapped. */
+        /** One peer dialed a port that the other's router has mapped. */
         MAPPED;
 
         private static Way met(HostConnection connection, boolean sprayed) {
             return !connection.remoteAddress().has(MultiaddrProtocol.UDP) ? TCP_OPEN : sprayed ? SPRAYED : PUNCHED;
         }
 
-        /** The name in JSON: lower case with dashes. */
+        /** Returns the name used in JSON output, in lower case with dashes, such as {@code tcp-open}. */
         public String code() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
@@ -46,7 +49,7 @@ public final class Paths implements HostProtocol {
 
     private final Map<PeerId, Way> direct = new ConcurrentHashMap<>();
     private final Map<PeerId, String> obstacles = new ConcurrentHashMap<>();
-    /** On the home loop, as all that follows. */
+    /** The hole punches in progress. This and the following set are confined to the host's event loop. */
     private final Map<PeerId, Boolean> meeting = new HashMap<>();
 
     private final Set<PeerId> present = new HashSet<>();
@@ -54,7 +57,10 @@ public final class Paths implements HostProtocol {
 
     Paths() {}
 
-    /** How a connection of this peer came to be. */
+    /**
+     * Returns how a connection of the local peer {@code peer} was established. The result is tracked for each remote
+     * peer, not for each direct connection.
+     */
     public static Way of(Peer peer, Connection connection) {
         if (connection.relayed()) {
             return Way.RELAYED;
@@ -66,9 +72,11 @@ public final class Paths implements HostProtocol {
     }
 
     /**
-     * Why a connection still goes by a relay, by the addresses and NATs of both sides, and what helps; for people.
+     * Returns a human-readable explanation of why a connection is still relayed, based on the addresses and NATs of
+     * both peers, with a suggested remedy.
      *
-     * @return empty for a direct one, before a search has failed, and where the other side does not tell what its NAT does
+     * @return empty if the connection is direct, no traversal attempt has failed yet, or the remote peer does not
+     *     report its NAT type
      */
     public static Optional<String> whyRelayed(Peer peer, Connection connection) {
         return ProtocolHost.of(peer)
@@ -77,12 +85,12 @@ public final class Paths implements HostProtocol {
                 .map(paths -> paths.obstacles.get(connection.remote()));
     }
 
-    /** A search for a direct way has failed. From any thread. */
+    /** Records why a traversal attempt has failed. May be called from any thread. */
     void obstructed(PeerId peer, String why) {
         ifPresent(peer, () -> obstacles.put(peer, why));
     }
 
-    /** The direct connection goes through a mapped port. From any thread. */
+    /** Records that the direct connection uses a mapped port. May be called from any thread. */
     void mapped(PeerId peer) {
         ifPresent(peer, () -> direct.put(peer, Way.MAPPED));
     }
@@ -99,9 +107,9 @@ public final class Paths implements HostProtocol {
     }
 
     /**
-     * Both sides are about to dial each other.
+     * Records that a hole punch with a peer is starting.
      *
-     * @param sprayed whether it took many datagrams to come to that
+     * @param sprayed whether many ports had to be probed
      */
     void meets(PeerId peer, boolean sprayed) {
         if (present.contains(peer)) {
@@ -109,17 +117,20 @@ public final class Paths implements HostProtocol {
         }
     }
 
-    /** As {@link #meets}, for somebody who is not connected yet; whoever says so takes it back. */
+    /**
+     * Records a hole punch like {@link #meets}, for a peer that is not connected yet. The caller must remove the record
+     * later.
+     */
     void expects(PeerId peer) {
         meeting.putIfAbsent(peer, false);
     }
 
-    /** No longer. */
+    /** Removes the record of a hole punch. */
     void meetsNot(PeerId peer) {
         meeting.remove(peer);
     }
 
-    /** They have, and it came to something. */
+    /** Records a successful hole punch. */
     void met(HostConnection connection, boolean sprayed) {
         PeerId peer = connection.remote();
         meeting.remove(peer);
@@ -138,7 +149,10 @@ public final class Paths implements HostProtocol {
         present.add(peer);
     }
 
-    /** Who listens just there, and tells everybody so, has nothing in front of him that had to be passed. */
+    /**
+     * Reclassifies a connection as dialed if the remote peer advertises the dialed address, because it then has no NAT
+     * to traverse.
+     */
     @Override
     public void identified(HostConnection connection, Identified said) {
         if (connection.outbound()
@@ -149,7 +163,10 @@ public final class Paths implements HostProtocol {
         }
     }
 
-    /** On the connection's loop: the peer may be gone when the home loop comes to it. */
+    /**
+     * Records a new direct connection. This runs on the connection's event loop, so the peer may be gone before the
+     * host's event loop handles it.
+     */
     @Override
     public void opened(HostConnection connection) {
         ProtocolHost joined = host;

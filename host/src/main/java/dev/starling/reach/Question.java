@@ -12,12 +12,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Asks a relay what it has seen. On the connection's loop. */
+/** Asks a relay for its STUN ports and for a peer's observed address. Runs on the connection's event loop. */
 record Question(Bytes question, Consumer<Testimony> answer) implements StreamUse.Result<Boolean> {
     /**
-     * Asks about a peer, or for reflectors alone. From any thread; the answer comes on the relay's loop.
+     * Sends the query, about a peer or only for the STUN ports. May be called from any thread, and the callback runs on
+     * the relay connection's event loop.
      *
-     * @param relay one that speaks {@link PathTalk#WITNESS}
+     * @param relay a relay that supports {@link PathTalk#WITNESS}
      */
     static void ask(HostConnection relay, Optional<PeerId> about, Consumer<Testimony> answer) {
         relay.loop()
@@ -39,7 +40,7 @@ record Question(Bytes question, Consumer<Testimony> answer) implements StreamUse
         try {
             answer.accept(Testimony.of(Bytes.wrap(said)));
         } catch (IllegalArgumentException malformed) {
-            // A relay that says nothing of use is one that does not know.
+            // A malformed response is treated as no response.
         }
     }
 

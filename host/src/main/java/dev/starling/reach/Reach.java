@@ -10,11 +10,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What every peer brings along to reach others and to be reached. */
+/**
+ * Installs the NAT traversal protocols on a peer and reports what they have found. The methods that take a {@link Peer}
+ * are meant for applications. They are thread-safe and do not block. The other methods are meant for world and protocol
+ * implementations.
+ */
 public final class Reach {
     private Reach() {}
 
-    /** Adds it to a peer that a world is about to open. */
+    /** Adds the NAT traversal protocols to the options of a peer. A world calls this before it opens the peer. */
     public static void joins(PeerOptions options) {
         options.brings(() -> {
             SeenAddresses seen = new SeenAddresses();
@@ -51,17 +55,28 @@ public final class Reach {
         });
     }
 
-    /** Whether strangers have reached this host directly, at one of its addresses, when others were last asked to try. On the home loop. */
+    /**
+     * Returns whether the latest AutoNAT checks found that the host accepts unsolicited inbound connections at one of
+     * its addresses. Call this on the host's event loop.
+     */
     public static boolean isByStrangers(ProtocolHost host) {
         return host.joined(OpenAddresses.class).filter(OpenAddresses::anyOpen).isPresent();
     }
 
-    /** Calls back on the home loop whenever {@link #isByStrangers} may have changed; returns what ends that. */
+    /**
+     * Adds a callback that runs on the host's event loop whenever {@link #isByStrangers} may have changed. The callback
+     * must not block.
+     *
+     * @return a task that removes the callback
+     */
     public static Runnable watch(ProtocolHost host, Runnable changed) {
         return host.joined(OpenAddresses.class).map(open -> open.watch(changed)).orElse(() -> {});
     }
 
-    /** Those addresses of a peer, without its id, that only peers have reached which it had dialed before: its router may let in nobody else. */
+    /**
+     * Returns the peer's addresses that only previously contacted peers have reached. An address-restricted NAT may
+     * block all others. The addresses have no peer id.
+     */
     public static List<Multiaddr> doubtful(Peer peer) {
         return ProtocolHost.of(peer)
                 .joined(OpenAddresses.class)
@@ -69,7 +84,10 @@ public final class Reach {
                 .orElse(List.of());
     }
 
-    /** Those addresses of a peer, without its id, at which others have dialed it back; also those that its user has announced. */
+    /**
+     * Returns the peer's addresses at which an AutoNAT dial-back has succeeded, which can include announced addresses.
+     * The addresses have no peer id.
+     */
     public static List<Multiaddr> reached(Peer peer) {
         return ProtocolHost.of(peer)
                 .joined(OpenAddresses.class)
@@ -77,12 +95,15 @@ public final class Reach {
                 .orElse(List.of());
     }
 
-    /** Where the relays that a peer is connected with answer STUN, as far as they have told. */
+    /** Returns the STUN endpoints that the peer's connected relays have reported. */
     public static List<Endpoint> reflectors(Peer peer) {
         return ProtocolHost.of(peer).joined(Ways.class).map(Ways::reflectors).orElse(List.of());
     }
 
-    /** Where others see a peer and behind which kind of NAT, for people; empty for a public address, and while nobody has told. */
+    /**
+     * Returns a human-readable description of the peer's observed address and NAT type. The result is empty if the peer
+     * has a public address or no public peer has observed it yet.
+     */
     public static Optional<String> nat(Peer peer) {
         return ProtocolHost.of(peer).joined(Sides.class).flatMap(Sides::own);
     }

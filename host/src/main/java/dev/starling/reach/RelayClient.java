@@ -34,43 +34,51 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections by way of relays (circuit relay v2): reaches whoever has a reservation with one, and where nobody can dial this host,
- * keeps reservations with relays among the peers that it is connected with.
+ * The circuit relay v2 client. It dials peers that have a reservation at a relay. If this host cannot be dialed
+ * directly, it also holds reservations at relays among its connected peers.
+ *
+ * <p>Every peer has this protocol, and applications do not call it. To dial through a relay, use an address of the form
+ * {@code …/p2p/RELAY/p2p-circuit/p2p/PEER}. The {@link Transport} methods are thread-safe and do not block, and the
+ * host calls the other methods on its event loops.
  */
 public final class RelayClient implements HostProtocol, Transport {
-    /** As go-libp2p wants: the second one is there when the first has gone. */
+    /** The number of reservations, as in go-libp2p. The second is a standby. */
     private static final int RELAYS = 2;
 
     private static final int CANDIDATES_MAX = 64;
-    /** A relay that was full may have room by then. */
+    /** The time before a relay that refused is tried again. It may have capacity by then. */
     private static final long REFUSED_NS = 300_000_000_000L;
 
     private static final Duration RELAY_WITHIN = Duration.ofSeconds(15);
-    /** Somebody who may be anywhere: what is told to him is of use to all. */
+    /**
+     * The remote address of a peer with an unknown location. The addresses advertised to it are usable from anywhere.
+     */
     static final Multiaddr ANYWHERE = Multiaddr.parse("/p2p-circuit");
 
     private volatile @Nullable ProtocolHost host;
-    /** On the home loop, but for those who only ask whether there is one. */
+    /**
+     * The reservations by relay. Other threads only test for a key; everything else happens on the host's event loop.
+     */
     private final Map<PeerId, RelayPlace> places = new ConcurrentHashMap<>();
 
-    /** Connected peers that relay, and have not refused us. On the home loop. */
+    /** The connected relays that have not refused a reservation. Accessed on the host's event loop. */
     private final Set<PeerId> candidates = new LinkedHashSet<>();
 
     private @Nullable OpenAddresses known;
 
     private final Introductions introductions;
 
-    /** Of one host. */
+    /** Creates the client for one host. */
     RelayClient(Introductions introductions) {
         this.introductions = introductions;
     }
 
-    /** What strangers do not reach does not count. */
+    /** Sets the AutoNAT client, whose verdicts decide whether this host's addresses count as reachable. */
     void judging(OpenAddresses addresses) {
         known = addresses;
     }
 
-    /** What is reached has changed; on the home loop. */
+    /** Re-evaluates the reservations after a reachability change. Runs on the host's event loop. */
     void look() {
         seek();
     }
@@ -78,7 +86,7 @@ public final class RelayClient implements HostProtocol, Transport {
     private ProtocolHost host() {
         ProtocolHost present = host;
         if (present == null) {
-            throw new IllegalStateException("this has joined no host yet");
+            throw new IllegalStateException("this protocol has not been added to a host yet");
         }
         return present;
     }
@@ -94,9 +102,9 @@ public final class RelayClient implements HostProtocol, Transport {
         return Map.of(RelayCodec.STOP.protocol(), this::called);
     }
 
-    // ---- being reached
+    // ---- inbound circuits
 
-    /** A relay brings somebody: only one that was asked to. */
+    /** Serves an inbound circuit, which is accepted only from a relay with a reservation. */
     private StreamUse<?> called(HostConnection over) {
         RelayStatus answer = places.containsKey(over.remote()) ? RelayStatus.OK : RelayStatus.PERMISSION_DENIED;
         Multiaddr by = circuit(over);
@@ -108,7 +116,7 @@ public final class RelayClient implements HostProtocol, Transport {
                         .rationed(ration));
     }
 
-    /** The way over a relay, seen from here. */
+    /** Returns the circuit address through a connected relay. */
     static Multiaddr circuit(HostConnection relay) {
         return relay.remoteAddress().withPeerId(relay.remote()).encapsulate(ANYWHERE);
     }
@@ -149,8 +157,9 @@ public final class RelayClient implements HostProtocol, Transport {
     }
 
     /**
-     * Reservations where they are needed: with a host that listens, and that strangers cannot dial. With the peers to begin with in any
-     * case, since whoever knows only our id asks there; they are told of until a stranger has reached us without.
+     * Makes reservations if this host listens but is not publicly reachable. It always reserves at bootstrap peers,
+     * because peers that know only this host's id ask there. The relay addresses are advertised until a direct address
+     * is confirmed as reachable.
      */
     private void seek() {
         boolean listens = host().addresses().stream().anyMatch(RelayClient::direct);
@@ -175,7 +184,10 @@ public final class RelayClient implements HostProtocol, Transport {
         }
     }
 
-    /** A host with a public address waits for its reservation too, because peers that know only its id ask the relay. */
+    /**
+     * Returns whether this host is reachable. A host with a public address waits for its reservation too, because peers
+     * that know only its id ask the relay.
+     */
     @Override
     public boolean makesReachable() {
         OpenAddresses judge = known;
@@ -218,12 +230,12 @@ public final class RelayClient implements HostProtocol, Transport {
         places.clear();
     }
 
-    // ---- a way to connect
+    // ---- the transport
 
     /**
-     * An address of this kind in its parts.
+     * The relay part of a circuit address.
      *
-     * @param relay how to reach the relay, with its peer id
+     * @param relay the relay's address, including its peer id
      */
     private record Way(Multiaddr relay, PeerId relayId) {
         static @Nullable Way of(Multiaddr address) {
@@ -247,7 +259,7 @@ public final class RelayClient implements HostProtocol, Transport {
         }
     }
 
-    /** Whether an address goes by way of this relay. */
+    /** Returns whether an address goes through the given relay. */
     static boolean isBy(PeerId relay, Multiaddr address) {
         Way way = Way.of(address);
         return way != null && way.relayId().equals(relay);
@@ -258,14 +270,19 @@ public final class RelayClient implements HostProtocol, Transport {
         return Way.of(address) != null;
     }
 
-    /** Returns at once: the host can be reached there as soon as the relay has agreed, and again whenever it comes back. */
+    /**
+     * Requests a reservation at the relay in a circuit address and returns immediately. The host is reachable there
+     * once the relay has granted it, and the reservation is restored whenever the relay comes back.
+     *
+     * @throws PeerException with {@code BAD_ADDRESS} if the address is not a circuit address with the relay's peer id
+     */
     @Override
     public Listening listen(Multiaddr address, LinkAcceptor acceptor) {
         Way way = Way.of(address);
         if (way == null) {
             throw new PeerException(
                     PeerException.Code.BAD_ADDRESS,
-                    "a relay is named by its address and peer id, as /ip4/…/tcp/…/p2p/ID/p2p-circuit, not " + address);
+                    "a relay address must have the form /ip4/…/tcp/…/p2p/ID/p2p-circuit, not " + address);
         }
         host().home().execute(() -> {
             RelayPlace before = places.get(way.relayId());
@@ -296,12 +313,12 @@ public final class RelayClient implements HostProtocol, Transport {
         Way way = Way.of(address);
         PeerId wanted = address.peerId().orElse(null);
         if (way == null || wanted == null) {
-            failure.failed("bad-address", "over a relay, the peer at the other end has to be named: " + address);
+            failure.failed("bad-address", "a relay address must end with /p2p/ID of the destination peer: " + address);
             return () -> {};
         }
         RelayDialing dialing = new RelayDialing(address, wanted, connected, failure);
         if (DnsaddrMachine.isNamed(address)) {
-            // The application's names are resolved before they get here, so this one comes from the address book.
+            // The application's names are resolved before they get here, so this one comes from the peer store.
             host().connectUntrusted(way.relayId(), way.known(), PeerBook.ANYBODY.orElseThrow(), RELAY_WITHIN, dialing);
         } else {
             host().connect(way.relayId(), way.known(), RELAY_WITHIN, dialing);
@@ -309,7 +326,7 @@ public final class RelayClient implements HostProtocol, Transport {
         return dialing;
     }
 
-    /** One attempt: the relay first, then the peer behind it. */
+    /** One dial, which connects to the relay and then requests a circuit to the peer. */
     private final class RelayDialing implements Dialing, ProtocolHost.Answer {
         private final Multiaddr address;
         private final PeerId wanted;
@@ -327,7 +344,7 @@ public final class RelayClient implements HostProtocol, Transport {
         @Override
         public void connected(HostConnection relay) {
             if (relay.relayed()) {
-                fail("relay-relayed", "the relay itself is only reached by way of another");
+                fail("relay-relayed", "the relay is itself reachable only through another relay");
                 return;
             }
             relay.loop().execute(() -> {
@@ -366,7 +383,7 @@ public final class RelayClient implements HostProtocol, Transport {
         }
     }
 
-    /** For those who show where this host is reached: the relays with which it has a place, by peer id. */
+    /** Returns the circuit addresses of each reservation, by the relay's peer id. */
     Map<PeerId, List<Multiaddr>> reservations() {
         Map<PeerId, List<Multiaddr>> all = new LinkedHashMap<>();
         places.forEach((relay, place) -> all.put(relay, place.addresses()));

@@ -20,28 +20,34 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reservation with one relay, renewed for as long as it is wanted and made again when the relay comes back. On the home loop,
- * except where it says otherwise.
+ * A reservation at one relay. It is renewed for as long as it is needed, and made again when the relay comes back. Runs
+ * on the host's event loop unless a method states otherwise.
  */
 final class RelayPlace {
     private static final String TAG = "relay";
     private static final Duration RELAY_WITHIN = Duration.ofSeconds(15);
     private static final long SECOND = 1_000_000_000L;
     private static final int ADDRESSES_MAX = 8;
-    /** A relay's clock may be wrong: no reservation is taken for shorter or longer than this. */
+    /** The bounds for a reservation's assumed lifetime, because the relay's clock may be wrong. */
     private static final long SHORTEST_S = 60;
 
     private static final long LONGEST_S = 7200;
     private static final long FIRST_PAUSE_NS = SECOND;
-    /** A place that has lasted so long is asked for again at once when it is lost: it may be our own router that has restarted. */
+    /**
+     * A reservation that has lasted this long is requested again without backoff when it is lost, because the local
+     * router may have restarted.
+     */
     private static final long LASTING_NS = 10 * SECOND;
 
-    /** Only who says something finds out that his router has restarted, and until then nobody can call him. As rust-libp2p's QUIC. */
+    /**
+     * The keep-alive interval, as in rust-libp2p's QUIC. Only outgoing traffic detects a lost NAT mapping, and the host
+     * is unreachable until then.
+     */
     private static final long IDLE_NS = 5 * SECOND;
 
     private static final long SOON_NS = SECOND / 5;
     private static final long LONGEST_PAUSE_NS = 60 * SECOND;
-    /** A relay that nobody has named is given up after so many attempts. */
+    /** The number of attempts after which a relay is abandoned, unless the application has configured it. */
     private static final int ATTEMPTS = 4;
 
     private final ProtocolHost host;
@@ -51,7 +57,7 @@ final class RelayPlace {
     private final Runnable givenUp;
     private final LinkLoop.Timer next;
     private volatile List<Multiaddr> addresses = List.of();
-    /** On which the place was given. */
+    /** The connection on which the reservation was granted. */
     private @Nullable HostConnection grantedOn;
 
     private int failures;
@@ -61,9 +67,9 @@ final class RelayPlace {
     private boolean told = true;
 
     /**
-     * @param known the relay's addresses, where they are known
-     * @param named whether the user wants this relay; another one is asked for without end
-     * @param givenUp told when the relay is not asked any more
+     * @param known the relay's addresses, if they are known
+     * @param named whether the application has configured this relay, in which case it is retried indefinitely
+     * @param givenUp called when the relay is abandoned
      */
     RelayPlace(ProtocolHost host, PeerId relay, List<Multiaddr> known, boolean named, Runnable givenUp) {
         this.host = host;
@@ -74,7 +80,10 @@ final class RelayPlace {
         next = host.home().timer(this::begin);
     }
 
-    /** Where others reach us by way of this relay; empty while it has not agreed. From any thread. */
+    /**
+     * Returns this host's circuit addresses at the relay, or an empty list without a reservation. May be called from
+     * any thread.
+     */
     List<Multiaddr> addresses() {
         return addresses;
     }
@@ -97,7 +106,10 @@ final class RelayPlace {
         });
     }
 
-    /** A new connection takes over from one whose way was lost: the relay may have seen us go, though we never saw it go. */
+    /**
+     * Renews the reservation on a new connection if the old one's path has failed. The relay may have seen a disconnect
+     * that this host did not.
+     */
     void cameAgain(HostConnection connection) {
         HostConnection before = grantedOn;
         if (!ended
@@ -119,7 +131,7 @@ final class RelayPlace {
                                 RelayTalk.asking(RelayCodec.HOP, RelayMessage.reserve()), new Answer(connection))));
     }
 
-    /** The relay's answer; on the connection's loop. */
+    /** Receives the relay's response. Runs on the connection's event loop. */
     private final class Answer implements StreamUse.Result<RelayMessage> {
         private final HostConnection connection;
         private Optional<Reservation> granted = Optional.empty();
@@ -168,7 +180,7 @@ final class RelayPlace {
                 .limit(ADDRESSES_MAX)
                 .map(address -> address.encapsulate(RelayClient.ANYWHERE))
                 .toList();
-        // A relay that names none is where we have found it.
+        // If the relay lists no address, use the address of this connection.
         addresses = ways.isEmpty() ? List.of(RelayClient.circuit(connection)) : ways;
         show();
         LinkLoop home = host.home();
@@ -187,7 +199,7 @@ final class RelayPlace {
         }
     }
 
-    /** Whether others are told that we are reached there. */
+    /** Sets whether the circuit addresses are advertised. */
     void tell(boolean wanted) {
         if (told != wanted) {
             told = wanted;
@@ -219,7 +231,7 @@ final class RelayPlace {
         next.at(host.home().nowNs() + pauseNs + spreadNs);
     }
 
-    /** The last connection with the relay has gone, and the reservation with it. */
+    /** Called when the last connection to the relay has closed, which ends the reservation. */
     void lost() {
         addresses = List.of();
         show();

@@ -35,48 +35,68 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries connections to peers whom nobody can dial (circuit relay v2): for whoever runs a public peer and lends it to others.
+ * A circuit relay v2 server, which forwards connections to peers that cannot be dialed directly. Add it to a peer that
+ * has a public address, and give that address to other peers as a bootstrap address.
  *
- * {@snippet :
+ * <pre>{@code
  * Peer relay = world.peer(options -> options.listen("/ip4/0.0.0.0/tcp/4001")
  *         .protocol(new RelayService(RelayLimits.DEFAULT)));
- * }
+ * }</pre>
+ *
+ * <p>Relayed connections are encrypted end to end. The relay also answers STUN on two UDP ports and reports observed
+ * addresses, which helps its clients to connect directly.
+ *
+ * <p>An instance belongs to one peer and is safe for the host's threads. Applications only construct it, and the host
+ * calls its methods.
  */
 public final class RelayService implements HostProtocol {
     private static final long SECOND = 1_000_000_000L;
     private static final long ANSWERED_NS = 5 * SECOND;
-    /** As go weighs them: such a connection goes after others, and goes. */
+    /**
+     * The connection manager weight of a client with a reservation, as in go-libp2p. Its connection is trimmed after
+     * others, but is not protected.
+     */
     private static final int WEIGHT = 10;
 
-    /** js-libp2p dials back in its own name (AutoNAT), and closes that connection when it has said a number. */
+    /**
+     * The age from which a connection counts as lasting. js-libp2p makes its AutoNAT dial-backs under its own id and
+     * closes them after sending the nonce.
+     */
     private static final long VISIT_NS = 5 * SECOND;
 
     private static final String TAG = "reserved";
 
     private final RelayLimits limits;
-    /** On the home loop. */
+    /** Accessed on the host's event loop. */
     private final RelayBook book;
 
     private final Map<PeerId, Pace> paces = new ConcurrentHashMap<>();
     private final Set<Circuit> carried = ConcurrentHashMap.newKeySet();
-    /** The same by whom they lead to. On the home loop. */
+    /** The circuits by destination peer. Accessed on the host's event loop. */
     private final Map<PeerId, List<Circuit>> calls = new HashMap<>();
-    /** Of each peer the number of its youngest connection that is no such visit: it has lasted, or asked for a place. On the home loop. */
+    /**
+     * The number of each peer's newest lasting connection, which is one that is old enough or has made a reservation.
+     * Accessed on the host's event loop.
+     */
     private final Map<PeerId, Long> staying = new HashMap<>();
 
     private final Witness witness;
     private volatile @Nullable ProtocolHost host;
 
-    /** One that gives away so much. */
+    /**
+     * Creates a relay that answers STUN on two free UDP ports.
+     *
+     * @param limits the limits for reservations, circuits and bandwidth
+     */
     public RelayService(RelayLimits limits) {
         this(limits, List.of());
     }
 
     /**
-     * One beside a STUN server, by which those who are connected over the relay find a direct way; without one it answers STUN itself, at any
-     * two ports that are free.
+     * Creates a relay that refers its clients to a separate STUN server on the same host.
      *
-     * @param stunPorts two ports of UDP at which the address of this host answers
+     * @param limits the limits for reservations, circuits and bandwidth
+     * @param stunPorts the two UDP ports of that server, or an empty list to answer STUN on two free ports
      */
     public RelayService(RelayLimits limits, List<Integer> stunPorts) {
         this.limits = limits;
@@ -88,7 +108,7 @@ public final class RelayService implements HostProtocol {
     private ProtocolHost host() {
         ProtocolHost present = host;
         if (present == null) {
-            throw new IllegalStateException("the relay has joined no host yet");
+            throw new IllegalStateException("the relay has not been added to a host yet");
         }
         return present;
     }
@@ -125,7 +145,10 @@ public final class RelayService implements HostProtocol {
         }
     }
 
-    /** The youngest that is there to stay: whoever has come again may have lost the way by which he came before. */
+    /**
+     * Returns the newest lasting connection to a peer. If the peer has reconnected, the path of an older one may have
+     * failed.
+     */
     private Optional<HostConnection> wayTo(PeerId peer) {
         return host().connections().stream()
                 .filter(one -> one.remote().equals(peer) && !one.relayed() && one.isOpen())
@@ -161,7 +184,7 @@ public final class RelayService implements HostProtocol {
         return connection.remoteAddress().endpoint().map(Endpoint::ip);
     }
 
-    /** Whoever wants something of the relay. */
+    /** The HOP stream of a client that requests a reservation or a circuit. */
     private final class Asker extends CircuitEnd {
         private volatile @Nullable Circuit circuit;
         private volatile @Nullable Called called;
@@ -175,7 +198,7 @@ public final class RelayService implements HostProtocol {
         @Override
         void said(OpenedStream open, RelayMessage message) {
             if (connection.relayed()) {
-                // A relay behind a relay would let anybody spin a thread through all of them.
+                // Relaying over a relayed connection would let an attacker chain a circuit through all relays.
                 refuse(open, RelayStatus.PERMISSION_DENIED);
                 return;
             }
@@ -192,7 +215,7 @@ public final class RelayService implements HostProtocol {
             answered(open);
         }
 
-        /** Whoever was answered and does not end the stream has it ended. */
+        /** Finishes the stream after the response, and resets it if the client does not close it in time. */
         private void answered(OpenedStream open) {
             open.finish();
             LinkLoop loop = connection.loop();
@@ -203,7 +226,7 @@ public final class RelayService implements HostProtocol {
             run(open -> refuse(open, status));
         }
 
-        /** On the home loop. */
+        /** Handles a reservation request. Runs on the host's event loop. */
         private void reserve() {
             LinkLoop home = host().home();
             RelayStatus status = book.reserve(connection.remote(), ip(connection), home.nowNs());
@@ -214,14 +237,14 @@ public final class RelayService implements HostProtocol {
             host().count("relay-reserved");
             stays(connection);
             calls.getOrDefault(connection.remote(), List.of()).forEach(one -> one.asker.call(one));
-            // Whoever is reached by way of us is cut off when there are too many connections and this one goes.
+            // Trimming this connection would make the client unreachable, so it is trimmed late.
             host().prefer(connection.remote(), TAG, WEIGHT);
             PeerId self = host().identity().peerId();
             List<Multiaddr> own = host().addressesFor(connection.remoteAddress()).stream()
                     .filter(address -> !address.has(MultiaddrProtocol.P2P_CIRCUIT))
                     .map(address -> address.withPeerId(self))
                     .toList();
-            // rust-libp2p takes no place at a relay that names no address.
+            // rust-libp2p rejects a reservation that lists no address.
             List<Multiaddr> named = own.isEmpty() ? List.of(Multiaddr.parse("/p2p/" + self)) : own;
             RelayMessage granted = RelayMessage.granted(
                     Reservation.granted(
@@ -236,7 +259,7 @@ public final class RelayService implements HostProtocol {
             });
         }
 
-        /** On the home loop. */
+        /** Handles a circuit request. Runs on the host's event loop. */
         private void connect(PeerId wanted) {
             LinkLoop home = host().home();
             RelayStatus status = book.open(connection.remote(), ip(connection), wanted, home.nowNs());
@@ -258,9 +281,10 @@ public final class RelayService implements HostProtocol {
         }
 
         /**
-         * Calls; again where nobody has answered and the called has come anew since, as after his router's restart. On the home loop.
+         * Opens the STOP stream to the destination. It is opened again if there was no response and the destination has
+         * reconnected since, for example after a router restart. Runs on the host's event loop.
          *
-         * @return whether there was such a connection
+         * @return whether there was a suitable connection
          */
         private synchronized boolean call(Circuit wanted) {
             Called before = called;
@@ -281,14 +305,17 @@ public final class RelayService implements HostProtocol {
             return true;
         }
 
-        /** Whether this is the call that counts; no other follows it then. From any thread. */
+        /**
+         * Returns whether this is the latest STOP stream, and if so prevents further ones. May be called from any
+         * thread.
+         */
         private synchronized boolean isAnsweredBy(Called one) {
             boolean last = one.equals(called);
             answered |= last;
             return last;
         }
 
-        /** On the home loop. */
+        /** Retries or refuses the circuit after a STOP stream has failed. Runs on the host's event loop. */
         private void unanswered(Called one, String code) {
             if (one.equals(called) && !call(one.circuit) && isAnsweredBy(one)) {
                 host().count(code);
@@ -310,7 +337,7 @@ public final class RelayService implements HostProtocol {
         }
     }
 
-    /** Whoever is called for somebody. */
+    /** The STOP stream to the destination of a circuit. */
     private final class Called extends CircuitEnd {
         private final Asker asker;
         private final Circuit circuit;
@@ -349,7 +376,7 @@ public final class RelayService implements HostProtocol {
         }
     }
 
-    /** A connection that is carried, for those who count. */
+    /** The accounting state of one circuit. */
     private final class Circuit {
         private final Asker asker;
         private final PeerId from;
@@ -385,7 +412,7 @@ public final class RelayService implements HostProtocol {
             });
         }
 
-        /** One of the two has ended, or never came to be; the other follows. */
+        /** Releases the circuit when one of its ends has closed or could not be opened. The other end follows. */
         void endOver() {
             if (over.compareAndSet(false, true)) {
                 carried.remove(this);

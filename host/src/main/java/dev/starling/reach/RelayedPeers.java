@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Finds peers that nobody knows an address of: a relay with which both are connected brings them together. */
+/** Finds peers without a known address by trying a circuit through each connected relay. */
 final class RelayedPeers implements HostProtocol {
-    /** So many relays are asked for one peer at most. */
+    /** The maximum number of relays that are tried for one peer. */
     private static final int RELAYS_MAX = 16;
 
     private @Nullable ProtocolHost host;

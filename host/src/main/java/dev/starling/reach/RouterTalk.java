@@ -20,7 +20,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The machine that asks one router, on a socket of its own, and the calls that it makes over TCP. */
+/**
+ * A port mapping session with one router. It runs the port mapper machine on its own socket and performs the machine's
+ * HTTP requests over TCP.
+ */
 final class RouterTalk {
     private static final int DATAGRAM_BYTES_MAX = 2048;
     private static final long CALL_NS = 10_000_000_000L;
@@ -31,11 +34,11 @@ final class RouterTalk {
     private final DatagramRun<DoorCommand> run;
 
     /**
-     * Begins.
+     * Starts the session.
      *
-     * @param events takes what the machine tells, on the host's home loop
-     * @param broken told there why it tells nothing any more, which is a defect
-     * @throws dev.starling.peer.PeerException where there is no socket for it
+     * @param events receives the machine's events on the host's event loop
+     * @param broken called on the host's event loop with a description if the machine throws, which is a bug
+     * @throws dev.starling.peer.PeerException if the socket cannot be opened
      */
     RouterTalk(ProtocolHost host, DoorConfig config, Consumer<DoorEvent> events, Consumer<String> broken) {
         this.host = host;
@@ -49,7 +52,8 @@ final class RouterTalk {
                         DATAGRAM_BYTES_MAX,
                         this::heard,
                         cause -> host.home()
-                                .execute(() -> broken.accept("a defect of Starling; please report it: " + cause))));
+                                .execute(() ->
+                                        broken.accept("this is a defect in Starling; please report it: " + cause))));
         run.begin();
     }
 
@@ -57,7 +61,7 @@ final class RouterTalk {
         run.command(command);
     }
 
-    /** On the machine's loop. */
+    /** Handles an event of the machine. Runs on the machine's event loop. */
     private void heard(DoorEvent event) {
         if (event instanceof DoorEvent.Call(long number, int port, Bytes request)) {
             host.dialPlainly(
@@ -72,7 +76,7 @@ final class RouterTalk {
         host.home().execute(() -> events.accept(event));
     }
 
-    /** One request and its answer. */
+    /** One HTTP request and its response. */
     private final class Exchange implements LinkHandler {
         private final long number;
         private final Link link;

@@ -18,15 +18,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has its relay by QUIC is seen at no port of TCP, and behind a router that changes ports cannot guess it: peers without UDP would never
- * meet it. So it connects with the relay by TCP as well. On the home loop.
+ * Opens an additional TCP connection to a relay that this host reaches over QUIC. Otherwise no peer would observe this
+ * host's TCP port, which cannot be guessed behind a NAT that changes ports, and peers without UDP could never punch a
+ * hole to it. Runs on the host's event loop.
  */
 final class SecondSight implements HostProtocol {
     private static final Duration WITHIN = Duration.ofSeconds(10);
     private static final int RELAYS_MAX = 2;
 
     private final SeenAddresses seen;
-    /** Each once for as long as it is connected. */
+    /** The relays that have been dialed. Each is dialed once while it stays connected. */
     private final Set<PeerId> dialed = new HashSet<>();
 
     private @Nullable ProtocolHost host;

@@ -20,16 +20,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where others see this host: identify tells each time. Only connections from a port that is listened on say something about where
- * the host can be reached. Several who see the same are believed; a single one may lie or stand in our own network, and is good for an
- * attempt at most. On the home loop.
+ * Collects the addresses at which other peers observe this host, as reported by identify. Only connections from a
+ * listening port count. An address is trusted if several observers agree. A single observer may lie or be in the local
+ * network, so its address is good only for a hole punching attempt. Runs on the host's event loop.
  */
 final class SeenAddresses implements HostProtocol {
     private static final int ADDRESSES_MAX = 16;
     private static final int OBSERVERS_MAX = 32;
 
     private @Nullable ProtocolHost host;
-    /** Who sees us there, each with its network, so that one neighbourhood counts once; the latest address last. */
+    /**
+     * The observers of each address, with their network prefixes so that each network counts once. The newest address
+     * comes last.
+     */
     private final Map<Multiaddr, Map<PeerId, IpAddress>> seen = new LinkedHashMap<>();
 
     @Override
@@ -41,7 +44,7 @@ final class SeenAddresses implements HostProtocol {
     public void identified(HostConnection connection, Identified said) {
         ProtocolHost present = host;
         if (connection.relayed() && present != null && !LostWays.isDirect(present, connection.remote())) {
-            // What it has seen was on a way that is gone.
+            // The peer's earlier observations were made on a path that has failed.
             disconnected(connection.remote());
         }
         Optional<Endpoint> by = connection.remoteAddress().endpoint();
@@ -55,14 +58,17 @@ final class SeenAddresses implements HostProtocol {
         }
     }
 
-    /** Whoever has gone sees us no longer: a laptop that has changed networks is elsewhere. */
+    /** Removes a disconnected peer's observations, because they become stale when a laptop changes networks. */
     @Override
     public void disconnected(PeerId peer) {
         seen.values().forEach(observers -> observers.remove(peer));
         seen.values().removeIf(Map::isEmpty);
     }
 
-    /** What an observer says replaces what it said of the same transport, or of another place in the same family. */
+    /**
+     * Records an observation. It replaces the peer's earlier ones for the same transport, or for another IP address in
+     * the same family.
+     */
     void saw(Multiaddr address, PeerId peer, IpAddress network) {
         seen.forEach((known, by) -> {
             if (spoken(known).equals(spoken(address)) || (isSameFamily(known, address) && !isSameIp(known, address))) {
@@ -81,7 +87,7 @@ final class SeenAddresses implements HostProtocol {
         }
     }
 
-    /** An outbound connection whose own end is not a port of ours that listens says nothing: nobody answers there. */
+    /** Returns whether a connection uses a local listening port. Any other observed port cannot accept connections. */
     private boolean fromListeningPort(HostConnection connection) {
         ProtocolHost present = host;
         Optional<Integer> port = connection.localAddress().endpoint().map(Endpoint::port);
@@ -93,7 +99,10 @@ final class SeenAddresses implements HostProtocol {
                                 address.endpoint().map(Endpoint::port).equals(port));
     }
 
-    /** With what is spoken at our port, whatever the observer adds: {@code /tcp/4001}, {@code /tcp/4002/ws}. */
+    /**
+     * Returns the observed IP address and port followed by the local transport suffix, such as {@code /ws}. Any suffix
+     * from the observer is ignored.
+     */
     private static Optional<Multiaddr> plain(Multiaddr observed, HostConnection connection) {
         List<Multiaddr.Component> own = connection.localAddress().components();
         List<Multiaddr.Component> theirs = observed.components();
@@ -116,7 +125,10 @@ final class SeenAddresses implements HostProtocol {
                         .isPresent();
     }
 
-    /** Those whose IP address a second network confirms, where a second one sees us at all; most seen first. */
+    /**
+     * Returns the addresses whose IP address a second network confirms, if there is a second observing network. The
+     * most observed come first.
+     */
     List<Multiaddr> believed() {
         return by(1).stream()
                 .filter(address -> seeing(other -> isSameIp(other, address))
@@ -141,7 +153,7 @@ final class SeenAddresses implements HostProtocol {
                 == other.components().getFirst().protocol();
     }
 
-    /** Those that so many networks have seen at least, most seen first. */
+    /** Returns the addresses that at least this many networks have observed. The most observed come first. */
     List<Multiaddr> by(int observers) {
         return seen.entrySet().stream()
                 .filter(one -> networks(one) >= observers)
@@ -151,8 +163,8 @@ final class SeenAddresses implements HostProtocol {
     }
 
     /**
-     * Where a router may have us that keeps ports, for what nobody has seen: who is connected by QUIC alone is not seen at a port of TCP. Good for an
-     * attempt, and for nothing else.
+     * Guesses the external addresses of unobserved transports, assuming a NAT that preserves ports. For example, a host
+     * that is connected only over QUIC has no observed TCP port. Use the result only for a hole punching attempt.
      */
     List<Multiaddr> guessed() {
         ProtocolHost present = host;

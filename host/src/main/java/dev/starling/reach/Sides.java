@@ -17,8 +17,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stands before this host and before others, in words for people, as far as anybody has told: searches for a way know most,
- * those who see this host something, addresses a little. On the home loop, except where it says otherwise.
+ * Describes the NATs of this host and of other peers in human-readable form. The best source is a UDP traversal
+ * attempt, followed by observed addresses and then plain addresses. Runs on the host's event loop unless a method
+ * states otherwise.
  */
 final class Sides implements HostProtocol {
     private static final int OTHERS_MAX = 256;
@@ -27,7 +28,7 @@ final class Sides implements HostProtocol {
     private final Recent<PeerId, Side> others = new Recent<>(OTHERS_MAX);
     private volatile @Nullable ProtocolHost host;
     private volatile @Nullable Side searched;
-    /** Where others see us, most seen first. */
+    /** The observed addresses of this host, most observed first. */
     private volatile List<Multiaddr> seenAt = List.of();
 
     Sides(SeenAddresses seen) {
@@ -49,7 +50,7 @@ final class Sides implements HostProtocol {
         seenAt = seen.by(1);
     }
 
-    /** A search for a way is over. From any thread. */
+    /** Records the NAT types that a traversal attempt has found. May be called from any thread. */
     void found(Optional<Side> own, PeerId peer, Optional<Side> other) {
         own.ifPresent(side -> searched = side);
         other.ifPresent(side -> others.put(peer, side));
@@ -63,7 +64,10 @@ final class Sides implements HostProtocol {
         return address.has(MultiaddrProtocol.P2P_CIRCUIT);
     }
 
-    /** Where this host is, and behind what; empty for a public address, and where nobody on the internet has told. From any thread. */
+    /**
+     * Describes this host's external address and NAT. Returns empty if it has a public address or no public peer has
+     * observed it. May be called from any thread.
+     */
     Optional<String> own() {
         ProtocolHost present = host;
         List<Multiaddr> outer = seenAt;
@@ -97,22 +101,22 @@ final class Sides implements HostProtocol {
 
     private String ownAtWorst(ProtocolHost present) {
         return own().or(() -> places(present.bound()).findFirst().map(at -> "at the public address " + at.ip()))
-                .orElse("behind a NAT of unknown kind, or none ('starling netcheck' tells)");
+                .orElse("possibly behind a NAT of unknown type (run 'starling netcheck')");
     }
 
     private String other(Optional<PeerId> peer, List<Multiaddr> addresses) {
         Optional<IpAddress> at = places(addresses).map(Endpoint::ip).findFirst();
         return peer.map(others::get)
-                .map(side -> "was " + side.text() + " when it was last met")
-                .or(() -> at.map(
-                        ip -> "at " + ip + " does not run, or is behind a NAT or firewall that lets no strangers in"))
-                .orElse("does not run, or is behind a NAT of unknown kind, which only a relay between both could tell");
+                .map(side -> "was " + side.text() + " when it was last seen")
+                .or(() -> at.map(ip ->
+                        "at " + ip + " is offline, or is behind a NAT or firewall that blocks inbound connections"))
+                .orElse("is offline or not registered with a shared relay");
     }
 
     @Override
     public Optional<String> whyUnreached(Optional<PeerId> peer, List<Multiaddr> addresses) {
         ProtocolHost present = host;
-        // On this machine and in the own network no NAT is in the way.
+        // No NAT is involved on this machine or in the local network.
         boolean far = addresses.isEmpty()
                 ? !seenAt.isEmpty()
                 : addresses.stream()
@@ -120,12 +124,12 @@ final class Sides implements HostProtocol {
         if (present == null || !far) {
             return Optional.empty();
         }
-        return Optional.of("this side is " + ownAtWorst(present) + ", the other " + other(peer, addresses)
-                + "; it is reached by its peer id while both are connected with the same relay (--bootstrap of a 'starling seed"
-                + " --relay'), or at a port that its router forwards (--map-ports, or --announce)");
+        return Optional.of("this side is " + ownAtWorst(present) + ", and the other peer " + other(peer, addresses)
+                + "; to reach it by its peer id, connect both peers to the same relay (--bootstrap of a 'starling seed"
+                + " --relay'), or forward a port on its router (--map-ports, or --announce)");
     }
 
-    /** The relay's own place in an address that goes by it. */
+    /** Returns the relay's IP address and port from a circuit address. */
     private static Multiaddr front(Multiaddr address) {
         return Multiaddr.of(
                 address.components().subList(0, Math.min(2, address.components().size())));

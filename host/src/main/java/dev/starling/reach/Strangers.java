@@ -25,13 +25,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a real stranger gets in. Whoever dials us back is somebody whom we have dialed, and an address-restricted router lets in just those.
- * So it takes a connection from an address to which nothing has gone from our port: somebody's own, or that of a peer whom we only know
- * of, dial from another port, and ask to dial back. On the home loop, except where it says otherwise.
+ * Checks whether this host accepts truly unsolicited connections. An ordinary AutoNAT server has been dialed before, so
+ * an address-restricted NAT admits it. Proof requires a connection from an IP address that no listening port has
+ * contacted. Such a connection either arrives on its own, or this class dials a known peer from another port and asks
+ * it to dial back. Runs on the host's event loop unless a method states otherwise.
  */
 final class Strangers implements HostProtocol {
     private static final long SECOND = 1_000_000_000L;
-    /** Between two that are asked; a question takes no longer. */
+    /** The interval between requests, which is also the longest that a request takes. */
     private static final long PAUSE_NS = 20 * SECOND;
 
     private static final long ROUND_NS = 900 * SECOND;
@@ -43,13 +44,13 @@ final class Strangers implements HostProtocol {
     private volatile @Nullable ProtocolHost host;
     private LinkLoop.@Nullable Timer next;
     private boolean planned;
-    /** In this round. */
+    /** The peers that have been asked in this round. */
     private final Set<PeerId> asked = new HashSet<>();
 
     private long roundEndsNs;
-    /** How often somebody was asked: each doubtful address has its turn. */
+    /** The number of requests so far, used to rotate through the unconfirmed addresses. */
     private int questions;
-    /** Made to ask, until the other side has said what it speaks. */
+    /** The connection that was dialed for a request, until its identify has finished. */
     private @Nullable HostConnection visit;
 
     Strangers(SeenAddresses seen, OpenAddresses open) {
@@ -68,7 +69,7 @@ final class Strangers implements HostProtocol {
         open.watch(this::look);
     }
 
-    /** On the connection's loop. */
+    /** Runs on the connection's event loop. */
     @Override
     public void opened(HostConnection connection) {
         ProtocolHost present = host;
@@ -82,7 +83,10 @@ final class Strangers implements HostProtocol {
                 && !host().hasApproached(address.endpoint().orElseThrow().ip());
     }
 
-    /** A port that a search has found is not one at which we listen. */
+    /**
+     * Records an unsolicited connection if it arrived at a listening port, and not at one that a traversal attempt
+     * opened.
+     */
     private void came(HostConnection connection) {
         Multiaddr door = connection.localAddress();
         Optional<Integer> port = door.endpoint().map(Endpoint::port);
@@ -163,7 +167,7 @@ final class Strangers implements HostProtocol {
         }
     }
 
-    /** That it comes is the proof, so the number is not looked at. */
+    /** Requests a dial-back. The inbound connection itself is the proof, so the nonce is not checked. */
     private void ask(HostConnection server, Multiaddr address) {
         StreamUse.Result<DialVerdict> answer = new StreamUse.Result<>() {
             @Override

@@ -26,8 +26,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One search for a way to one peer: the machine on sockets of its own, the stream over the relay, and QUIC, which takes over the port that the
- * machine has found. The machine, the stream and the home loop each have a thread; what they share is said so.
+ * One UDP traversal attempt with one peer. It runs the path machine on its own sockets, exchanges the machine's
+ * messages on a relayed stream, and hands the resulting port to QUIC. The machine, the stream and the host each have
+ * their own event loop, and the comments state which state they share.
  */
 final class WaySearch implements StreamUse.Result<Boolean> {
     private static final Multiaddr ANY_QUIC = Multiaddr.parse("/ip4/192.0.2.1/udp/4001/quic-v1");
@@ -38,17 +39,20 @@ final class WaySearch implements StreamUse.Result<Boolean> {
     private final boolean chooses;
     private final boolean eager;
     private final AtomicBoolean over = new AtomicBoolean();
-    /** Guarded by this, as are the commands that wait for it. */
+    /** Guarded by this, as are the commands that are queued until the machine runs. */
     private @Nullable DatagramRun<PathCommand> run;
 
     private final List<PathCommand> early = new ArrayList<>();
     private volatile @Nullable OpenedStream stream;
     private final AtomicBoolean begun = new AtomicBoolean();
     private final AtomicBoolean streamTaken = new AtomicBoolean();
-    /** Until there is a stream. On the connection's loop. */
+    /** The messages that wait for the stream to open. Accessed on the connection's event loop. */
     private final List<Bytes> unsaid = new ArrayList<>();
 
-    /** @param eager whether it begins with its stream; otherwise who chooses begins at the other side's first word, and the other when told to */
+    /**
+     * @param eager whether the attempt starts when its stream opens. Otherwise the controlling side starts at the
+     *     peer's first message, and the other side when {@link #begin} is called
+     */
     WaySearch(Ways ways, HostConnection connection, boolean chooses, boolean eager) {
         this.eager = eager;
         this.ways = ways;
@@ -68,12 +72,15 @@ final class WaySearch implements StreamUse.Result<Boolean> {
         return ways.host();
     }
 
-    /** Whether a stream of this connection is for this search: only the first is. From any thread. */
+    /**
+     * Claims this attempt for a stream of the given connection. Only the first claim succeeds. May be called from any
+     * thread.
+     */
     boolean takesStream(HostConnection of) {
         return of.number() == connection.number() && !over.get() && streamTaken.compareAndSet(false, true);
     }
 
-    /** Looks what there is between us and others; all that follows needs the stream. From any thread. */
+    /** Starts NAT detection. The later steps need the stream. May be called from any thread. */
     void begin() {
         if (!begun.compareAndSet(false, true)) {
             return;
@@ -82,7 +89,7 @@ final class WaySearch implements StreamUse.Result<Boolean> {
         host().apart("starling-way", this::run);
     }
 
-    // ---- the stream, on the connection's loop
+    // ---- the stream, on the connection's event loop
 
     @Override
     public void opened(OpenedStream open) {
@@ -151,7 +158,7 @@ final class WaySearch implements StreamUse.Result<Boolean> {
             return;
         }
         opened.begin();
-        // Meanwhile, since a first connection would wait for it longer than for the other side.
+        // Load QUIC now, because loading it for the first connection would take longer than waiting for the peer.
         if (!host().prepares(ANY_QUIC)) {
             end("way-no-quic");
         }
@@ -170,7 +177,7 @@ final class WaySearch implements StreamUse.Result<Boolean> {
         }
     }
 
-    /** On the machine's loop. */
+    /** Handles an event of the machine. Runs on the machine's event loop. */
     private void told(PathMachine machine, PathEvent event) {
         if (event instanceof PathEvent.Found || event instanceof PathEvent.Failed) {
             ways.sides().found(machine.ownSide(), connection.remote(), machine.otherSide());
@@ -228,7 +235,7 @@ final class WaySearch implements StreamUse.Result<Boolean> {
         }
     }
 
-    /** Connections that come in there stay when nobody listens any more. */
+    /** Listens for QUIC on the traversed port for a limited time. Accepted connections outlive the listener. */
     private void listen(PathEvent.Found found) {
         Listening listening;
         try {
@@ -250,7 +257,7 @@ final class WaySearch implements StreamUse.Result<Boolean> {
         say(found.goOn());
     }
 
-    // ---- the end
+    // ---- shutdown
 
     private void closeSockets() {
         DatagramRun<PathCommand> present;
@@ -262,7 +269,7 @@ final class WaySearch implements StreamUse.Result<Boolean> {
         }
     }
 
-    /** Ends it so that the other side does not wait for us. */
+    /** Resets the stream so that the remote peer does not wait, and ends the attempt. */
     void refuse() {
         connection.loop().execute(() -> {
             OpenedStream open = stream;
@@ -273,14 +280,14 @@ final class WaySearch implements StreamUse.Result<Boolean> {
         end("way-unwanted");
     }
 
-    /** From any thread; the first one counts. */
+    /** Ends the attempt. Only the first call has an effect. May be called from any thread. */
     void end(String code) {
         if (over.compareAndSet(false, true)) {
             host().count(code);
             host().apart("starling-way", this::closeSockets);
             connection.loop().execute(() -> {
                 OpenedStream open = stream;
-                // The machine runs on until its sockets are closed, and may still have something to say.
+                // The machine runs until its sockets are closed and may still emit messages.
                 stream = null;
                 if (open != null) {
                     open.finish();

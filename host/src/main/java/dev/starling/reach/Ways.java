@@ -26,28 +26,29 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds direct ways of UDP to peers that are connected over a relay, behind NATs that {@link HolePuncher} does not pass; beside it, since
- * neither knows beforehand who is faster. Both sides have to speak it. On the home loop, except where it says otherwise.
+ * Finds direct UDP paths to relayed peers through NATs that {@link HolePuncher} cannot traverse. Both run concurrently,
+ * because it is not known in advance which will succeed first. Both peers must support this protocol. Runs on the
+ * host's event loop unless a method states otherwise.
  */
 final class Ways implements HostProtocol {
     private static final int REFLECTORS_MAX = 8;
     private static final int SEARCHES_MAX = 4;
-    /** From one invitation to the next: whoever follows it has come by then. */
+    /** The interval between invitations. An invited peer has responded by then. */
     private static final long INVITATION_NS = 250_000_000L;
 
     private final Paths paths;
     private final Sides sides;
     private volatile @Nullable ProtocolHost host;
-    /** What relays have told, by their id; also read from loops of connections. */
+    /** The STUN endpoints of each relay. Also read on the connections' event loops. */
     private final Map<PeerId, List<Endpoint>> reflectors = new ConcurrentHashMap<>();
 
-    /** Only loops of connections that are asked for a way read it beside the home loop. */
+    /** The active attempts by peer. Also read on the event loops of connections that receive a traversal stream. */
     private final Map<PeerId, WaySearch> searches = new ConcurrentHashMap<>();
 
-    /** Whose search could not begin yet; who has waited longest comes first. */
+    /** The peers whose attempt could not start yet, longest waiting first. */
     private final Map<PeerId, HostConnection> waiting = new LinkedHashMap<>();
 
-    /** Whose search we had no room for: they are invited to begin again. */
+    /** The peers whose attempt was refused for lack of capacity. They are later invited to retry. */
     private final Map<PeerId, HostConnection> turnedAway = new LinkedHashMap<>();
 
     private boolean inviting;
@@ -63,7 +64,7 @@ final class Ways implements HostProtocol {
     ProtocolHost host() {
         ProtocolHost present = host;
         if (present == null) {
-            throw new IllegalStateException("this has joined no host yet");
+            throw new IllegalStateException("this protocol has not been added to a host yet");
         }
         return present;
     }
@@ -90,7 +91,10 @@ final class Ways implements HostProtocol {
         return Map.of(PathTalk.PROTOCOL, this::asked);
     }
 
-    /** Those of different relays take turns: only at different addresses do all kinds of NATs show. */
+    /**
+     * Returns STUN endpoints, alternating between relays, because detecting all NAT types requires different IP
+     * addresses.
+     */
     List<Endpoint> reflectors() {
         List<List<Endpoint>> all = List.copyOf(reflectors.values());
         List<Endpoint> chosen = new ArrayList<>();
@@ -134,7 +138,7 @@ final class Ways implements HostProtocol {
         }
     }
 
-    /** Asks the relay by which a connection goes from where it has the other side. */
+    /** Asks the relay of a relayed connection for the remote peer's observed IP address. */
     void witness(HostConnection connection, Consumer<IpAddress> answer) {
         List<Multiaddr.Component> way = connection.remoteAddress().components();
         for (int i = 1; i < way.size(); i++) {
@@ -155,8 +159,8 @@ final class Ways implements HostProtocol {
     }
 
     /**
-     * Over a relay: looks what NATs there are, while both sides still find out what the other one speaks. Directly: somebody was faster. On the
-     * connection's loop.
+     * Starts NAT detection for a relayed connection while identify is still running, or ends the attempt if the
+     * connection is direct. Runs on the connection's event loop.
      */
     @Override
     public void opened(HostConnection connection) {
@@ -189,7 +193,7 @@ final class Ways implements HostProtocol {
         end(peer, "way-alone");
     }
 
-    // ---- searches
+    // ---- attempts
 
     private boolean isWorthIt(HostConnection connection) {
         return connection.isOpen()
@@ -206,16 +210,17 @@ final class Ways implements HostProtocol {
         return LostWays.isDirect(host(), peer);
     }
 
-    /** Whoever was called chooses. */
+    /** Creates an attempt. The peer that accepted the relayed connection is the controlling side. */
     private WaySearch search(HostConnection connection) {
-        // Where many call, the other side often has no room either: sockets and a thread would be for nothing.
+        // Under load, the remote peer often has no capacity either, so starting eagerly would waste sockets and a
+        // thread.
         WaySearch search =
                 new WaySearch(this, connection, /* chooses= */ !connection.outbound(), /* eager= */ searches.isEmpty());
         searches.put(connection.remote(), search);
         return search;
     }
 
-    /** On a connection by which we were called: now, or when it is its turn. */
+    /** Starts or queues an attempt on an inbound relayed connection. */
     void begin(HostConnection connection) {
         if (!connection.speaks(PathTalk.PROTOCOL)) {
             return;
@@ -238,7 +243,8 @@ final class Ways implements HostProtocol {
         List<HostConnection> all = List.copyOf(waiting.values());
         waiting.clear();
         for (HostConnection next : all) {
-            // Whether he is still to be looked for takes a look at all connections: not before it is his turn.
+            // Checking whether the peer still needs an attempt scans all connections, so do that only when it is its
+            // turn.
             if (hasRoom() || searches.containsKey(next.remote())) {
                 begin(next);
             } else {
@@ -248,7 +254,10 @@ final class Ways implements HostProtocol {
         invite();
     }
 
-    /** Only who was called begins a search; a stream without a message tells him that there is room now. */
+    /**
+     * Invites a refused peer to retry. Only the callee starts an attempt, and an empty stream signals to it that there
+     * is capacity now.
+     */
     private void invite() {
         if (inviting || !hasRoom()) {
             return;
@@ -271,7 +280,7 @@ final class Ways implements HostProtocol {
                 .at(home.nowNs() + INVITATION_NS);
     }
 
-    /** A stream that says all by being opened. */
+    /** Returns an empty stream, whose opening is the whole signal. */
     static StreamUse<Boolean> withoutMessage() {
         return new StreamUse<>(new PathTalk(), new StreamUse.Result<Boolean>() {
             @Override
@@ -284,7 +293,7 @@ final class Ways implements HostProtocol {
         });
     }
 
-    /** On the connection's loop. */
+    /** Serves an inbound traversal stream. Runs on the connection's event loop. */
     private StreamUse<?> asked(HostConnection connection) {
         if (connection.relayed() && !connection.outbound()) {
             host().home().execute(() -> {
@@ -312,7 +321,7 @@ final class Ways implements HostProtocol {
         return new StreamUse<>(new PathTalk(), search);
     }
 
-    /** A search is over; tries again later for as long as the relay is in use. */
+    /** Called when an attempt has ended. Retries with backoff while the connection is still relayed. */
     void over(WaySearch search) {
         HostConnection connection = search.connection();
         PeerId peer = connection.remote();

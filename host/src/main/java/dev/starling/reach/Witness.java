@@ -30,15 +30,15 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a relay does for those whom it joins, so that they need it no longer: it answers STUN at two ports of UDP, and tells each of two that it
- * connects from where it has the other one.
+ * Helps a relay's clients to connect directly. It answers STUN on two UDP ports, and sends each end of a circuit the
+ * observed address of the other end.
  */
 final class Witness {
     private static final int DATAGRAM_BYTES_MAX = 1500;
     private static final int WAYS_MAX = 2;
     private static final int TOLD_MAX = 16;
 
-    /** Whether a connection of these two is carried. */
+    /** Tests whether the relay has a circuit between two peers. */
     private final BiPredicate<PeerId, PeerId> joins;
 
     private final Map<PeerId, List<Multiaddr>> told = new HashMap<>();
@@ -46,13 +46,13 @@ final class Witness {
     private @Nullable DatagramRun<Void> reflectors;
     private List<Integer> ports;
 
-    /** @param ports at which somebody else answers STUN; empty for sockets of its own */
+    /** @param ports the ports of a separate STUN server, or an empty list to open sockets */
     Witness(BiPredicate<PeerId, PeerId> joins, List<Integer> ports) {
         this.joins = joins;
         this.ports = List.copyOf(ports);
     }
 
-    /** Opens the sockets. */
+    /** Opens the STUN sockets unless there is a separate server. */
     synchronized void begin(ProtocolHost given) {
         host = given;
         if (!ports.isEmpty()) {
@@ -74,7 +74,7 @@ final class Witness {
             ports = List.of(run.local(0).port(), run.local(1).port());
             given.apart("starling-reflectors", run::begin);
         } catch (PeerException noSocket) {
-            // Others find their ways by what they know themselves.
+            // Clients then rely on what they can find out themselves.
             given.count("reflectors-not-open");
         }
     }
@@ -100,7 +100,10 @@ final class Witness {
         return new Testimony(ports, at, ways);
     }
 
-    /** From where a peer is connected, and by what; of its port it knows more itself, if it says the same address. From any thread. */
+    /**
+     * Returns a peer's observed addresses. An address that the peer advertises is preferred if it has the same IP
+     * address, because the peer knows its port better. May be called from any thread.
+     */
     synchronized List<Multiaddr> ways(PeerId peer) {
         ProtocolHost present = host;
         return present == null
@@ -122,12 +125,12 @@ final class Witness {
                 && own.has(MultiaddrProtocol.UDP) == seen.has(MultiaddrProtocol.UDP);
     }
 
-    /** A connected peer has said where it listens. */
+    /** Records the listen addresses of a connected peer. */
     synchronized void listens(PeerId peer, List<Multiaddr> at) {
         told.put(peer, at.stream().limit(TOLD_MAX).toList());
     }
 
-    /** It has gone. */
+    /** Removes a disconnected peer. */
     synchronized void gone(PeerId peer) {
         told.remove(peer);
     }
@@ -136,7 +139,7 @@ final class Witness {
         return Objects.requireNonNull(host).home();
     }
 
-    /** On the connection's loop. */
+    /** Serves a query stream. Runs on the connection's event loop. */
     StreamUse<?> asked(HostConnection connection) {
         return new StreamUse<>(new PathTalk(), new StreamUse.Result<Boolean>() {
             private @Nullable OpenedStream stream;
@@ -150,10 +153,10 @@ final class Witness {
             public void received(ByteBuffer data) {
                 byte[] question = new byte[data.remaining()];
                 data.get(question);
-                // After what was asked before on the same connection: to be connected with this peer.
+                // Go through the host's event loop, so that the client's earlier circuit request is handled first.
                 home().execute(() -> connection.loop().execute(() -> {
                     OpenedStream open = stream;
-                    // One answer ends the stream, however many questions come.
+                    // One response ends the stream, however many queries arrive.
                     stream = null;
                     if (open != null) {
                         answer(open, Bytes.wrap(question));

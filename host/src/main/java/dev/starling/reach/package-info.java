@@ -1,12 +1,26 @@
 /**
- * How peers behind routers reach each other: protocols of the libp2p host that both worlds give to each peer, and what a public peer
- * does for others.
+ * Provides NAT traversal for libp2p: address observation, AutoNAT, circuit relay v2, hole punching (DCUtR), UDP
+ * traversal of symmetric NATs, port mapping and recovery from path failures.
  *
- * <pre>
- *   MappedPorts    asks the home's router to let strangers in                                         who wants it
- * RelayClient    dials …/p2p/RELAY/p2p-circuit, keeps reservations, takes what relays bring      every host
- *   RelayService   carries connections for those whom nobody can dial                              who offers it
- * </pre>
+ * <p>Both worlds add the client protocols to every peer, so a peer behind a NAT needs only a bootstrap peer that is a
+ * relay. Peers first connect through the relay, and then switch to a direct connection if their NATs permit it.
+ * Applications use these types:
+ *
+ * <ul>
+ *   <li>{@link dev.starling.reach.RelayService} turns a public peer into a relay.
+ *   <li>{@link dev.starling.reach.Paths} reports how a connection was established, and why it is still relayed.
+ *   <li>{@link dev.starling.reach.Reach} reports what a peer knows about its NAT and its public addresses.
+ * </ul>
+ *
+ * <p>Port mapping is enabled with {@link dev.starling.peer.PeerOptions#mapPorts(boolean)}. In this example,
+ * {@code address} is the address of a relay:
+ *
+ * <pre>{@code
+ * Peer client = world.peer(options -> options.bootstrap(address.toString()));
+ * Connection connection = client.connect(peerId, Duration.ofSeconds(30));
+ * System.out.println("connected: " + dev.starling.reach.Paths.of(client, connection).code());
+ * Reach.nat(client).ifPresent(System.out::println);
+ * }</pre>
  */
 @NullMarked
 package dev.starling.reach;

@@ -16,23 +16,26 @@ import java.util.Set;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Finds peers for topics in which too few are: asks every {@link Discovery}, ever less often, and dials whom they find. On the home loop. */
+/**
+ * Finds peers for topics that have too few. It queries every {@link Discovery} with exponential backoff and dials the
+ * results. Runs on the host's event loop.
+ */
 final class Companions {
     private static final long SECOND = 1_000_000_000L;
     private static final long LONGEST_NS = 60 * SECOND;
     private static final Duration DIAL_WITHIN = Duration.ofSeconds(30);
     private static final int DIALS_MAX = 16;
-    /** As in go-libp2p, so that its peers and ours find each other. */
+    /** The prefix of discovery names, as in go-libp2p, so that its peers and Starling's find each other. */
     private static final String PREFIX = "floodsub:";
 
     private final ProtocolHost host;
     private final int enough;
     private final ToIntFunction<String> present;
     private final List<Discovery> ways = new ArrayList<>();
-    /** Asked where nobody at all is there: they may want something else. */
+    /** The fallback for topics without any peer. The peers that it returns may not be in the topic. */
     private final Discovery strangers;
 
-    /** When each topic is looked after next, and how long after that. */
+    /** The next lookup time and the following backoff of each topic. */
     private final Map<String, Next> topics = new LinkedHashMap<>();
 
     private final Set<PeerId> dialed = new HashSet<>();
@@ -41,10 +44,10 @@ final class Companions {
     private record Next(long atNs, long thenNs) {}
 
     /**
-     * For one host.
+     * Creates the finder for one host.
      *
-     * @param enough with so many neighbours in a topic nobody is looked for
-     * @param present how many there are
+     * @param enough the number of neighbours in a topic at which no more are dialed
+     * @param present returns the number of neighbours in a topic
      */
     Companions(ProtocolHost host, int enough, ToIntFunction<String> present) {
         strangers = new KnownPeers(host);
@@ -73,7 +76,7 @@ final class Companions {
         }
     }
 
-    /** Something has changed: it is worth while to ask again. */
+    /** Resets all backoffs, because a new lookup may now find more peers. */
     void soon() {
         long nowNs = host.home().nowNs();
         topics.replaceAll((topic, next) -> new Next(nowNs, SECOND));
@@ -98,7 +101,7 @@ final class Companions {
             if (next.atNs > nowNs) {
                 return next;
             }
-            // Also where enough are there: whoever comes later is to find us.
+            // Run discovery even with enough neighbours, so that later peers can find this one.
             ways.forEach(way -> way.look(PREFIX + topic, peer -> found(topic, peer)));
             if (present.applyAsInt(topic) == 0) {
                 strangers.look(PREFIX + topic, peer -> found(topic, peer));
@@ -114,7 +117,7 @@ final class Companions {
         }
     }
 
-    /** Whoever is connected already is so afterwards, too. */
+    /** Dials a peer. An existing connection is reused. */
     void dial(PeerId peer) {
         if (dialed.size() >= DIALS_MAX) {
             host.count("gossip-peers-not-dialed");

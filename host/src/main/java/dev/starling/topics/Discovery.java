@@ -4,18 +4,22 @@ import dev.starling.encoding.PeerId;
 import java.util.function.Consumer;
 
 /**
- * A way to find others who want the same: a rendezvous point, the providers that a DHT knows, the local network. On the home loop of one
- * host; must not block.
+ * A source of peers that share an interest, such as a rendezvous point, the provider records of a DHT or the local
+ * network. Add one with {@link Gossip#discovery}.
+ *
+ * <p>Its methods are called on the event loop of one host, so they need not be thread-safe and must not block.
  */
 public interface Discovery {
     /**
-     * Looks for others once more, and sees to it that they find this host. Called again as long as too few are there.
+     * Looks up other peers and advertises this host under a name. It is called repeatedly while the topic is joined, at
+     * intervals that grow from one second to one minute.
      *
-     * @param name what all have in common; for a topic {@code floodsub:} and its name, as in go-libp2p
-     * @param found told of each who was found, on the home loop, now or later. Where they are reached stands in the book of peers.
+     * @param name the shared name; for a topic this is {@code floodsub:} followed by the topic's name, as in go-libp2p
+     * @param found the callback for each peer that is found. Call it on the host's event loop, now or later, after
+     *     adding the peer's addresses to the peer store
      */
     void look(String name, Consumer<? super PeerId> found);
 
-    /** This host is not to be found under that name any more. */
+    /** Stops advertising this host under a name. */
     void leave(String name);
 }

@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
-/** gossipsub on a peer: the way to its topics. Safe to use from any thread. */
+/**
+ * The gossipsub router of a peer, through which it joins {@link Topic}s. This class is thread-safe, and its methods do
+ * not block unless stated.
+ */
 public final class Gossip implements AutoCloseable {
     private final GossipHost host;
 
@@ -18,15 +21,20 @@ public final class Gossip implements AutoCloseable {
         this.host = host;
     }
 
-    /** With the defaults, or as it has begun on this peer before. */
+    /**
+     * Returns the peer's router, starting it with the default configuration if it is not running.
+     *
+     * @throws PeerException with {@code UNSUPPORTED} if the application has its own handler for a gossipsub protocol id
+     */
     public static Gossip on(Peer peer) {
         return on(peer, GossipConfig.DEFAULT);
     }
 
     /**
-     * With these numbers; where it has begun on this peer before, with those of that time.
+     * Returns the peer's router, starting it with the given configuration. If it is already running, {@code config} is
+     * ignored.
      *
-     * @throws PeerException with UNSUPPORTED where the application itself serves gossipsub's streams
+     * @throws PeerException with {@code UNSUPPORTED} if the application has its own handler for a gossipsub protocol id
      */
     public static Gossip on(Peer peer, GossipConfig config) {
         ProtocolHost protocols = ProtocolHost.of(peer);
@@ -38,7 +46,7 @@ public final class Gossip implements AutoCloseable {
         try {
             made.joined(protocols.add(made));
         } catch (PeerException served) {
-            // By somebody who came at the same moment, or by the application.
+            // The ids are already handled, either by a concurrent call or by the application.
             return new Gossip(protocols.joined(GossipHost.class).orElseThrow(() -> served));
         }
         RendezvousClient rendezvous = new RendezvousClient(protocols, made::teller, made::lookSoon);
@@ -47,28 +55,36 @@ public final class Gossip implements AutoCloseable {
         return new Gossip(made);
     }
 
-    /** One more way to find those who are in a topic; rendezvous points among the connected peers are asked in any case. */
+    /** Adds a source of topic peers, such as {@code dht.discovery()}. Connected rendezvous points are always used. */
     public void discovery(Discovery way) {
         host.discovery(way);
     }
 
     /**
-     * Whether somebody on the internet may send us to addresses that are not public. Off unless set: whoever is in our own network may do
-     * so in any case.
+     * Sets whether this peer dials private and loopback addresses that it learns from public peers. The default is
+     * false. Peers in the local network may always supply local addresses.
      */
     public void nearby(boolean value) {
         host.nearby(value);
     }
 
-    /** Joins a topic, once: further calls return the same. */
+    /**
+     * Joins a topic with the default options. Further calls with the same name return the same object until it is
+     * closed.
+     *
+     * @throws PeerException with {@code TOO_LARGE} if the name is empty or too long
+     */
     public Topic topic(String name) {
         return topic(name, options -> {});
     }
 
     /**
-     * Joins a topic with rules of its own, which hold as long as it is joined.
+     * Joins a topic with the given options, which apply until it is closed. If the topic is already joined, the
+     * existing object is returned and the options are ignored.
      *
-     * @throws PeerException with TOO_LARGE for a name that others do not take, or messages longer than the configuration has room for
+     * @param options a callback that configures the topic, called once on the calling thread
+     * @throws PeerException with {@code TOO_LARGE} if the name is empty or too long, or if the maximum message size
+     *     exceeds what the {@link GossipConfig} allows
      */
     public Topic topic(String name, Consumer<? super TopicOptions> options) {
         TopicOptions set = new TopicOptions();
@@ -77,28 +93,35 @@ public final class Gossip implements AutoCloseable {
     }
 
     /**
-     * A peer to whom all messages go whatever its score, and who is dialed again when it is gone. Both sides have to name each other.
+     * Adds or removes an explicit peer. An explicit peer receives all messages regardless of its score, and is redialed
+     * when it disconnects. Both peers must add each other.
      */
     public void explicit(PeerId peer, boolean wanted) {
         host.explicit(peer, wanted);
     }
 
-    /** What the application thinks of a neighbour: part of its score, 0 unless set. */
+    /** Sets the application-specific part of a neighbour's score. The default is 0. */
     public void rate(PeerId peer, double score) {
         host.rate(peer, score);
     }
 
-    /** What was done and what was refused, by name. */
+    /**
+     * Returns a snapshot of the router's counters by name. Blocks briefly while it consults the event loop, and returns
+     * an empty map if that takes over 5 seconds.
+     */
     public SortedMap<String, Long> counters() {
         return host.counters();
     }
 
-    /** The scores of the neighbours. */
+    /**
+     * Returns a snapshot of the neighbours' scores. Blocks briefly while it consults the event loop, and returns an
+     * empty map if that takes over 5 seconds.
+     */
     public Map<PeerId, Double> scores() {
         return host.scores();
     }
 
-    /** Leaves all topics, and speaks gossipsub no longer. */
+    /** Leaves all topics and stops gossipsub on the peer, for all of its users. */
     @Override
     public void close() {
         host.close();

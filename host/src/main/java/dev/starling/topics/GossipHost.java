@@ -46,10 +46,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The machine on a host: its streams, its timer, and who waits for what comes of it. On the home loop unless a method says otherwise. */
+/**
+ * Runs the gossipsub state machine on a host, with its streams, its heartbeat timer and the pending publications. Runs
+ * on the host's event loop unless a method states otherwise.
+ */
 final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
     private static final String TAG = "gossipsub";
-    /** As much as a place at our relay. */
+    /** The connection manager weight of a mesh peer, which equals that of a relay reservation. */
     private static final int WEIGHT = 10;
 
     private static final long AGAIN_NS = 5_000_000_000L;
@@ -62,7 +65,7 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
     private final Deque<GossipOutput> outputs = new ArrayDeque<>();
     private final LoopEnv<GossipOutput> env;
     private final Map<PeerId, Speaking> speaking = new LinkedHashMap<>();
-    /** Those to whom the machine speaks. */
+    /** The outbound streams that are ready, whose peers the machine knows as neighbours. */
     private final Map<PeerId, Speaking> up = new HashMap<>();
 
     private final Map<PeerId, Hearing> hearing = new HashMap<>();
@@ -85,7 +88,7 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
                 host, config.mesh().wanted(), topic -> machine.present(topic).size());
     }
 
-    /** From any thread. */
+    /** Remembers a protocol registration to close later. May be called from any thread. */
     void joined(Subscription membership) {
         memberships.add(membership);
     }
@@ -101,7 +104,7 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
         }
     }
 
-    // ---- the host's protocol
+    // ---- HostProtocol callbacks
 
     @Override
     public Map<String, StreamService> serves() {
@@ -122,7 +125,7 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
         companions.begin();
     }
 
-    /** Those who were there before us have said long ago what they speak. */
+    /** Replays the identify information of peers that connected before this protocol was added. */
     @Override
     public void connected(PeerId peer) {
         for (HostConnection connection : host.connections()) {
@@ -170,10 +173,10 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
     }
 
     private static PeerException closed() {
-        return new PeerException(PeerException.Code.CLOSED, "gossipsub was ended on this peer");
+        return new PeerException(PeerException.Code.CLOSED, "gossipsub was stopped on this peer");
     }
 
-    // ---- our streams
+    // ---- outbound streams
 
     private void speak(HostConnection connection) {
         for (GossipVersion version : GossipVersion.newestFirst()) {
@@ -193,7 +196,7 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
         }
     }
 
-    /** On the connection's loop. */
+    /** Runs on the connection's event loop. */
     @Override
     public void ready(Speaking begun) {
         home.execute(() -> {
@@ -220,7 +223,10 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
         });
     }
 
-    /** Where somebody is seen; over a relay that is nowhere, or all behind it would count as one. */
+    /**
+     * Returns a peer's IP address. It is empty for a relayed peer, because all peers behind one relay would otherwise
+     * count as one address.
+     */
     private static Optional<IpAddress> ip(HostConnection connection) {
         return connection.relayed()
                 ? Optional.empty()
@@ -234,14 +240,15 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
         }
     }
 
-    /** On the connection's loop. */
+    /** Runs on the connection's event loop. */
     @Override
     public void over(Speaking ended) {
         home.execute(() -> {
             PeerId peer = ended.connection.remote();
             if (speaking.remove(peer, ended)) {
                 over(ended, peer);
-                // Another connection with it may be there; one that has refused the stream is not asked again at once.
+                // The peer may have another connection. If it refused the stream on an open connection, retry after a
+                // delay.
                 LinkLoop.Timer again = home.timer(() -> speakAgain(peer));
                 again.at(home.nowNs() + (ended.connection.isOpen() ? AGAIN_NS : 0));
             }
@@ -271,9 +278,9 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
                         : "gossip-not-sent-to-slow-peers");
     }
 
-    // ---- others' streams
+    // ---- inbound streams
 
-    /** On the connection's loop. */
+    /** Runs on the connection's event loop. */
     @Override
     public void opened(Hearing begun) {
         home.execute(() -> {
@@ -298,7 +305,7 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
         hearing.remove(ended.connection.remote(), ended);
     }
 
-    // ---- what the machine wants
+    // ---- machine outputs
 
     private void perform(GossipOutput output) {
         switch (output) {
@@ -362,7 +369,10 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
         }
     }
 
-    /** Whoever speaks of others leads us to no place that is more private than where he is himself. */
+    /**
+     * Returns the source for addresses that a peer supplies, so that it cannot direct this host to a network that is
+     * more private than its own.
+     */
     Optional<IpAddress> teller(HostConnection connection) {
         return nearby ? Optional.of(IpAddress.LOOPBACK) : ip(connection).or(() -> PeerBook.ANYBODY);
     }
@@ -376,12 +386,13 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
         if (nameBytes == 0 || nameBytes > limits.topicBytesMax()) {
             throw new PeerException(
                     PeerException.Code.TOO_LARGE,
-                    "a topic's name has 1 to " + limits.topicBytesMax() + " bytes, not " + nameBytes);
+                    "a topic name must have 1 to " + limits.topicBytesMax() + " bytes, not " + nameBytes);
         }
         if (messageBytesMax > limits.rpcBytesMax() / 2 && messageBytesMax > limits.messageBytesMax()) {
             throw new PeerException(
                     PeerException.Code.TOO_LARGE,
-                    "messages of " + messageBytesMax + " bytes need a GossipConfig whose limits have room for them");
+                    "messages of " + messageBytesMax
+                            + " bytes exceed the limits of the GossipConfig; raise those limits");
         }
         return topics.computeIfAbsent(name, key -> {
             Topic topic = new Topic(this, key, options, messageBytesMax);
@@ -451,12 +462,12 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
         nearby = value;
     }
 
-    /** One more way to find those who are in a topic. */
+    /** Adds a source of topic peers. */
     void discovery(Discovery way) {
         home.execute(() -> companions.by(way));
     }
 
-    /** There is one more whom such a way can ask; on the home loop. */
+    /** Restarts discovery because a source has a new server to ask. Runs on the host's event loop. */
     void lookSoon() {
         companions.soon();
     }

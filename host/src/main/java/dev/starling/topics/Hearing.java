@@ -13,13 +13,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** A neighbour's stream to us, on which only it writes. Where we do not keep up it is held back, and nobody else. */
+/** The inbound stream from one neighbour. If this host falls behind, back-pressure applies to that neighbour only. */
 final class Hearing implements StreamUse.Result<GossipVersion> {
     private static final long WAITING_BYTES_MAX = 1 << 20;
 
-    /** Who listens; on the home loop but for the first. */
+    /** Receives the stream's events, on the host's event loop except for {@link #opened}. */
     interface Owner {
-        /** On the connection's loop. */
+        /** Called on the connection's event loop. */
         void opened(Hearing hearing);
 
         void heard(Hearing hearing, Bytes rpc);
@@ -35,7 +35,7 @@ final class Hearing implements StreamUse.Result<GossipVersion> {
     private final AtomicLong waiting = new AtomicLong();
     private volatile boolean held = true;
 
-    /** On the connection's loop. */
+    /** Accessed on the connection's event loop. */
     private @Nullable OpenedStream stream;
 
     Hearing(HostConnection connection, LinkLoop home, Owner owner) {
@@ -47,12 +47,12 @@ final class Hearing implements StreamUse.Result<GossipVersion> {
     @Override
     public void opened(OpenedStream opened) {
         stream = opened;
-        // Until the neighbour can be answered.
+        // Suspend reading until the outbound stream to this neighbour is ready.
         opened.reading(false);
         owner.opened(this);
     }
 
-    /** From any thread. */
+    /** Resumes reading. May be called from any thread. */
     void listen() {
         connection.loop().execute(() -> {
             held = false;
@@ -63,7 +63,7 @@ final class Hearing implements StreamUse.Result<GossipVersion> {
         });
     }
 
-    /** Another one has taken its place. */
+    /** Resets the stream because a newer one has replaced it. */
     void reset() {
         connection.loop().execute(() -> {
             OpenedStream open = stream;

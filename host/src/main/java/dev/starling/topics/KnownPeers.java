@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Whom this host knows already: the peers to begin with, those of the local network (multicast DNS), those of an earlier life. What they
- * are interested in is not known, only that they speak gossipsub.
+ * Discovers peers from the peer store, which includes bootstrap peers, mDNS peers and peers from earlier runs. They are
+ * known to support gossipsub, but their topics are unknown.
  */
 final class KnownPeers implements Discovery {
-    /** Strangers are dialed a few at a time. */
+    /** The maximum number of peers returned by one lookup. */
     private static final int MOST = 4;
 
     private final ProtocolHost host;

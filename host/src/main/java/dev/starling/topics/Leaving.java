@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * An own message on its way to the neighbours. It has left when each has taken it or is gone; those who have stalled are waited for only
- * as long as nobody has taken it. From any thread.
+ * Tracks a published message until each neighbour has accepted it or has disconnected. Stalled neighbours are awaited
+ * only while no neighbour has accepted the message. This class is thread-safe.
  */
 final class Leaving {
     private final Sent meant;
@@ -22,7 +22,7 @@ final class Leaving {
         this.result = result;
     }
 
-    /** Follows what was just given to these streams. */
+    /** Tracks the message that has just been queued on these streams. */
     static void follow(Sent meant, List<Speaking> streams, Pending<Sent> result) {
         Leaving leaving = new Leaving(meant, result);
         streams.forEach(stream -> leaving.open.add(stream.connection.remote()));

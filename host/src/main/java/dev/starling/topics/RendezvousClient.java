@@ -24,21 +24,24 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Asks every rendezvous point among the connected peers, and is registered there. On the home loop. */
+/**
+ * Registers this host at the rendezvous points among its connected peers, and discovers peers there. Runs on the host's
+ * event loop.
+ */
 final class RendezvousClient implements HostProtocol, Discovery {
     private static final int POINTS_MAX = 4;
     private static final long SECOND = 1_000_000_000L;
 
     private final ProtocolHost host;
-    /** As whose word a record counts that came over a connection. */
+    /** Returns the source that is assumed for the addresses in records received on a connection. */
     private final Function<HostConnection, Optional<IpAddress>> teller;
 
-    /** Told when there is one more to be asked. */
+    /** Called when there is a reason to run discovery again, such as a new rendezvous point. */
     private final Runnable more;
 
     private final Map<PeerId, Point> points = new LinkedHashMap<>();
 
-    /** What is under way with one point, by name. */
+    /** The cookies and registrations at one rendezvous point, by name. */
     private static final class Point {
         final HostConnection connection;
         final Map<String, Bytes> cookies = new HashMap<>();
@@ -49,7 +52,7 @@ final class RendezvousClient implements HostProtocol, Discovery {
         }
     }
 
-    /** How we are known, and until when. */
+    /** The registered addresses and the time at which the registration must be renewed. */
     private record Standing(List<Multiaddr> addresses, long againNs) {}
 
     RendezvousClient(ProtocolHost host, Function<HostConnection, Optional<IpAddress>> teller, Runnable more) {
@@ -89,7 +92,7 @@ final class RendezvousClient implements HostProtocol, Discovery {
         }
     }
 
-    // ---- finding
+    // ---- discovery
 
     @Override
     public void look(String name, Consumer<? super PeerId> found) {
@@ -106,14 +109,15 @@ final class RendezvousClient implements HostProtocol, Discovery {
                             point.cookies.put(name, discovered.cookie());
                             discovered.peers().forEach(peer -> found(point, peer.record(), found));
                         } else {
-                            // From the beginning next time: who was not needed or not reached then may be now.
+                            // Start from the beginning next time, because peers that were unneeded or unreachable
+                            // before may be useful now.
                             point.cookies.remove(name);
                         }
                     });
         });
     }
 
-    /** A point may be there still on another connection. */
+    /** Switches to another connection for each rendezvous point whose connection has closed. */
     private void replaceClosed() {
         points.replaceAll((peer, point) -> point.connection.isOpen()
                 ? point
@@ -143,7 +147,7 @@ final class RendezvousClient implements HostProtocol, Discovery {
         }
     }
 
-    /** Anew when half of the time is over, and when we are reached elsewhere. */
+    /** Registers a name, and renews it after half its lifetime or when this host's addresses change. */
     private void register(Point point, String name) {
         List<Multiaddr> addresses = host.addressesFor(point.connection.remoteAddress());
         long nowNs = host.home().nowNs();
@@ -151,7 +155,7 @@ final class RendezvousClient implements HostProtocol, Discovery {
         if (addresses.isEmpty() || (before != null && before.addresses.equals(addresses) && nowNs < before.againNs)) {
             return;
         }
-        // Until it is answered, nobody asks again.
+        // This entry prevents a duplicate request while the response is pending.
         point.registered.put(name, new Standing(addresses, nowNs + 60 * SECOND));
         Bytes record = PeerRecord.seal(host.identity(), host.home().epochMs(), addresses)
                 .encoded();
@@ -187,7 +191,7 @@ final class RendezvousClient implements HostProtocol, Discovery {
                         new StreamUse<>(RendezvousTalk.asking(question), new Answer(answered))));
     }
 
-    /** On the connection's loop. */
+    /** Receives one response. Runs on the connection's event loop. */
     private final class Answer implements StreamUse.Result<Boolean> {
         private final Consumer<RendezvousMessage> answered;
 

@@ -16,13 +16,20 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Brings peers together that have something in common: a public host that many know offers it to them. */
+/**
+ * A libp2p rendezvous server, at which peers register under a name and discover each other. Run it on a well-known
+ * public peer with {@code options.protocol(new RendezvousPoint(RendezvousLimits.DEFAULT))}. Gossipsub peers that are
+ * connected to it use it automatically.
+ *
+ * <p>An instance belongs to one peer and is safe for the host's threads. Applications only construct it, and the host
+ * calls its methods.
+ */
 public final class RendezvousPoint implements HostProtocol {
     private final RendezvousLimits limits;
     private @Nullable ProtocolHost host;
     private @Nullable RendezvousBook book;
 
-    /** For one host. */
+    /** Creates a server with the given limits for registrations. */
     public RendezvousPoint(RendezvousLimits limits) {
         this.limits = limits;
     }
@@ -40,7 +47,7 @@ public final class RendezvousPoint implements HostProtocol {
         book = new RendezvousBook(limits, given.home().random());
     }
 
-    /** One stream of somebody who asks; on its connection's loop. */
+    /** One client stream. Runs on its connection's event loop. */
     private final class Asker implements StreamUse.Result<Boolean> {
         private final HostConnection connection;
         private @Nullable OpenedStream stream;
@@ -94,7 +101,7 @@ public final class RendezvousPoint implements HostProtocol {
             }
         }
 
-        /** Behind the answers that are on their way from the home loop. */
+        /** Finishes the stream after the responses that the host's event loop is still producing. */
         @Override
         public void finished() {
             ProtocolHost present = host;

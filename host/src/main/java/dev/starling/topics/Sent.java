@@ -5,9 +5,11 @@ import dev.starling.encoding.PeerId;
 import java.util.List;
 
 /**
- * What became of a publication here.
+ * The local result of {@link Topic#publish(byte[])}. It does not confirm delivery. Instances are immutable and
+ * thread-safe.
  *
- * @param id as others will see it
- * @param to neighbours to whom it has left. With none, it goes to those who come within the next seconds.
+ * @param id the message id that other peers will see
+ * @param to the neighbours to which the message was sent. If it is empty, neighbours that join within the next few
+ *     seconds still receive the message
  */
 public record Sent(Bytes id, List<PeerId> to) {}

@@ -17,19 +17,19 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Our stream to one neighbour, on which only we write. What is for a neighbour that takes too little is left out before it is written:
- * gossip first, then messages. From any thread.
+ * The outbound stream to one neighbour. If the neighbour reads too slowly, frames are dropped before they are written:
+ * gossip first, and then messages. Methods may be called from any thread.
  */
 final class Speaking implements StreamUse.Result<GossipVersion> {
     private static final long MESSAGES_BYTES_MAX = 4 << 20;
     private static final long GOSSIP_BYTES_MAX = 1 << 20;
-    /** A neighbour that lets even this pile up is cut off. */
+    /** The stream is reset if this much data is waiting, including frames that are never dropped. */
     private static final int ALL_BYTES_MAX = 16 << 20;
 
-    /** Who takes nothing for so long has stalled, until it has taken all that waits. */
+    /** A neighbour that reads nothing for this long counts as stalled until it has read everything. */
     private static final long STALLED_NS = 2_000_000_000L;
 
-    /** Who has opened it. */
+    /** Receives the stream's events. */
     interface Owner {
         void ready(Speaking speaking);
 
@@ -38,7 +38,7 @@ final class Speaking implements StreamUse.Result<GossipVersion> {
         void leftOut(Weight weight);
     }
 
-    /** Where an own message ends. */
+    /** The stream position at which a locally published message ends. */
     private record Mark(long at, Leaving message, boolean leftOut) {}
 
     private sealed interface Next {
@@ -55,7 +55,7 @@ final class Speaking implements StreamUse.Result<GossipVersion> {
     private final AtomicLong waiting = new AtomicLong();
     private volatile boolean lastLeftOut;
 
-    // On the connection's loop.
+    // The following fields are confined to the connection's event loop.
     private final Deque<Mark> marks = new ArrayDeque<>(0);
     private @Nullable OpenedStream stream;
     private long written;
@@ -91,7 +91,7 @@ final class Speaking implements StreamUse.Result<GossipVersion> {
         wake();
     }
 
-    /** Tells what becomes of the message that was sent last. */
+    /** Reports the outcome of the most recently queued message to a tracker. */
     void follow(Leaving message) {
         next.add(new Next.Then(message, lastLeftOut));
         wake();
@@ -162,7 +162,7 @@ final class Speaking implements StreamUse.Result<GossipVersion> {
         lookAtMarks();
     }
 
-    /** Nothing more will be said. */
+    /** Closes the stream for writing. */
     void finish() {
         connection.loop().execute(() -> {
             OpenedStream open = stream;

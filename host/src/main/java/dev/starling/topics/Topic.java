@@ -17,7 +17,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A topic that a peer has joined, until it is closed. Safe to use from any thread. */
+/**
+ * A gossipsub topic that a peer has joined with {@link Gossip#topic(String)}. The peer forwards the topic's messages
+ * until this object is closed. This class is thread-safe, and its methods do not block unless stated.
+ */
 public final class Topic implements AutoCloseable {
     private final GossipHost host;
     private final String name;
@@ -25,7 +28,7 @@ public final class Topic implements AutoCloseable {
     private final List<Inbox<TopicMessage>> readers = new CopyOnWriteArrayList<>();
     private final @Nullable Inbox<TopicMessage> judge;
 
-    /** Guards what follows. */
+    /** Guards the following fields. */
     private final Object lock = new Object();
 
     private final Set<PeerId> present = new TreeSet<>();
@@ -44,57 +47,75 @@ public final class Topic implements AutoCloseable {
                 : host.inbox("validator of " + name, message -> judge(validator, message), ended -> {});
     }
 
+    /** Returns the name of this topic. */
     public String name() {
         return name;
     }
 
     /**
-     * Publishes to everybody in the topic but ourselves.
+     * Publishes a message to all other peers in the topic. This peer's own subscriptions do not receive it.
      *
-     * @return resolves when the message has left to our neighbours; whoever publishes much waits for it, as faster is no use. A
-     *     neighbour that has stalled is waited for only as long as no other has taken it
-     * @throws PeerException with TOO_LARGE, or CLOSED
+     * @return a result that completes when the message has been sent to the neighbours. Wait for it when publishing at
+     *     a high rate, because messages are dropped for neighbours that fall behind. A stalled neighbour is awaited
+     *     only until another has accepted the message. The result fails with {@code CLOSED} if gossipsub is stopped
+     *     first
+     * @throws PeerException with {@code TOO_LARGE} if the message exceeds {@link TopicOptions#messageBytesMax}, or
+     *     {@code CLOSED} if the topic is closed
      */
     public Pending<Sent> publish(byte[] message) {
         synchronized (lock) {
             if (closed) {
-                throw new PeerException(PeerException.Code.CLOSED, "the topic " + name + " was left");
+                throw new PeerException(PeerException.Code.CLOSED, "the topic " + name + " is closed");
             }
         }
         if (message.length > messageBytesMax) {
             throw new PeerException(
                     PeerException.Code.TOO_LARGE,
                     "a message of " + message.length + " bytes exceeds the limit of " + messageBytesMax
-                            + " in the topic " + name + "; publish it in parts, or raise the limit with everybody");
+                            + " in the topic " + name + "; publish it in parts, or raise the limit on all peers");
         }
         return host.publish(name, Bytes.of(message));
     }
 
-    /** Publishes UTF-8 text. */
+    /** Publishes text in UTF-8. See {@link #publish(byte[])}. */
     public Pending<Sent> publish(String message) {
         return publish(Bytes.utf8(message).shared());
     }
 
-    /** Every message of others, in order of arrival, one at a time; what a handler does not keep up with is dropped and counted. */
+    /**
+     * Subscribes to the messages of other peers, in order of arrival. The handler runs on its own thread, one message
+     * at a time, and may block. If more than 4,096 messages or 16 MiB are waiting for it, new messages are dropped and
+     * counted in {@link Subscription#dropped()}.
+     */
     public Subscription subscribe(Consumer<? super TopicMessage> handler) {
         Inbox<TopicMessage> inbox = host.inbox("messages of " + name, handler, readers::remove);
         readers.add(inbox);
         return inbox;
     }
 
-    /** Neighbours who are in the topic now, sorted; there may be many more behind them. */
+    /**
+     * Returns the sorted ids of the directly connected peers that are in the topic. The topic may have many more
+     * members.
+     */
     public List<PeerId> peers() {
         synchronized (lock) {
             return List.copyOf(present);
         }
     }
 
-    /** Those of them who get each message at once; the others hear what there was. */
+    /**
+     * Returns the mesh peers, which are the neighbours that receive full messages immediately. The other neighbours
+     * receive only gossip about them. Blocks briefly while it consults the event loop.
+     */
     public List<PeerId> mesh() {
         return host.mesh(name);
     }
 
-    /** Waits until so many neighbours are in the topic; false when the time is over first. */
+    /**
+     * Blocks until at least {@code count} directly connected peers are in the topic.
+     *
+     * @return false if the timeout elapses or the topic is closed first
+     */
     public boolean awaitPeers(int count, Duration timeout) {
         Pending<Boolean> there = host.pending();
         synchronized (lock) {
@@ -112,7 +133,10 @@ public final class Topic implements AutoCloseable {
         }
     }
 
-    /** Leaves the topic, for all who have it from the same peer. */
+    /**
+     * Leaves the topic and closes its subscriptions. This affects all users of the topic on this peer. This method is
+     * idempotent.
+     */
     @Override
     public void close() {
         List<Awaited> left;
@@ -133,7 +157,7 @@ public final class Topic implements AutoCloseable {
         host.leave(this);
     }
 
-    // ---- on the home loop
+    // ---- on the host's event loop
 
     void present(PeerId peer, boolean there) {
         List<Awaited> enough;

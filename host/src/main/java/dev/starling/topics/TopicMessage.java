@@ -5,14 +5,16 @@ import dev.starling.encoding.PeerId;
 import java.util.Optional;
 
 /**
- * What somebody has published in a topic.
+ * A message received in a {@link Topic}. Instances are immutable and thread-safe.
  *
- * @param id names the message among all who use the same rules for ids
- * @param from who has signed it; empty where messages are unsigned
- * @param via the neighbour that has passed it on
+ * @param topic the name of the topic
+ * @param id the message id, which is the same at all peers that use the same id scheme
+ * @param from the peer that signed the message, or empty if it is unsigned
+ * @param via the neighbour that forwarded the message
+ * @param content the payload
  */
 public record TopicMessage(String topic, Bytes id, Optional<PeerId> from, PeerId via, Bytes content) {
-    /** The content as UTF-8 text; malformed input becomes U+FFFD. */
+    /** Returns the content decoded as UTF-8. Malformed input becomes U+FFFD. */
     public String text() {
         return content.text();
     }

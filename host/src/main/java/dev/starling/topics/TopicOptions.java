@@ -7,35 +7,41 @@ import dev.starling.gossipsub.Verdict;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What can be set for a topic. Ids have to be the same with all who are in it. */
+/**
+ * The options for {@link Gossip#topic(String, java.util.function.Consumer)}. Each setter modifies and returns this
+ * object. This class is not thread-safe.
+ */
 public final class TopicOptions {
     private TopicRules rules = TopicRules.DEFAULT;
     private @Nullable Function<? super TopicMessage, Verdict> validator;
 
-    /** All defaults. */
+    /** Creates options with all defaults. */
     public TopicOptions() {}
 
-    /** What names a message. */
+    /** Sets how message ids are computed. All peers in the topic must use the same scheme. */
     public TopicOptions ids(MessageIds value) {
         rules = rules.ids(value);
         return this;
     }
 
-    /** The longest message, in bytes; 64 KiB unless set. All on its way need it. */
+    /**
+     * Sets the maximum message size in bytes. The default is 64 KiB. Every peer that forwards a larger message needs
+     * the same setting.
+     */
     public TopicOptions messageBytesMax(int value) {
         rules = rules.messageBytesMax(value);
         return this;
     }
 
-    /** What counts for and against those who are in the topic. */
+    /** Sets the peer scoring parameters for this topic. */
     public TopicOptions scoring(TopicScoring value) {
         rules = rules.scoring(value);
         return this;
     }
 
     /**
-     * Says of each message whether it is delivered and passed on, one at a time on a thread of its own. One that throws has ignored
-     * the message.
+     * Sets a validator, which decides whether each received message is delivered and forwarded. It runs on its own
+     * thread, one message at a time, and may block. If it throws, the message is ignored.
      */
     public TopicOptions validator(Function<? super TopicMessage, Verdict> value) {
         validator = value;

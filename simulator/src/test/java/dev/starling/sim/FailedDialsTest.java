@@ -61,9 +61,9 @@ final class FailedDialsTest {
         String nobody = "/p2p/" + world.newIdentity().peerId();
         assertThat(why(behind(NatKind.PRC, one), nobody))
                 .containsPattern("no-reservation.*this side is at [0-9.]+ behind a router that keeps its ports")
-                .contains("the other does not run, or is behind a NAT of unknown kind", "same relay");
+                .contains("the other peer is offline or not registered with a shared relay", "same relay");
         assertThat(why(behind(NatKind.SYM, one), nobody)).contains("changes its ports, perhaps a symmetric one");
-        assertThat(why(behind(NatKind.SYM, one, other), nobody)).contains("behind a symmetric NAT, the other");
+        assertThat(why(behind(NatKind.SYM, one, other), nobody)).contains("behind a symmetric NAT, and the other");
         Peer open = behind(NatKind.OPEN, one);
         other.connect(open.addresses(), SOON);
         world.run(SOON);
@@ -81,7 +81,7 @@ final class FailedDialsTest {
         world.run(Duration.ofSeconds(3));
         assertThat(why(caller, "/p2p/" + called.peerId()))
                 .containsPattern(
-                        "this side is at [0-9.]+ behind a symmetric NAT with random ports, the other was at [0-9.]+"
+                        "this side is at [0-9.]+ behind a symmetric NAT with random ports, and the other peer was at [0-9.]+"
                                 + " behind a symmetric NAT with sequential ports");
     }
 
@@ -91,7 +91,7 @@ final class FailedDialsTest {
         assertThat(why(behind(NatKind.PRC), "/ip4/" + router + "/tcp/4001"))
                 .contains(
                         "starling netcheck",
-                        "the other at " + router + " does not run, or is behind a NAT",
+                        "the other peer at " + router + " is offline, or is behind a NAT",
                         "--map-ports");
     }
 
@@ -103,7 +103,7 @@ final class FailedDialsTest {
         world.crash(relay);
         Peer caller = world.peer(options -> options.srp(false).bootstrap(address));
         assertThat(why(caller, "/p2p/" + world.newIdentity().peerId()))
-                .contains("none of the peers to begin with is connected", address);
+                .contains("no bootstrap peer is connected", address);
     }
 
     @ParameterizedTest
@@ -122,7 +122,7 @@ final class FailedDialsTest {
                 .contains("the peer id in " + address, there.peerId().toString());
         assertThat(why(caller, "/p2p/" + world.newIdentity().peerId()))
                 .contains(told.getFirst())
-                .doesNotContain("lets its port out");
+                .doesNotContain("allows outbound connections");
     }
 
     @Test

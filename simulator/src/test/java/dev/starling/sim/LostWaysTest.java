@@ -182,7 +182,7 @@ class LostWaysTest {
                 }
                 assertThat(homes.world.elapsed().minus(gone)).isLessThan(Duration.ofSeconds(2));
             }
-            assertThat(ends).singleElement().asString().contains("its way was gone");
+            assertThat(ends).singleElement().asString().contains("its network path failed");
             try (Stream stream = homes.one.open(homes.other.peerId(), ECHO)) {
                 assertThat(stream.connection().number()).isNotEqualTo(before.number());
                 stream.write(new byte[] {7});

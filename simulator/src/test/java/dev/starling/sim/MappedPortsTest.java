@@ -181,7 +181,7 @@ final class MappedPortsTest {
         assertThat(news)
                 .singleElement()
                 .asString()
-                .startsWith("the router lets no strangers in: pcp: it is set to refuse this; nat-pmp: ");
+                .startsWith("port mapping failed: pcp: it is set to refuse this; nat-pmp: ");
         assertThat(outer(peer)).isEmpty();
     }
 
@@ -194,7 +194,7 @@ final class MappedPortsTest {
             assertThat(count(peer, "mapped-by-pcp")).isEqualTo(1);
             assertThat(peer.addresses()).hasSize(1);
         }
-        assertThat(news).hasSize(2).allMatch(sentence -> sentence.endsWith("another router stands before it"));
+        assertThat(news).hasSize(2).allMatch(sentence -> sentence.endsWith("the router is behind another NAT"));
     }
 
     @Test

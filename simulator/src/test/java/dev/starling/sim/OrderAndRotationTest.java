@@ -122,9 +122,10 @@ class OrderAndRotationTest {
         assertThat(bobs).containsExactly(next);
         assertThat(eves).isEmpty();
         assertThat(read).as("new keys are no message").isEmpty();
-        assertThatThrownBy(() -> ann.cluster(KEYS).rotate(KEYS, staying)).hasMessageContaining("shuts nobody out");
+        assertThatThrownBy(() -> ann.cluster(KEYS).rotate(KEYS, staying))
+                .hasMessageContaining("no member would be excluded");
         assertThatThrownBy(() -> bob.cluster(KEYS).onRotation(Bytes.utf8("ann"), bobs::add))
-                .hasMessageContaining("no Ed25519 key");
+                .hasMessageContaining("not an Ed25519 public key");
         assertThatThrownBy(() -> ann.cluster("club", "secret").rotate(next, staying))
                 .hasMessageContaining("keys.strict()");
     }

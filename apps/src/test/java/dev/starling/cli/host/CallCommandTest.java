@@ -175,7 +175,7 @@ class CallCommandTest {
         Result result = new Cli().reads("hello").call("call", tcp(), "/none/1.0.0");
         assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
         assertThat(result.out()).isEmpty();
-        assertThat(result.err()).isEqualTo("starling call: " + peer.peerId() + " does not speak /none/1.0.0\n");
+        assertThat(result.err()).isEqualTo("starling call: " + peer.peerId() + " does not support /none/1.0.0\n");
     }
 
     @Test

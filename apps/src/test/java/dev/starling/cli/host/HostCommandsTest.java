@@ -271,7 +271,7 @@ class HostCommandsTest {
     void a_host_says_that_the_peer_to_begin_with_has_another_id() throws InterruptedException {
         String wrong = tcp.replaceAll("/p2p/.*", "") + "/p2p/12D3KooWBtg3aaRMjxwedh83aGiUkwSxDwUZkzuJcfaqUmo7R3pq";
         Running host = new Cli().start("host", "--bootstrap", wrong);
-        host.until("the peer id in " + wrong + " is not that of the peer which answers there");
+        host.until("the peer id in " + wrong + " does not match the peer at that address");
         assertThat(host.stop().err()).doesNotContain("nobody answers");
     }
 
@@ -293,7 +293,7 @@ class HostCommandsTest {
                     List.of("/ip4/0.0.0.0/tcp/4001", "/dns/me.example/tcp/0", "/ip4/203.0.113.7/udp/0/quic-v1")) {
                 Result refused = Cli.run(command, "--announce", nowhere);
                 assertThat(refused.exitCode()).isEqualTo(ExitCode.USAGE);
-                assertThat(refused.err()).contains("--announce", nowhere, "nobody can be reached");
+                assertThat(refused.err()).contains("--announce", nowhere, "cannot be dialed");
             }
         }
     }

@@ -48,7 +48,7 @@ class HostSessionTest {
         world.simulator().add(Rule.always(Rule.Verdict.DROP));
         assertThatExceptionOfType(PeerException.class)
                 .isThrownBy(() -> HostSession.persistently(world, caller, there, MINUTE))
-                .withMessageContaining("does not run");
+                .withMessageContaining("is offline");
         assertThat(world.elapsed()).isBetween(MINUTE.minusSeconds(5), MINUTE.plusSeconds(1));
     }
 

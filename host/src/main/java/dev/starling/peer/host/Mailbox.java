@@ -9,13 +9,13 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A handler with a bounded queue and a thread of its own: one message at a time, so that the handler may block; the
- * newest is dropped and counted when it does not keep up. A handler that throws is reported by the world, and goes on
- * with the next message.
+ * A bounded queue with a dedicated thread that calls a handler with one message at a time, so the handler may block. If
+ * the queue is full, new messages are dropped and counted. If the handler throws, the world reports the exception, and
+ * the handler continues with the next message. This class is thread-safe.
  */
 public final class Mailbox<T> implements Inbox<T> {
     private static final int QUEUED_MAX = 4096;
-    /** Of those that have a weight, beyond the first. */
+    /** The limit for the total size of the queued messages. A single message may exceed it. */
     private static final long QUEUED_BYTES_MAX = 16 << 20;
 
     private static final Duration LONG = Duration.ofDays(3650);
@@ -28,18 +28,24 @@ public final class Mailbox<T> implements Inbox<T> {
     private final Consumer<? super Mailbox<T>> onClose;
     private final Deque<T> queue = new ArrayDeque<>();
     private long queuedBytes;
-    /** Places beyond the usual ones, until the queue is empty. */
+    /** The extra capacity for messages added with {@link #keep}, which lasts until the queue is empty. */
     private int granted;
 
     private long dropped;
     private boolean closed;
 
-    /** For things of little weight. */
+    /** Creates a queue that is limited only by the number of messages, and starts its thread. */
     public Mailbox(WorldDriver driver, String name, Consumer<? super T> handler, Consumer<? super Mailbox<T>> onClose) {
         this(driver, name, handler, thing -> 0, onClose);
     }
 
-    /** @param bytesOf what one thing weighs while it waits */
+    /**
+     * Creates a queue and starts its thread.
+     *
+     * @param handler called on the queue's own thread
+     * @param bytesOf returns the size of a message in bytes; called on the producer's thread and on the queue's thread
+     * @param onClose called once, on the thread that closes the queue
+     */
     public Mailbox(
             WorldDriver driver,
             String name,
@@ -72,7 +78,10 @@ public final class Mailbox<T> implements Inbox<T> {
         waitPoint.signal();
     }
 
-    /** Queues something that is not dropped and takes nobody's place; the caller keeps their number bounded. */
+    /**
+     * Queues a message that is never dropped and does not count towards the limit on the number of messages. The caller
+     * must bound the number of such messages.
+     */
     public void keep(T message) {
         synchronized (queue) {
             if (closed) {
@@ -103,7 +112,8 @@ public final class Mailbox<T> implements Inbox<T> {
             returned = true;
         } finally {
             if (!returned) {
-                // What was thrown ends this thread, and with it the world learns of it. The next message has another.
+                // The exception ends this thread, which is how the world learns of it. A new thread handles the next
+                // message.
                 driver.spawn(name, this::run);
             }
         }

@@ -4,23 +4,23 @@ import dev.starling.core.Endpoint;
 import dev.starling.srp.SrpCommand;
 
 /**
- * What worlds of the first release do for one peer: they run the machine of the Stream Relay Protocol themselves, by {@link
- * PeerHost#machine()}.
+ * The driver interface of the first release, in which the world itself runs the Stream Relay Protocol machine from
+ * {@link PeerHost#machine()}. Its methods may be called from any thread.
  *
- * @deprecated a world implements {@link WorldDriver}, and has nothing to know of any protocol
+ * @deprecated implement {@link WorldDriver}, which is independent of any protocol
  */
 @Deprecated(since = "0.2")
 public interface PeerDriver extends WorldDriver {
     /**
-     * Queues a command for the peer's machine; commands are handled in order.
+     * Queues a command for the peer's machine. Commands are handled in order.
      *
-     * @return false when the queue is full or the peer is closed
+     * @return false if the queue is full or the peer is closed
      */
     boolean command(SrpCommand command);
 
-    /** Runs {@code task} on the peer's loop between two inputs; the only place where the machine may be looked at. */
+    /** Runs {@code task} on the peer's event loop between two inputs. Only such a task may access the machine. */
     void onLoop(Runnable task);
 
-    /** Where the main socket is bound. */
+    /** Returns the address to which the main socket is bound. */
     Endpoint localEndpoint();
 }

@@ -12,49 +12,54 @@ import dev.starling.srp.SrpCommand;
 import dev.starling.srp.SrpEvent;
 
 /**
- * One peer between its world and its user. The world makes its driver, then the host, then calls {@link #open()}; when it has
- * ended the peer it says so by {@link #closed}.
+ * The world's handle for the lifecycle of one peer. The world creates a driver, creates this host and calls
+ * {@link #open()}. After it has shut the peer down, it calls {@link #closed}.
  */
 public final class PeerHost {
     private final WorldDriver driver;
     private final StarlingPeer peer;
-    /** The peer, or what stands before it where it is traced; always the same object, as worlds know peers by it. */
+    /** The peer, or its tracing wrapper. It is always the same object, because worlds identify peers by it. */
     private final Peer outer;
 
     /**
-     * For a world of the first release. Nothing runs yet.
+     * Creates a host for a driver of the first release, without starting anything.
      *
-     * @deprecated as {@link PeerDriver}
+     * @deprecated see {@link PeerDriver}
      */
     @Deprecated(since = "0.2")
-    @SuppressWarnings("InlineMeSuggester") // whoever calls it is to implement another interface
+    @SuppressWarnings("InlineMeSuggester") // Callers have to implement a different interface.
     public PeerHost(Identity identity, PeerOptions options, PeerDriver driver) {
         this(identity, options, (WorldDriver) driver);
     }
 
-    /** Nothing runs yet. */
+    /**
+     * Creates a host without starting anything.
+     *
+     * @throws PeerException with {@code UNSUPPORTED} if the options have an SRP bootstrap peer but disable SRP
+     */
     public PeerHost(Identity identity, PeerOptions options, WorldDriver driver) {
         if (!options.withSrp() && !options.bootstrapEndpoints().isEmpty()) {
             throw new PeerException(
                     PeerException.Code.UNSUPPORTED,
                     options.bootstrapEndpoints().getFirst()
-                            + " is a peer of the Stream Relay Protocol, without which this one is opened; leave out that"
+                            + " is a bootstrap address for the Stream Relay Protocol, which is disabled; remove that"
                             + " address or the option srp(false)");
         }
         this.driver = driver;
         options.unusedAddress()
                 .ifPresent(address -> driver.warn(
-                        "nobody listens at " + address,
-                        "it is an address of the Stream Relay Protocol, without which this peer is opened; libp2p's are"
-                                + " like /ip4/0.0.0.0/tcp/4001"));
+                        "not listening at " + address,
+                        "it is an address of the Stream Relay Protocol, which is disabled; use a libp2p address"
+                                + " such as /ip4/0.0.0.0/tcp/4001"));
         peer = new StarlingPeer(identity, options, driver);
         outer = options.tracing().on() ? TracedPeer.of(peer, options.tracing()) : peer;
     }
 
     /**
-     * Binds what the options name and begins; once, not on a loop. Closes the peer where that fails.
+     * Binds the configured addresses and starts the peer, or closes it if that fails. Call this once, and not on an
+     * event loop.
      *
-     * @throws PeerException when an address cannot be bound
+     * @throws PeerException if an address cannot be bound
      */
     public void open() {
         try {
@@ -72,10 +77,11 @@ public final class PeerHost {
     }
 
     /**
-     * The machine of the Stream Relay Protocol, for a world that runs it itself: on sockets 0 (main) and 1 (probe), handing every
-     * event to {@link #onEvent}. One that does nothing for a peer without that protocol.
+     * Returns the Stream Relay Protocol machine for a world that runs it itself. The world must run it on sockets 0
+     * (main) and 1 (probe) and pass every event to {@link #onEvent}. For a peer without that protocol, the machine does
+     * nothing.
      *
-     * @deprecated a world that implements {@link WorldDriver} calls {@link #open()} instead
+     * @deprecated implement {@link WorldDriver} and call {@link #open()} instead
      */
     @Deprecated(since = "0.2")
     public Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>> machine() {
@@ -83,9 +89,9 @@ public final class PeerHost {
     }
 
     /**
-     * Queues the first commands; once, after both sockets are open. May read a disk.
+     * Queues the initial commands and may read from disk. Call this once, after both sockets are open.
      *
-     * @deprecated as {@link #machine()}
+     * @deprecated see {@link #machine()}
      */
     @Deprecated(since = "0.2")
     public void start() {
@@ -93,10 +99,11 @@ public final class PeerHost {
     }
 
     /**
-     * Listens for byte streams where the options say so; once, after {@link #start} was asked for, not on a loop.
+     * Binds the configured libp2p listeners. Call this once, after {@link #start}, and not on an event loop.
      *
-     * @throws dev.starling.peer.PeerException when an address cannot be bound; the world then closes the peer
-     * @deprecated as {@link #machine()}
+     * @throws dev.starling.peer.PeerException if an address cannot be bound, in which case the world must close the
+     *     peer
+     * @deprecated see {@link #machine()}
      */
     @Deprecated(since = "0.2")
     public void listen() {
@@ -104,21 +111,24 @@ public final class PeerHost {
     }
 
     /**
-     * Takes an event of the machine; on the loop, must not block.
+     * Processes an event of the machine without blocking. Call this on the machine's event loop.
      *
-     * @deprecated as {@link #machine()}
+     * @deprecated see {@link #machine()}
      */
     @Deprecated(since = "0.2")
     public void onEvent(SrpEvent event) {
         peer.withSrp().ifPresent(srp -> srp.onEvent(event));
     }
 
-    /** What the user holds. */
+    /** Returns the peer that the application uses. */
     public Peer peer() {
         return outer;
     }
 
-    /** The world has ended the peer, by itself or at the user's wish: waiters wake, handlers end. */
+    /**
+     * Reports that the world has shut the peer down, after a failure or at the application's request. This wakes
+     * blocked callers and stops the handlers. May be called from any thread.
+     */
     public void closed(String reason) {
         peer.closed(reason);
     }

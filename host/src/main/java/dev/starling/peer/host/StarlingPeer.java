@@ -35,7 +35,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The public peer over its driver: an identity, and the protocols that it was opened with. Knows no world. */
+/**
+ * The implementation of {@link Peer}. It combines an identity with the SRP and libp2p stacks, and reaches its world
+ * only through a {@link WorldDriver}.
+ */
 final class StarlingPeer implements Peer, ProtocolHost.Composable {
     private static final int LABEL_DIGITS = 8;
     private static final String AGENT = "starling/0.1";
@@ -45,9 +48,9 @@ final class StarlingPeer implements Peer, ProtocolHost.Composable {
     private final PeerOptions options;
     private final WorldDriver driver;
     private final Bytes id;
-    /** Null for a peer that was opened without it. */
+    /** Null if the Stream Relay Protocol is disabled. */
     private final @Nullable SrpHost srp;
-    /** Guards the making of the libp2p half. */
+    /** Guards the lazy creation of the libp2p host. */
     private final Object making = new Object();
 
     private final AtomicBoolean listening = new AtomicBoolean();
@@ -63,7 +66,7 @@ final class StarlingPeer implements Peer, ProtocolHost.Composable {
         srp = options.withSrp() ? new SrpHost(identity, label(), options, driver) : null;
     }
 
-    /** The Stream Relay Protocol, where this peer speaks it. */
+    /** Returns the SRP host, if that protocol is enabled. */
     Optional<SrpHost> withSrp() {
         return Optional.ofNullable(srp);
     }
@@ -133,7 +136,9 @@ final class StarlingPeer implements Peer, ProtocolHost.Composable {
         return srp().publish(request);
     }
 
-    /** The libp2p half, made at its first use: a peer that speaks SRP only has no more than before. */
+    /**
+     * Returns the libp2p host, which is created and started on first use so that an SRP-only peer does not pay for it.
+     */
     private StreamHost streams() {
         StreamHost host = host();
         if (!listening.get() && !options.streamBootstrap().isEmpty() && listening.compareAndSet(false, true)) {
@@ -168,9 +173,9 @@ final class StarlingPeer implements Peer, ProtocolHost.Composable {
     }
 
     /**
-     * Listens and looks for others by libp2p where the options say so.
+     * Starts the libp2p listeners and discovery if the options require them.
      *
-     * @throws PeerException when an address cannot be bound
+     * @throws PeerException if an address cannot be bound
      */
     void listen() {
         if (options.startsLibp2p()) {
@@ -182,7 +187,7 @@ final class StarlingPeer implements Peer, ProtocolHost.Composable {
         withSrp().ifPresent(present -> options.bootstrapNames().forEach(name -> introduce(present, name)));
     }
 
-    /** The Stream Relay Protocol knows only IP addresses. */
+    /** Resolves a bootstrap host name for the Stream Relay Protocol, which accepts only IP addresses. */
     private void introduce(SrpHost present, Multiaddr name) {
         LinkDriver links = driver.links();
         links.home()
@@ -283,7 +288,7 @@ final class StarlingPeer implements Peer, ProtocolHost.Composable {
         return srp().awaitLinks(count, timeout);
     }
 
-    /** The world has ended the peer. */
+    /** Called when the world has shut the peer down. */
     void closed(String reason) {
         if (closedBecause == null) {
             closedBecause = reason;

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** A connection whose streams carry the trace they belong to, where the other side takes it. */
+/** A connection that records spans and propagates the trace context on its streams if the remote peer supports that. */
 final class TracedConnection implements Connection {
     private final Connection connection;
     private final Tracing tracing;
@@ -65,11 +65,14 @@ final class TracedConnection implements Connection {
         return new TracedStream(stream, this, protocols[0], span);
     }
 
-    /** The wrapper alone where the other side has said that it takes both; before the protocol where it has said nothing yet. */
+    /**
+     * Returns the protocol ids to propose. That is only the tracing wrapper if identify has shown support for both
+     * protocols, and the wrapper followed by the protocol if identify has not finished.
+     */
     private String[] offer(String... protocols) {
         Pending<Identified> identified = connection.identified();
         if (protocols.length > 1) {
-            // The wrapper names one protocol, and nobody would say whether it is spoken.
+            // The wrapper names a single protocol and gets no confirmation, so it cannot negotiate among several.
             return protocols;
         }
         if (!identified.isDone()) {

@@ -33,8 +33,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A peer whose dials and streams are recorded. All of tracing over streams is in this layer above the peer proper, so that a
- * peer without it runs the same code as ever.
+ * A decorator that records a peer's dials and streams as spans. All stream tracing is in this layer, so a peer without
+ * tracing pays nothing for it.
  */
 final class TracedPeer implements Peer, ProtocolHost.Composable {
     private final StarlingPeer peer;
@@ -81,7 +81,7 @@ final class TracedPeer implements Peer, ProtocolHost.Composable {
         };
     }
 
-    /** A stream that says which trace it belongs to, and for which protocol it is. */
+    /** Reads the trace context and the protocol id from a wrapped stream and calls that protocol's handler. */
     private void unwrap(Stream stream) throws Exception {
         TracedProtocol.Head head = TracedProtocol.read(stream);
         StreamHandler handler = handlers.get(head.protocol());
@@ -97,7 +97,7 @@ final class TracedPeer implements Peer, ProtocolHost.Composable {
     }
 
     private void serve(Stream stream, @Nullable TraceContext parent, StreamHandler handler) throws Exception {
-        // What nobody else follows begins a trace here only where this peer's own rate says so.
+        // A stream without a trace context starts a new trace, which is sampled at this peer's own rate.
         TraceContext within = parent == null ? tracing.newTrace() : parent;
         Traced span = Traced.begin(tracing, within, peer.label(), stream.protocol(), Kind.SERVER)
                 .with("remote", stream.connection().remote().toString());
@@ -125,7 +125,7 @@ final class TracedPeer implements Peer, ProtocolHost.Composable {
             span.end();
             throw e;
         }
-        // One that existed was not dialed, and leaves no span.
+        // A reused connection was not dialed, so it produces no span.
         if (!before.contains(connection.number())) {
             span.with("remote", connection.remote().toString())
                     .with("security", connection.security())

@@ -8,15 +8,15 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The wrapper protocol (docs/protocol/tracing.md §2): two lines, each with its length before it as a varint, then the
- * wrapped protocol's bytes. Nothing is answered to the lines.
+ * The tracing wrapper protocol (docs/protocol/tracing.md §2). A header of two lines, each prefixed with its length as a
+ * varint, precedes the bytes of the wrapped protocol. The header has no response.
  */
 final class TracedProtocol {
     static final String ID = "/starling/traced/1.0.0";
 
     private static final int LINE_BYTES_MAX = 1024;
 
-    /** What the lines say. */
+    /** The content of the header. */
     record Head(TraceContext context, String protocol) {}
 
     private TracedProtocol() {}
@@ -35,9 +35,9 @@ final class TracedProtocol {
     }
 
     /**
-     * Reads the lines.
+     * Reads the header.
      *
-     * @throws PeerException with PROTOCOL where they are none
+     * @throws PeerException with {@code PROTOCOL} if it is malformed
      */
     static Head read(Stream stream) {
         String parent = line(stream);
@@ -52,7 +52,7 @@ final class TracedProtocol {
         int high = low < 0 ? stream.readExactly(1)[0] : 0;
         int length = (low & 0x7f) | ((high & 0x7f) << 7);
         if (high < 0 || length > LINE_BYTES_MAX || (low < 0 && high == 0)) {
-            throw wrong("a line has at most " + LINE_BYTES_MAX + " bytes, and its length the shortest form");
+            throw wrong("a header line must have at most " + LINE_BYTES_MAX + " bytes and a minimal length prefix");
         }
         return new String(stream.readExactly(length), StandardCharsets.UTF_8);
     }

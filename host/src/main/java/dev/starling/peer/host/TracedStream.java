@@ -10,14 +10,17 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A stream under its own protocol's name, wrapped or not, whose span ends with it. */
+/**
+ * A stream decorator that reports the application's protocol id, even if the stream is wrapped, and ends a span when it
+ * is closed.
+ */
 final class TracedStream implements Stream {
     private final Stream stream;
     private final Connection connection;
     private final String protocol;
     private final @Nullable Traced span;
 
-    /** @param span ended when the stream is closed; null where somebody else ends it */
+    /** @param span the span to end when the stream is closed, or null if the caller ends it */
     TracedStream(Stream stream, Connection connection, String protocol, @Nullable Traced span) {
         this.stream = stream;
         this.connection = connection;

@@ -3,14 +3,18 @@ package dev.starling.peer.host;
 import dev.starling.peer.PeerException;
 import java.util.function.Supplier;
 
-/** Waits for what must not be left half done: an interrupt does not cut it short, and is there again afterwards. */
+/**
+ * Runs blocking operations that must complete even if the thread is interrupted. The interrupt status is restored
+ * afterwards.
+ */
 public final class Uninterrupted {
     private Uninterrupted() {}
 
     /**
-     * What {@code waiting} returns. It is begun anew after an interrupt.
+     * Runs {@code waiting} on the calling thread and returns its result, retrying it after each interrupt.
      *
-     * @param waiting throws {@link PeerException} with {@code INTERRUPTED} when the thread is interrupted
+     * @param waiting an operation that throws {@link PeerException} with {@code INTERRUPTED} if the thread is
+     *     interrupted
      */
     public static <T> T get(Supplier<T> waiting) {
         boolean interrupted = Thread.interrupted();

@@ -5,52 +5,60 @@ import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkDriver;
 import java.util.SortedMap;
 
-/** What a world does for one peer. All methods may be called from any thread unless they say otherwise. */
+/**
+ * The services that a world provides to one peer: sockets, threads, waiting and error reporting. All methods may be
+ * called from any thread, including event loops, unless they state otherwise.
+ */
 public interface WorldDriver {
     /**
-     * The datagrams of this peer.
+     * Returns this peer's datagram driver.
      *
-     * @throws PeerException with UNSUPPORTED in a world that has none
+     * @throws PeerException with {@code UNSUPPORTED} if the world does not support datagrams
      */
     default DatagramDriver datagrams() {
-        throw new PeerException(PeerException.Code.UNSUPPORTED, "this world has no datagrams");
+        throw new PeerException(PeerException.Code.UNSUPPORTED, "this world does not support datagrams");
     }
 
-    /** Runs application code on a thread of its own (virtual); in the simulated world it takes its turn. */
+    /** Runs application code, which may block, on a new thread. A simulation schedules the thread deterministically. */
     void spawn(String name, Runnable body);
 
-    /** A new place to wait. */
+    /** Returns a new {@link WaitPoint}. */
     WaitPoint waitPoint();
 
-    /** The world's own counters for this peer: socket drops by reason, datagrams, bytes. */
+    /** Returns the world's counters for this peer: datagrams, bytes and socket drops by reason. */
     SortedMap<String, Long> counters();
 
     /**
-     * Tells whoever runs the world of something that went wrong and that no caller hears of. Counters have it too.
+     * Reports a problem that no caller can be notified of to the world's failure handler. The problem also appears in
+     * counters.
      *
-     * @param what has happened, with the values
-     * @param why as far as it is known
+     * @param what a description of the problem, with the relevant values
+     * @param why the cause, as far as it is known
      */
     default void warn(String what, String why) {}
 
     /**
-     * A machine of this peer has thrown, which is a defect: the world tells whoever runs it, and closes the peer.
+     * Reports that one of this peer's machines has thrown an exception, which is a bug. The world should report it and
+     * close the peer. Called on the machine's event loop.
      *
-     * @param cause what was thrown, on the machine's loop
+     * @param cause the exception
      */
     default void broken(Throwable cause) {
         warn("a peer broke an invariant, which is a defect of Starling; please report it", cause.toString());
     }
 
     /**
-     * Byte streams of this peer; made at the first call.
+     * Returns this peer's byte stream driver, which is created on the first call.
      *
-     * @throws PeerException with UNSUPPORTED in a world that has none
+     * @throws PeerException with {@code UNSUPPORTED} if the world does not support byte streams
      */
     default LinkDriver links() {
-        throw new PeerException(PeerException.Code.UNSUPPORTED, "this world has no byte streams");
+        throw new PeerException(PeerException.Code.UNSUPPORTED, "this world does not support byte streams");
     }
 
-    /** Closes sockets and ends the loop; returns when it has ended. Idempotent. Not from the loop itself. */
+    /**
+     * Closes the sockets and blocks until the event loop has stopped. This method is idempotent and must not be called
+     * on that loop.
+     */
     void close();
 }

@@ -1,7 +1,9 @@
 /**
- * What a world and a peer need of each other. A world implements {@link dev.starling.peer.host.WorldDriver} and
- * opens a {@link dev.starling.peer.host.PeerHost} on it, which asks for the datagrams and byte streams that the peer needs.
- * Applications do not use this package.
+ * Defines the interface between a world implementation and its peers. Applications do not use this package.
+ *
+ * <p>For each peer, a world implements a {@link dev.starling.peer.host.WorldDriver} and opens a
+ * {@link dev.starling.peer.host.PeerHost} on it. The host then requests the datagram sockets and byte streams that the
+ * peer needs. The peer calls its driver from application threads and from event loops, so a driver must be thread-safe.
  */
 @NullMarked
 package dev.starling.peer.host;

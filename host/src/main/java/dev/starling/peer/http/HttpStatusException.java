@@ -8,7 +8,7 @@ public final class HttpStatusException extends IOException {
 
     private final byte[] body;
 
-    /** Takes the beginning of the response's body. */
+    /** Creates an exception with the status code and the beginning of the response body. */
     public HttpStatusException(int status, byte[] body) {
         super("status " + status);
         this.body = body.clone();

@@ -7,7 +7,7 @@ import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Repairs URLs as people and torrents write them, and hides their passwords. */
+/** Normalises malformed URLs from users and torrent files, and redacts their passwords. */
 public final class UrlText {
     /** The scheme with its slashes, the user information up to the last at sign, the host with its port, and the rest. */
     private static final Pattern PARTS =

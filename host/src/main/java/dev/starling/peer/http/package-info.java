@@ -1,4 +1,4 @@
-/** What the HTTP client for real sockets shares with the programs that call it through {@code LinkDriver.fetch}. */
+/** Contains the types that the HTTP client for real sockets shares with the callers of {@code LinkDriver.fetch}. */
 @NullMarked
 package dev.starling.peer.http;
 

@@ -4,14 +4,14 @@ import dev.starling.core.Bytes;
 import java.util.List;
 
 /**
- * A persistent sequence of entries. Writes never wait for a disk; {@code PeerStore.whenDurable} reports when they have reached it.
- * Implementations are for one user at a time.
+ * A persistent sequence of entries. Writes never wait for the disk, and {@code PeerStore.whenDurable} reports when they
+ * are durable. Implementations are not thread-safe.
  */
 public interface Journal {
     /** The bytes that a store may need for each entry, in addition to its content. */
     int ENTRY_OVERHEAD_BYTES = 12;
 
-    /** Implemented by a shelf that has a journal without size limits. */
+    /** Implemented by a {@code Shelf} that offers a journal without size limits. */
     interface Source {
         Journal journal();
     }

@@ -1,4 +1,7 @@
-/** Append-only journals, which Starling's own stores offer beside a shelf's records. This package is not public API. */
+/**
+ * Defines append-only journals, which Starling's own stores offer in addition to the records of a {@code Shelf}. This
+ * package is not public API.
+ */
 @NullMarked
 package dev.starling.peer.journal;
 

@@ -7,41 +7,45 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /**
- * The datagrams of one peer in its world: runs any machine that speaks in them, on sockets that it names. All methods may
- * be called from any thread.
+ * Runs datagram state machines on the UDP sockets of a world, for one peer. All methods may be called from any thread
+ * unless they state otherwise.
  */
 public interface DatagramDriver extends AutoCloseable {
     /**
-     * Binds the sockets that the machine begins with. It runs from {@link DatagramRun#begin()} on.
+     * Binds the initial sockets of a machine. The machine starts when {@link DatagramRun#begin()} is called.
      *
-     * @throws dev.starling.peer.PeerException CANNOT_BIND with the address, why and what to do; CLOSED
+     * @throws dev.starling.peer.PeerException with {@code CANNOT_BIND} if an address cannot be bound, or {@code CLOSED}
+     *     if this driver is closed
      */
     <C, E> DatagramRun<C> open(DatagramJob<C, E> job);
 
     /**
-     * Tells of the local networks that this machine is in, soon and then every few seconds, changed or not.
+     * Polls the local networks of this machine. The watcher receives the list soon, and then every few seconds whether
+     * or not it has changed.
      *
-     * @param watcher called on a thread of the world; must not block
-     * @return what ends it
+     * @param watcher called on a thread of the world, which need not be an event loop of this peer; must not block
+     * @return a handle that stops the polling
      */
     Watch networks(Consumer<? super List<LocalNetwork>> watcher);
 
     /**
-     * The router by which this machine reaches other networks over IPv4, as of now; empty where there is none, or nobody knows.
-     * May read a file or ask the system: not on a loop.
+     * Returns the current IPv4 default gateway, or empty if there is no gateway or it cannot be determined. This may
+     * read a file or query the system, so do not call it on an event loop.
      */
     default Optional<IpAddress> router() {
         return Optional.empty();
     }
 
-    /** Datagrams, bytes and drops by reason, of all machines together. */
+    /** Returns the datagram, byte and drop counters, summed over all machines. */
     SortedMap<String, Long> counters();
 
-    /** Ends all machines, as {@link DatagramRun#close()} does, and all watching. Idempotent. */
+    /**
+     * Stops all machines like {@link DatagramRun#close()}, and stops all network watchers. This method is idempotent.
+     */
     @Override
     void close();
 
-    /** Something that is told until it is closed. */
+    /** The registration of a network watcher, which is called until the registration is closed. */
     @FunctionalInterface
     interface Watch extends AutoCloseable {
         @Override

@@ -8,16 +8,18 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A machine that speaks in datagrams, and what it needs of a world.
+ * The specification of a datagram state machine for {@link DatagramDriver#open}.
  *
- * @param name for people, in the names of threads
- * @param sockets where the first sockets are bound, port 0 for any; the machine knows them by their places in this list,
- *     and is told of each before anything else
- * @param datagramBytesMax the largest datagram of the protocol; longer ones are dropped and counted
- * @param events takes what the machine tells, on its loop; must not block
- * @param broken told once of what the machine threw, which has ended it and closed its sockets
- * @param <C> the machine's commands
- * @param <E> the machine's events
+ * @param name a human-readable name, used in thread names
+ * @param machine the state machine, which is called only on its own event loop
+ * @param sockets the addresses of the initial sockets, with port 0 for any free port. A socket's number is its index in
+ *     this list, and the machine receives {@code SocketOpened} for each before any other input
+ * @param datagramBytesMax the maximum datagram size of the protocol; longer datagrams are dropped and counted
+ * @param events receives the machine's events on the machine's event loop; must not block
+ * @param broken called once, on the machine's event loop, if the machine throws, which stops it and closes its sockets.
+ *     In a simulation, the exception fails the run instead
+ * @param <C> the machine's command type
+ * @param <E> the machine's event type
  */
 public record DatagramJob<C, E>(
         String name,

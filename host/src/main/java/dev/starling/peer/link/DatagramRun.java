@@ -4,46 +4,52 @@ import dev.starling.core.Endpoint;
 import java.util.SortedMap;
 
 /**
- * A machine on its sockets. Commands and tasks may come from any thread, also before {@link #begin()}, which they then wait
- * for.
+ * A handle to a datagram state machine that runs on an event loop with its sockets. Commands and tasks may be submitted
+ * from any thread. Those submitted before {@link #begin()} are queued until then.
  *
- * @param <C> the machine's commands
+ * @param <C> the machine's command type
  */
 public interface DatagramRun<C> extends AutoCloseable {
     /**
-     * Begins to run the machine; once. Returns when it has been told of its first sockets, or at once where the run has been
-     * closed in the meantime.
+     * Starts the machine. Call this once. It returns when the machine has been notified of its initial sockets, or
+     * immediately if this handle is already closed.
      */
     void begin();
 
     /**
-     * Queues a command for the machine; commands are handled in order.
+     * Queues a command for the machine without blocking. Commands are handled in order.
      *
-     * @return false, and counted, when the queue is full; false when the run is over
+     * @return false if the queue is full, which is counted, or if the machine has stopped
      */
     boolean command(C command);
 
-    /** Runs a task between two inputs, after what was queued before: the only place where the machine may be looked at. */
+    /**
+     * Runs a task on the machine's event loop between two inputs, after everything queued earlier. Only such a task may
+     * access the machine's state.
+     */
     void onLoop(Runnable task);
 
-    /** Where one of the first sockets is bound. */
+    /** Returns the address to which one of the initial sockets is bound. */
     Endpoint local(int socket);
 
     /**
-     * Opens a socket in a multicast group on one network; it hears no other. The answer is the machine's: {@code SocketOpened}
-     * or {@code SocketFailed}. On the loop only.
+     * Opens a socket that joins a multicast group on one network and receives only from that network. The machine then
+     * receives {@code SocketOpened} or {@code SocketFailed}. Call this only on the machine's event loop.
      *
-     * @param group where others of the group send to; the socket is bound to its port, beside those of other programs
+     * @param group the group's address and port; the socket shares that port with other programs
      */
     void join(int socket, LocalNetwork network, Endpoint group);
 
-    /** Closes a socket. On the loop only. */
+    /** Closes a socket. Call this only on the machine's event loop. */
     void leave(int socket);
 
-    /** Datagrams, bytes and drops by reason. */
+    /** Returns the datagram, byte and drop counters. */
     SortedMap<String, Long> counters();
 
-    /** Lets the machine handle the commands that wait, such as a farewell, and closes the sockets. Idempotent. */
+    /**
+     * Lets the machine handle its queued commands, such as a goodbye, and then closes the sockets. This method is
+     * idempotent.
+     */
     @Override
     void close();
 }

@@ -3,23 +3,26 @@ package dev.starling.peer.link;
 import dev.starling.peer.PeerException;
 import java.time.Duration;
 
-/** The bytes of a {@link Link}, read and written by threads that wait for the socket themselves. One reads while another writes. */
+/**
+ * Blocking access to the socket of a {@link Link} that has been detached from its event loop. One thread may read while
+ * another writes. Do not call these methods on an event loop.
+ */
 public interface DetachedLink {
     /**
-     * Waits for bytes.
+     * Blocks until data is available and reads up to {@code length} bytes.
      *
-     * @return how many, at least one; −1 at the end
-     * @throws PeerException with TIMEOUT where none comes in time, with RESET where the link is gone
+     * @return the number of bytes read, at least 1, or −1 at the end of the stream
+     * @throws PeerException with {@code TIMEOUT} if no data arrives in time, or {@code RESET} if the link is closed
      */
     int read(byte[] into, int offset, int length, Duration atMost);
 
     /**
-     * Waits until the kernel has taken all of them.
+     * Blocks until the kernel has accepted all the bytes.
      *
-     * @throws PeerException with RESET where the link is gone
+     * @throws PeerException with {@code RESET} if the link is closed
      */
     void write(byte[] from, int offset, int length);
 
-    /** As {@link Link#finish()}. */
+    /** Half-closes the link like {@link Link#finish()}. */
     void finish();
 }

@@ -1,19 +1,22 @@
 package dev.starling.peer.link;
 
-/** An attempt to connect. */
+/** A handle to a dial in progress. */
 public interface Dialing {
     /**
-     * Gives up; from any thread, idempotent. Neither acceptor nor failure is called afterwards on the home loop, and a
-     * stream that comes to be meanwhile is aborted. Without effect once one of them has been called, or is being called
-     * at this moment on another loop: such a link is its acceptor's.
+     * Cancels the dial. This method is idempotent and may be called from any thread. Afterwards, neither callback is
+     * called on the host's event loop, and a link that is established in the meantime is aborted. It has no effect if a
+     * callback has already been called or is running on another event loop; the acceptor then owns the link.
      */
     void cancel();
 
-    /** Why an attempt came to nothing; called on the home loop. */
+    /** The callback for a failed dial. It runs on the host's event loop and must not block. */
     interface Failure {
         /**
-         * @param code for counters: {@code refused}, {@code unreachable}, {@code timeout}, {@code bad-address} …
-         * @param reason for people, with the address
+         * Called when the dial has failed.
+         *
+         * @param code an identifier for counters, such as {@code refused}, {@code unreachable}, {@code timeout} or
+         *     {@code bad-address}
+         * @param reason a human-readable description that includes the address
          */
         void failed(String code, String reason);
     }

@@ -6,56 +6,66 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A byte stream to another peer: ordered, without losses. Used on its loop only. Its handler is never called inside one
- * of these methods. Once the link is closed they do nothing.
+ * A reliable, ordered, non-blocking byte stream to another host, such as a TCP connection. Use it only on its
+ * {@linkplain #loop() event loop}. Its methods never call the handler directly, and they do nothing once the link is
+ * closed.
  */
 public interface Link {
+    /** Returns the event loop to which this link belongs. */
     LinkLoop loop();
 
-    /** Our end, without a peer id, e.g. {@code /ip4/127.0.0.1/tcp/4001/ws}. */
+    /** Returns the local address without a peer id, such as {@code /ip4/127.0.0.1/tcp/4001/ws}. */
     Multiaddr localAddress();
 
-    /** The other end as we see it, without a peer id. */
+    /** Returns the observed remote address without a peer id. */
     Multiaddr remoteAddress();
 
     /**
-     * Takes a copy of the bytes, from position to limit, which the position then is; they leave in order after {@link
-     * #flush()}. Never blocks and never refuses: the caller counts what has not been {@link LinkHandler#sent} and keeps
-     * its own limit. After {@link #finish()} or {@link #abort()} the bytes go nowhere.
+     * Copies the remaining bytes of {@code data} and advances its position to the limit. The bytes are sent in order
+     * after {@link #flush()}. This method never blocks or refuses data, so the caller must limit the bytes that have
+     * not yet been reported as {@link LinkHandler#sent}. After {@link #finish()} or {@link #abort()}, the bytes are
+     * discarded.
      */
     void write(ByteBuffer data);
 
     /**
-     * As {@link #write}, and may spare the copy: the bytes stay as they are until {@link LinkHandler#sent} has told of them all, or the link
-     * is {@link LinkHandler#closed}. For long runs in a direct buffer.
+     * Writes like {@link #write}, but may avoid the copy. The caller must not modify the bytes until
+     * {@link LinkHandler#sent} has reported all of them or the link is {@link LinkHandler#closed}. Use this for large
+     * direct buffers.
      */
     default void lend(ByteBuffer data) {
         write(data);
     }
 
-    /** Lets leave what was written. */
+    /** Starts sending the bytes written so far. */
     void flush();
 
     /**
-     * After what was written, flushed or not, the other side sees the end of the stream; we still receive. A WebSocket
-     * says Close, which others than Starling answer at once, so that nothing more is received. Idempotent.
+     * Half-closes the link after all written bytes, flushed or not. This side can still receive. A WebSocket sends a
+     * Close frame, which other implementations answer immediately, so nothing more is received from them. This method
+     * is idempotent.
      */
     void finish();
 
-    /** Gone at once in both directions; what was written may be lost. {@link LinkHandler#closed} follows. Idempotent. */
+    /**
+     * Closes both directions immediately, and may lose written bytes. {@link LinkHandler#closed} follows. This method
+     * is idempotent.
+     */
     void abort();
 
     /**
-     * Whether bytes are taken from the other side; off holds it back. On at first. While it is off neither {@link
-     * LinkHandler#received} nor {@link LinkHandler#ended} is called; {@link LinkHandler#closed} may be.
+     * Enables or suspends reading, which applies back-pressure to the remote side. Reading is initially enabled. While
+     * it is suspended, {@link LinkHandler#received} and {@link LinkHandler#ended} are not called, but
+     * {@link LinkHandler#closed} may be.
      */
     void reading(boolean wanted);
 
     /**
-     * Takes the bytes away from the loop, for whoever moves very many on one connection. The handler gets none after that, and of these
-     * methods only {@link #abort()} is left, which frees the socket.
+     * Detaches the socket from the event loop, for bulk transfer with blocking threads. Afterwards the handler receives
+     * no more data, and the only usable method of this link is {@link #abort()}, which releases the socket.
      *
-     * @param then told once, on the loop; empty where this link cannot do that and stays as it is
+     * @param then called once, on the link's event loop, with the detached link; or with empty if this link does not
+     *     support detaching and is unchanged
      */
     default void detach(Consumer<Optional<DetachedLink>> then) {
         then.accept(Optional.empty());

@@ -1,11 +1,11 @@
 package dev.starling.peer.link;
 
-/** Takes a byte stream that has just come to be. */
+/** The callback for a newly established link, whether dialed or accepted. */
 public interface LinkAcceptor {
     /**
-     * Called on the link's loop before anything is read.
+     * Called on the link's event loop before any data is read. Must not block.
      *
-     * @return whom the link serves from now on
+     * @return the handler for the link's events
      */
     LinkHandler accepted(Link link);
 }

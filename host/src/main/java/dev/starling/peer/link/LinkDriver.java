@@ -10,68 +10,80 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
-/** The byte streams of one peer in its world. All methods may be called from any thread. */
+/**
+ * Provides the byte streams, name resolution and local discovery of a world to one peer. All methods may be called from
+ * any thread unless they state otherwise.
+ */
 public interface LinkDriver extends Transport, AutoCloseable {
-    /** The loop on which the peer decides about its connections. */
+    /** Returns the host's event loop, on which the peer manages its connections and runs its protocols. */
     LinkLoop home();
 
-    /** Whether this world can dial such an address: {@code /ip4|ip6/…/tcp/…} with or without {@code /ws}. */
+    /**
+     * Returns whether this world can dial the address, such as {@code /ip4|ip6/…/tcp/…} with or without {@code /ws}.
+     */
     @Override
     boolean dials(Multiaddr address);
 
     /**
-     * Listens; returns when the port is bound.
+     * Starts listening and returns when the port is bound.
      *
-     * @throws dev.starling.peer.PeerException BAD_ADDRESS when it is of another kind, CANNOT_BIND when it cannot be
-     *     bound, CLOSED
+     * @param acceptor called on the event loop of each accepted link
+     * @throws dev.starling.peer.PeerException with {@code BAD_ADDRESS} if the address is not supported,
+     *     {@code CANNOT_BIND} if it cannot be bound, or {@code CLOSED}
      */
     @Override
     Listening listen(Multiaddr address, LinkAcceptor acceptor);
 
     /**
-     * Begins to connect; one of the two is called, once, unless it is cancelled first. The world's own time limit is
-     * longer than anybody waits: the caller cancels.
+     * Starts to dial. Unless the dial is cancelled, exactly one callback is called, once. The world's own timeout is
+     * very long, so the caller should cancel the dial when its own timeout elapses.
+     *
+     * @param connected called on the new link's event loop
+     * @param failure called on the host's event loop
      */
     @Override
     Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure);
 
     /**
-     * Finds what an address stands for that begins with a name: {@code /dns}, {@code /dns4}, {@code /dns6}, {@code
-     * /dnsaddr}.
+     * Resolves an address that starts with {@code /dns}, {@code /dns4}, {@code /dns6} or {@code /dnsaddr}.
      *
-     * @param answer called once on the home loop, never inside this call; what could not be found stands among its problems
+     * @param answer called once on the host's event loop, never inside this call; failed lookups are listed in its
+     *     problems
      */
     default Resolving resolve(Multiaddr address, Consumer<? super DnsaddrOutput.Done> answer) {
-        home().execute(() ->
-                answer.accept(new DnsaddrOutput.Done(List.of(), List.of(address + ": this world knows no names"))));
+        home().execute(() -> answer.accept(
+                new DnsaddrOutput.Done(List.of(), List.of(address + ": this world cannot resolve host names"))));
         return () -> {};
     }
 
     /**
-     * Begins a conversation in texts.
+     * Opens a WebSocket connection for text messages.
      *
-     * @param server {@code ws://} or {@code wss://}
-     * @throws dev.starling.peer.PeerException UNSUPPORTED in a world without such servers, BAD_ADDRESS
+     * @param server a {@code ws://} or {@code wss://} URL
+     * @param handler called on any thread, one call at a time
+     * @throws dev.starling.peer.PeerException with {@code UNSUPPORTED} if the world has no WebSocket servers, or
+     *     {@code BAD_ADDRESS}
      */
     default TextLink converse(URI server, TextLink.Handler handler) {
         throw new PeerException(PeerException.Code.UNSUPPORTED, "this world has no WebSocket servers");
     }
 
     /**
-     * Gets what stands at an address of the web; waits for it, so not on a loop.
+     * Performs an HTTP GET request and returns the response body. This method blocks, so do not call it on an event
+     * loop.
      *
-     * @throws dev.starling.peer.PeerException UNSUPPORTED in a world without a web, BAD_ADDRESS, UNREACHABLE, PROTOCOL for another
-     *     answer than the wanted one, TOO_LARGE
+     * @throws dev.starling.peer.PeerException with {@code UNSUPPORTED} if the world does not support HTTP,
+     *     {@code BAD_ADDRESS}, {@code UNREACHABLE}, {@code PROTOCOL} for an unexpected response, or {@code TOO_LARGE}
      */
     default byte[] fetch(WebQuestion question) {
-        throw new PeerException(PeerException.Code.UNSUPPORTED, "this world has no web");
+        throw new PeerException(PeerException.Code.UNSUPPORTED, "this world does not support HTTP requests");
     }
 
     /**
-     * Begins to look for peers in the local network.
+     * Starts to discover peers in the local network with multicast DNS.
      *
-     * @param events peers found and lost, none of them proven; on the home loop
-     * @throws dev.starling.peer.PeerException UNSUPPORTED in a world without local networks
+     * @param events receives found and lost peers, which are not authenticated, on the host's event loop
+     * @throws dev.starling.peer.PeerException with {@code UNSUPPORTED} if the world has no local networks
      */
     default LocalDiscovery discover(PeerId self, Consumer<? super MdnsEvent> events) {
         throw new PeerException(
@@ -79,14 +91,15 @@ public interface LinkDriver extends Transport, AutoCloseable {
     }
 
     /**
-     * Counters of the world; in each: {@code links-open}, {@code links-dialed} and {@code links-accepted} (so far), {@code
-     * link-bytes-in}, {@code link-bytes-out}, and failures by code as {@code dials-failed-CODE}.
+     * Returns the world's link counters. Every world provides the gauge {@code links-open}, the totals
+     * {@code links-dialed}, {@code links-accepted}, {@code link-bytes-in} and {@code link-bytes-out}, and
+     * {@code dials-failed-CODE} for each failure code.
      */
     SortedMap<String, Long> counters();
 
     /**
-     * Aborts all links, of which their handlers are told, ends all listening and dialing; returns when nothing is left
-     * behind. Idempotent. Not from a loop.
+     * Aborts all links, notifies their handlers, and stops all listeners and dials. Blocks until everything is
+     * released, so do not call it on an event loop. This method is idempotent.
      */
     @Override
     void close();

@@ -2,28 +2,36 @@ package dev.starling.peer.link;
 
 import java.nio.ByteBuffer;
 
-/** Whom a link serves. Called on the link's loop, in the order in which things happened; must not block. */
+/**
+ * Receives the events of a {@link Link}. All methods are called in order on the link's event loop and must not block.
+ */
 public interface LinkHandler {
-    /** Bytes of the other side; lent: taken or copied on return. */
+    /**
+     * Called with received bytes. The buffer is valid only during this call, so the handler must consume or copy it.
+     */
     void received(ByteBuffer data);
 
     /**
-     * No more bytes are at hand just now: a good moment to flush. Comes after one or more {@link #received}, unless the
-     * link is closed in between.
+     * Called when no more bytes are available for now, which is a good time to flush. It follows one or more calls of
+     * {@link #received}, unless the link closes in between.
      */
     void pause();
 
-    /** So many bytes written here have left for the kernel, or for the simulated wire; never more than were written. */
+    /**
+     * Called when this many written bytes have been passed to the kernel or the simulated network. The total never
+     * exceeds the bytes written.
+     */
     void sent(int bytes);
 
-    /** The other side sends nothing more. */
+    /** Called when the remote side has finished sending. */
     void ended();
 
     /**
-     * The link is gone; nothing comes after this. Both sides having finished, or {@link Link#abort}, or a fault.
+     * Called last, when both sides have finished, {@link Link#abort} was called, or the link has failed.
      *
-     * @param code for counters, lower case with dashes: {@code finished}, {@code aborted}, {@code reset}, {@code timeout} …
-     * @param reason for people
+     * @param code an identifier for counters, in lower case with dashes, such as {@code finished}, {@code aborted},
+     *     {@code reset} or {@code timeout}
+     * @param reason a human-readable description
      */
     void closed(String code, String reason);
 }

@@ -2,31 +2,38 @@ package dev.starling.peer.link;
 
 import java.util.random.RandomGenerator;
 
-/** One thread at a time: where links live. In the simulated world it is the event loop. */
+/**
+ * An event loop, which runs the tasks, timers and I/O callbacks of links one at a time. Code on an event loop needs no
+ * locks for that loop's state and must not block. In a simulation, the simulator's event queue runs all loops.
+ */
 public interface LinkLoop {
-    /** Runs the task on this loop, after those handed in before; from any thread. Dropped once the world is closed. */
+    /**
+     * Runs a task on this loop, after the tasks submitted earlier. May be called from any thread. Tasks are discarded
+     * once the world is closed.
+     */
     void execute(Runnable task);
 
-    /** Whether the caller runs on this loop. */
+    /** Returns whether the caller is running on this loop. */
     boolean inLoop();
 
-    /** As {@code Env.nowNs}; from any thread. */
+    /** Returns the monotonic time in nanoseconds, like {@code Env.nowNs}. May be called from any thread. */
     long nowNs();
 
-    /** As {@code Env.epochMs}; from any thread. */
+    /** Returns the wall-clock time in milliseconds, like {@code Env.epochMs}. May be called from any thread. */
     long epochMs();
 
-    /** As {@code Env.random}; on this loop. */
+    /** Returns the source of randomness, like {@code Env.random}. Use it only on this loop. */
     RandomGenerator random();
 
-    /** A timer that runs the task on this loop; not set yet. */
+    /** Returns a new timer that runs {@code task} on this loop. The timer is initially not set. */
     Timer timer(Runnable task);
 
-    /** One moment that can be moved; on its loop only. */
+    /** A one-shot timer that can be rescheduled. Use it only on its event loop. */
     interface Timer {
         /**
-         * Sets the moment in place of the one before, in nanoseconds of {@link #nowNs()}; {@code Env.NEVER} for none. One
-         * in the past is due at once, but never inside this call.
+         * Sets the deadline in nanoseconds on the clock of {@link #nowNs()}, replacing any earlier one.
+         * {@code Env.NEVER} cancels the timer. A deadline in the past fires as soon as possible, but never inside this
+         * call.
          */
         void at(long deadlineNs);
     }

@@ -3,17 +3,23 @@ package dev.starling.peer.link;
 import dev.starling.encoding.Multiaddr;
 import java.util.List;
 
-/** A place where others can connect. */
+/** A listener that accepts inbound links. */
 public interface Listening extends AutoCloseable {
-    /** The addresses that others can use: an unspecified address stands for those of all interfaces. No peer id. */
+    /**
+     * Returns the addresses at which others can connect, without a peer id. A wildcard address is expanded to the
+     * addresses of all interfaces.
+     */
     List<Multiaddr> addresses();
 
-    /** Whether {@link #addresses} may be others later, as interfaces come and go. */
+    /** Returns whether {@link #addresses} can change as network interfaces appear and disappear. */
     default boolean changes() {
         return false;
     }
 
-    /** Accepts no more; links that exist stay. Idempotent; returns when the port is free. Not from a loop. */
+    /**
+     * Stops accepting links, but leaves existing links open. Blocks until the port is free, so do not call it on an
+     * event loop. This method is idempotent.
+     */
     @Override
     void close();
 }

@@ -4,15 +4,18 @@ import dev.starling.encoding.Multiaddr;
 import java.util.List;
 import java.util.SortedMap;
 
-/** A peer in the multicast DNS of its local network: found, and finding others. Safe to use from any thread. */
+/**
+ * A peer's multicast DNS session, which advertises the peer and discovers others in the local network. This type is
+ * thread-safe.
+ */
 public interface LocalDiscovery extends AutoCloseable {
-    /** From now on others are told that the peer listens here, as far as the address is one of theirs to use. */
+    /** Sets the listen addresses to advertise. Each network receives only the addresses that are usable from it. */
     void addresses(List<Multiaddr> own);
 
-    /** Messages in and out and what was dropped, by reason. */
+    /** Returns the counters for messages sent, received and dropped by reason. */
     SortedMap<String, Long> counters();
 
-    /** Says goodbye, and ends; idempotent. */
+    /** Sends a goodbye announcement and stops. This method is idempotent. */
     @Override
     void close();
 }

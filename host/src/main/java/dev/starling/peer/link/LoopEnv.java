@@ -5,19 +5,26 @@ import dev.starling.core.Span;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** What a machine on a loop may know. On that loop only. */
+/** The {@link Env} for a state machine that runs on a {@link LinkLoop}. Use it only on that event loop. */
 public final class LoopEnv<O> implements Env<O> {
     private final LinkLoop loop;
     private final Consumer<? super O> sink;
     private long nowNs;
 
-    /** @param sink takes each output at once, within the machine's own handling */
+    /**
+     * Creates an environment.
+     *
+     * @param sink receives each output immediately, on the event loop, while the machine is still handling its input
+     */
     public LoopEnv(LinkLoop loop, Consumer<? super O> sink) {
         this.loop = loop;
         this.sink = sink;
     }
 
-    /** To be called before each handle: time stands still within it. */
+    /**
+     * Reads the loop's clock and returns this environment. Call this before each {@code handle}, during which the time
+     * stays constant.
+     */
     public LoopEnv<O> now() {
         nowNs = loop.nowNs();
         return this;

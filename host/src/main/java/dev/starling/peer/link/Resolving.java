@@ -1,8 +1,11 @@
 package dev.starling.peer.link;
 
-/** A name that is being looked up. */
+/** A handle to a DNS lookup in progress. */
 @FunctionalInterface
 public interface Resolving {
-    /** Nobody wants to know any more: the answer does not come. On the home loop; idempotent. */
+    /**
+     * Cancels the lookup, so that its callback is not called. Call this on the host's event loop. This method is
+     * idempotent.
+     */
     void cancel();
 }

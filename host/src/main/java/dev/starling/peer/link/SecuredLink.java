@@ -4,10 +4,10 @@ import dev.starling.swarm.ConnectionSetup;
 import dev.starling.swarm.ConnectionStack;
 
 /**
- * A link that brings its own security and streams, as QUIC and WebRTC do: in place of Noise or TLS and yamux over its bytes, its own
- * machine is the connection. What the machine puts out as {@code Down} is written to the link.
+ * A link that provides its own security and stream multiplexing, as QUIC and WebRTC do. It supplies the connection's
+ * state machine, which replaces Noise or TLS and yamux. The machine's {@code Down} outputs are written to the link.
  */
 public interface SecuredLink extends Link {
-    /** Makes the machine, once; on the link's loop. */
+    /** Creates the connection's state machine. The host calls this once, on the link's event loop. */
     ConnectionStack connection(ConnectionSetup setup);
 }

@@ -1,23 +1,33 @@
 package dev.starling.peer.link;
 
-/** A conversation in texts with a server, by WebSocket. Safe to use from any thread. */
+/**
+ * A client connection that exchanges text messages with a server, usually over a WebSocket. This type is thread-safe.
+ */
 public interface TextLink extends AutoCloseable {
-    /** Queues a text; they leave in order. Once the conversation is over they go nowhere. */
+    /**
+     * Queues a message without blocking. Messages are sent in order, and are discarded once the connection has closed.
+     */
     void send(String text);
 
-    /** Ends it after what was sent. {@link Handler#closed} is not called any more. Idempotent. */
+    /**
+     * Closes the connection after the queued messages. {@link Handler#closed} is not called afterwards. This method is
+     * idempotent.
+     */
     @Override
     void close();
 
-    /** Whom the server talks to; one call at a time, on any thread; must not block. */
+    /**
+     * Receives the events of a {@link TextLink}. Its methods are called one at a time on any thread, which may be an
+     * event loop, and must not block.
+     */
     interface Handler {
-        /** The server is there: texts may be sent. */
+        /** Called when the connection is established and messages can be sent. */
         void opened();
 
-        /** A whole message, in however many pieces it came. */
+        /** Called with a complete message, reassembled from its fragments. */
         void received(String text);
 
-        /** It is over, or did not come to be. */
+        /** Called when the connection has ended or could not be established. */
         void closed(String reason);
     }
 }

@@ -1,23 +1,34 @@
 package dev.starling.peer.link;
 
-/** Whoever serves conversations in texts. Whoever has the connections hands in what comes. Safe to use from any thread. */
+/**
+ * A server for text messages that is independent of the transport. The code that owns the connections passes their
+ * events to it, usually on each connection's event loop. An implementation must be thread-safe and must not block.
+ */
 public interface TextServer {
-    /** Somebody has connected. */
+    /** Called when a client has connected. Returns the receiver for that client's messages. */
     Visit enter(Visitor visitor);
 
-    /** Somebody's connection. Nothing here may wait. */
+    /**
+     * The server's handle to a client connection. The server may call it from any thread, and its methods must not
+     * block.
+     */
     interface Visitor {
+        /** Sends a message to the client. */
         void send(String text);
 
-        /** Ends it, with the reason for its person. */
+        /** Closes the connection with a human-readable reason for the client. */
         void dismiss(String reason);
     }
 
-    /** What a visitor does. */
+    /**
+     * The server's session for one client. The transport calls it on the thread that handles the client's connection,
+     * so it must not block.
+     */
     interface Visit {
+        /** Called with a message from the client. */
         void said(String text);
 
-        /** The connection has ended. */
+        /** Called when the connection has ended. */
         void left();
     }
 }

@@ -4,67 +4,83 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 
 /**
- * A way to connect: says which addresses it takes, and makes byte streams there. A world brings TCP and WebSockets, a protocol may
- * bring others ({@link dev.starling.peer.protocol.HostProtocol#transports}): a relay's over a stream of another connection, or
- * one whose links are {@link SecuredLink}s. All methods may be called from any thread.
+ * A libp2p transport, which dials and listens on the addresses that it supports. A world provides TCP and WebSockets. A
+ * protocol can add more with {@link dev.starling.peer.protocol.HostProtocol#transports}, such as circuit relay over the
+ * stream of another connection, or a transport whose links are {@link SecuredLink}s.
+ *
+ * <p>All methods may be called from any thread. A {@link LinkAcceptor} is called on the event loop of the new link, and
+ * a {@link Dialing.Failure} on the host's event loop.
  */
 public interface Transport {
-    /** Whether it can dial such an address, and listen there. */
+    /** Returns whether this transport can dial and listen on the address. Must not block. */
     boolean dials(Multiaddr address);
 
-    /** Loads what connections there need, so that the first one does not wait for it. May wait: not on a loop. */
+    /**
+     * Preloads the resources for this kind of address, so that the first connection is not delayed. May block, so do
+     * not call it on an event loop.
+     */
     default void prepare(Multiaddr address) {}
 
     /**
-     * Listens; returns when others can connect.
+     * Starts listening and returns when others can connect.
      *
-     * @throws dev.starling.peer.PeerException BAD_ADDRESS when it is of another kind, CANNOT_BIND when it cannot be
-     *     bound, CLOSED
+     * @throws dev.starling.peer.PeerException with {@code BAD_ADDRESS} if the address is not supported,
+     *     {@code CANNOT_BIND} if it cannot be bound, or {@code CLOSED}
      */
     Listening listen(Multiaddr address, LinkAcceptor acceptor);
 
     /**
-     * Begins to connect; one of the two is called, once, unless it is cancelled first.
+     * Starts to dial without blocking. Unless the dial is cancelled, exactly one callback is called, once.
      *
-     * @param address with the peer id that it was given with
+     * @param address the address, including the peer id if one is known
      */
     Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure);
 
     /**
-     * As {@link #dial}, but from a port on which this side listens wherever that can be: where the other side dials that port at this
-     * moment, the firewalls before both take each for an answer.
+     * Dials like {@link #dial}, but from a listening port if possible. If the remote peer dials that port at the same
+     * time, the NATs and firewalls on both sides treat the inbound packets as responses.
      */
     default Dialing dialFromOwnPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return dial(address, connected, failure);
     }
 
     /**
-     * Meets somebody who dials us from that address at this very moment, where firewalls let in only answers. One connection comes of it:
-     * where both sides can dial it is his or ours, otherwise his, which whoever listens gets.
+     * Performs the passive side of a hole punch with a peer that is dialing this host from {@code address} at the same
+     * time. One connection results. With TCP simultaneous open, it comes from either dial. With other transports, it is
+     * the remote peer's dial, which the listener accepts.
      */
     default Dialing meet(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return dialFromOwnPort(address, connected, failure);
     }
 
     /**
-     * As {@link #dial}, but from just this port, which is free: routers let in there whom we dial, since something has passed both ways
-     * before.
+     * Dials like {@link #dial}, but from the given free local port. Use this if earlier traffic from that port has
+     * already opened a NAT mapping to the address.
      */
     default Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return dialFromOwnPort(address, connected, failure);
     }
 
-    /** As {@link #dial}, but from this address of the machine, such as that of a tunnel, or not at all. */
+    /**
+     * Dials like {@link #dial}, but only from the given local IP address, such as that of a VPN interface. The default
+     * implementation ignores that address.
+     */
     default Dialing dialFromAddress(IpAddress own, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return dial(address, connected, failure);
     }
 
-    /** As {@link #dial}, but never from a port on which this side listens: so strangers come, to whom routers have let nothing out. */
+    /**
+     * Dials like {@link #dial}, but never from a listening port. The remote NAT then sees an unsolicited connection
+     * that matches none of its mappings.
+     */
     default Dialing dialFromAnyPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return dial(address, connected, failure);
     }
 
-    /** As {@link #dialFromAnyPort}; a transport that brings its own security shows a key that is not this peer's. */
+    /**
+     * Dials like {@link #dialFromAnyPort}. A transport with built-in security authenticates with a key other than this
+     * peer's.
+     */
     default Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return dialFromAnyPort(address, connected, failure);
     }

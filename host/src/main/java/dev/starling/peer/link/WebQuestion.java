@@ -7,22 +7,22 @@ import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
- * Something that is to be fetched from the web.
+ * An HTTP GET request for {@link LinkDriver#fetch}.
  *
- * @param address {@code http://} or {@code https://}
- * @param mayBeAsked which addresses its name may stand for, also after it has sent us on to another
- * @param bytesMax longer answers are refused
- * @param from this machine's address to ask from; empty for any
- * @param begin where the part begins that is wanted, which has {@code bytesMax} bytes; empty for all
+ * @param address an {@code http://} or {@code https://} URL
+ * @param mayBeAsked the filter for the server's IP addresses, which also applies after redirects
+ * @param bytesMax the maximum size of the response body; longer responses are rejected
+ * @param from the local IP address to connect from, or empty for any
+ * @param begin the offset for a range request of {@code bytesMax} bytes, or empty to request the whole resource
  */
 public record WebQuestion(
         URI address, Predicate<IpAddress> mayBeAsked, int bytesMax, Optional<IpAddress> from, OptionalLong begin) {
-    /** For all that stands there. */
+    /** Creates a request for the whole resource. */
     public WebQuestion(URI address, Predicate<IpAddress> mayBeAsked, int bytesMax, Optional<IpAddress> from) {
         this(address, mayBeAsked, bytesMax, from, OptionalLong.empty());
     }
 
-    /** The same for a part. */
+    /** Returns a copy that requests {@code bytes} bytes starting at the given offset. */
     public WebQuestion part(long place, int bytes) {
         return new WebQuestion(address, mayBeAsked, bytes, from, OptionalLong.of(place));
     }

@@ -1,15 +1,17 @@
 /**
- * Byte streams between peers, as the two worlds give them to the code that drives a connection: sockets or WebSockets in
- * the real world, byte links in the simulated one. Below is a world, above is a {@link
- * dev.starling.peer.link.LinkHandler}; neither knows the other's kind.
+ * Defines the transport interfaces that both worlds implement: byte streams, datagram sockets and event loops. A
+ * {@link dev.starling.peer.link.Link} is a socket or a WebSocket in the real world and a modelled connection in the
+ * simulator. Its {@link dev.starling.peer.link.LinkHandler} does not depend on which one it is.
  *
  * <pre>
  *   LinkDriver.dial ──► Dialing ──► LinkAcceptor.accepted(link) ─► LinkHandler: received, sent, ended, closed
  *   LinkDriver.listen ─► Listening ─►        "
  * </pre>
  *
- * Every link lives on one {@link dev.starling.peer.link.LinkLoop}: its methods are called there, and its handler is. A
- * peer has a home loop and may have links on others.
+ * <p><b>Threading.</b> Every link belongs to one {@link dev.starling.peer.link.LinkLoop}. Its methods must be called on
+ * that event loop, and its acceptor and handler are called there. Each peer also has the host's event loop,
+ * {@link dev.starling.peer.link.LinkDriver#home()}, which may differ from the loops of its links. A datagram machine
+ * runs on the event loop of its {@link dev.starling.peer.link.DatagramRun}. No code on an event loop may block.
  */
 @NullMarked
 package dev.starling.peer.link;

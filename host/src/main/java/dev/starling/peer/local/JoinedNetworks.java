@@ -14,14 +14,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Which networks have been joined, each by a socket of its own. On one loop. */
+/**
+ * Tracks the networks on which the mDNS group has been joined, with one socket for each. Confined to one event loop.
+ */
 final class JoinedNetworks {
     /**
-     * What a look has found, by socket.
+     * The changes found by one poll, by socket number.
      *
-     * @param fresh to be joined
-     * @param renumbered joined, and with other addresses now
-     * @param gone sockets of networks that are no more
+     * @param fresh the networks to join
+     * @param renumbered the joined networks whose addresses have changed
+     * @param gone the sockets of networks that have disappeared
      */
     record Changes(Map<Integer, LocalNetwork> fresh, Map<Integer, LocalNetwork> renumbered, List<Integer> gone) {
         boolean any() {
@@ -31,7 +33,7 @@ final class JoinedNetworks {
 
     private final Map<Integer, LocalNetwork> joined = new LinkedHashMap<>();
     private final Set<Integer> open = new LinkedHashSet<>();
-    /** Where it was refused the last time, so that people read of it once. */
+    /** The networks on which the last join failed, so that each failure is reported only once. */
     private final Set<String> refused = new LinkedHashSet<>();
 
     private int sockets;
@@ -58,7 +60,10 @@ final class JoinedNetworks {
         return changes;
     }
 
-    /** A socket is in its group; empty where the network has gone meanwhile. */
+    /**
+     * Records that a socket has joined its group. Returns its network, or empty if that has disappeared in the
+     * meantime.
+     */
     Optional<LocalNetwork> opened(int socket) {
         LocalNetwork network = joined.get(socket);
         if (network != null) {
@@ -68,7 +73,10 @@ final class JoinedNetworks {
         return Optional.ofNullable(network);
     }
 
-    /** A network could not be joined; the next look tries again. Empty where that is known already. */
+    /**
+     * Records a failed join, which the next poll retries. Returns the network, or empty if its failure was already
+     * reported.
+     */
     Optional<LocalNetwork> refused(int socket) {
         LocalNetwork network = joined.remove(socket);
         open.remove(socket);
@@ -79,7 +87,7 @@ final class JoinedNetworks {
         return open.stream().map(socket -> String.valueOf(joined.get(socket))).toList();
     }
 
-    /** These addresses with the networks' own ones in place of 0.0.0.0 and ::. */
+    /** Replaces the wildcards 0.0.0.0 and :: in these addresses with the addresses of the joined networks. */
     List<Multiaddr> withoutWildcards(List<Multiaddr> addresses) {
         List<Multiaddr> all = new ArrayList<>();
         for (Multiaddr address : addresses) {

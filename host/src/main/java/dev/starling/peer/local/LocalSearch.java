@@ -23,13 +23,13 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A peer in the multicast DNS of this machine's networks: a socket for each, which come and go as they do. Safe to use from
- * any thread.
+ * Runs multicast DNS for a peer, with one socket for each local network, opened and closed as the networks change. This
+ * class is thread-safe.
  */
 public final class LocalSearch implements LocalDiscovery {
     private static final IpAddress GROUP_V4 = IpAddress.parse("224.0.0.251");
     private static final IpAddress GROUP_V6 = IpAddress.parse("ff02::fb");
-    /** The longest message (RFC 6762 §17). */
+    /** The maximum message size (RFC 6762 §17). */
     private static final int DATAGRAM_BYTES_MAX = 9000;
 
     private final int port;
@@ -59,17 +59,17 @@ public final class LocalSearch implements LocalDiscovery {
                 DATAGRAM_BYTES_MAX,
                 events,
                 broken -> warnings.accept(
-                        "multicast DNS is over, which is a defect of Starling; please report it: " + broken)));
+                        "multicast DNS has stopped because of a defect in Starling; please report it: " + broken)));
         run.begin();
         watch = datagrams.networks(now -> run.onLoop(() -> look(now)));
     }
 
     /**
-     * Begins.
+     * Starts multicast DNS.
      *
-     * @param port 5353, or another whose group nobody else has joined
-     * @param events peers found and lost, on the machine's loop; must not block
-     * @param warnings a sentence for people where a network cannot be used; likewise
+     * @param port 5353, or another port for an isolated group
+     * @param events receives found and lost peers on the machine's event loop; must not block
+     * @param warnings receives a human-readable message if a network cannot be used, on the same loop; must not block
      */
     public static LocalSearch open(
             DatagramDriver datagrams,
@@ -81,7 +81,10 @@ public final class LocalSearch implements LocalDiscovery {
         return new LocalSearch(datagrams, self, config, port, events, warnings);
     }
 
-    /** With or without {@code /p2p}. The networks' own addresses are put in place of {@code 0.0.0.0} and {@code ::}. */
+    /**
+     * Sets the addresses to advertise, with or without {@code /p2p}. {@code 0.0.0.0} and {@code ::} are replaced with
+     * the addresses of the networks.
+     */
     @Override
     public void addresses(List<Multiaddr> now) {
         run.onLoop(() -> {
@@ -90,7 +93,7 @@ public final class LocalSearch implements LocalDiscovery {
         });
     }
 
-    /** As of the last time that anything happened. */
+    /** Returns the counters as of the machine's last input. */
     @Override
     public SortedMap<String, Long> counters() {
         SortedMap<String, Long> all = new TreeMap<>(counters);
@@ -98,7 +101,7 @@ public final class LocalSearch implements LocalDiscovery {
         return all;
     }
 
-    /** Where it speaks, such as {@code eth0/ipv4}. */
+    /** Returns the names of the joined networks, such as {@code eth0/ipv4}. */
     public List<String> links() {
         return links;
     }
@@ -140,7 +143,7 @@ public final class LocalSearch implements LocalDiscovery {
                         .toList());
     }
 
-    /** The machine, which learns of a network once its socket is open. */
+    /** Wraps the mDNS machine and attaches each network to it once the network's socket is open. */
     private final class Joining implements Machine<DatagramInput<MdnsCommand>, DatagramOutput<MdnsEvent>> {
         @Override
         public void handle(DatagramInput<MdnsCommand> input, Env<? super DatagramOutput<MdnsEvent>> env) {
@@ -151,7 +154,7 @@ public final class LocalSearch implements LocalDiscovery {
                                     machine.handle(new DatagramInput.Command<>(attach(socket, network)), env));
                 case DatagramInput.SocketFailed<MdnsCommand>(int socket, String reason) -> {
                     networks.refused(socket)
-                            .ifPresent(network -> warnings.accept("cannot speak multicast DNS on " + network + ": "
+                            .ifPresent(network -> warnings.accept("cannot use multicast DNS on " + network + ": "
                                     + reason + "; peers there will not be found unless they are dialed"));
                     machine.handle(input, env);
                 }

@@ -1,4 +1,4 @@
-/** Multicast DNS on the datagrams of a world: what both worlds do alike. Not exported to applications. */
+/** Runs multicast DNS on the datagram driver of either world. This package is not exported to applications. */
 @NullMarked
 package dev.starling.peer.local;
 

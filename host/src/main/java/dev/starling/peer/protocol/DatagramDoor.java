@@ -3,11 +3,17 @@ package dev.starling.peer.protocol;
 import dev.starling.core.Endpoint;
 import java.util.Optional;
 
-/** A socket for datagrams beside the host's own, to which a router may map a port: that of the Stream Relay Protocol. From any thread. */
+/**
+ * A UDP socket outside libp2p, such as that of the Stream Relay Protocol, for which the host can request a port
+ * mapping. Its methods may be called from any thread, including the host's event loop, and must not block.
+ */
 public interface DatagramDoor {
-    /** Where it is bound. */
+    /** Returns the address to which the socket is bound. */
     Endpoint local();
 
-    /** Strangers reach it there now, says the router; empty for no longer. */
+    /**
+     * Called with the external endpoint that the router has mapped to the socket, or with empty when the mapping has
+     * ended.
+     */
     void mapped(Optional<Endpoint> outer);
 }

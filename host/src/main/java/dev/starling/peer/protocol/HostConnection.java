@@ -4,24 +4,35 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.link.LinkLoop;
 import java.util.List;
 
-/** A connection as protocols of the host use it: without blocking. */
+/**
+ * The non-blocking view of a connection for host protocols. Do not call the blocking methods of {@link Connection} on
+ * an event loop.
+ */
 public interface HostConnection extends Connection {
-    /** Where its streams live. */
+    /** Returns the event loop on which this connection and its streams run. May be called from any thread. */
     LinkLoop loop();
 
-    /** What passes on it. */
+    /** Returns the activity monitor of this connection. May be called from any thread. */
     Traffic traffic();
 
-    /** Gone without farewell: what uses its streams is told so, with this as the reason where there is none yet. On {@link #loop()}. */
+    /**
+     * Closes the connection immediately. Its streams end with the given code and reason, unless it has already failed
+     * for another reason. Call this on {@link #loop()}.
+     */
     void abort(String code, String reason);
 
-    /** Whether the other side has said that it speaks this protocol. From any thread. */
+    /**
+     * Returns whether the remote peer has announced support for this protocol id through identify. May be called from
+     * any thread.
+     */
     boolean speaks(String protocol);
 
     /**
-     * Runs a machine over a new stream for the first of these protocols that the other side speaks. On {@link #loop()}.
+     * Opens a stream for the first of the protocols that the remote peer supports, and runs a state machine on it. Call
+     * this on {@link #loop()}, where the callbacks of {@code use} also run. A failure is reported to
+     * {@link StreamUse.Result#ended}, possibly inside this call.
      *
-     * @return by which more can be said on it
+     * @return the handle for writing to the stream
      */
     OpenedStream open(List<String> protocols, StreamUse<?> use);
 }

@@ -10,71 +10,91 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A protocol that a host speaks with every peer: identify, Kademlia, gossipsub, a relay … Called on the host's home loop unless a
- * method says otherwise; must not block. What is thrown here is reported and counted, and harms nobody else.
+ * A protocol that is plugged into a libp2p host, such as identify, Kademlia, gossipsub or circuit relay.
+ *
+ * <p>The host calls these methods on its event loop, one at a time, except for {@link #serves}, {@link #transports},
+ * {@link #opened} and {@link #leave}. No method may block. If a notification throws a runtime exception, the host
+ * reports and counts it, and other protocols are not affected.
  */
 public interface HostProtocol {
-    /** What others may open streams for, by protocol id such as {@code /ipfs/kad/1.0.0}; asked for once. */
+    /**
+     * Returns the services for inbound streams by protocol id, such as {@code /ipfs/kad/1.0.0}. Called once, on the
+     * thread that adds the protocol.
+     */
     default Map<String, StreamService> serves() {
         return Map.of();
     }
 
     /**
-     * Further ways to connect, which are asked before those of the world; asked for once, before {@link #begin}. Their links live on
-     * the loop of the connection that carries them, or on {@link ProtocolHost#home()}.
+     * Returns additional transports, which take precedence over those of the world. Called once, before {@link #begin},
+     * on the thread that adds the protocol. Their links must belong to the event loop of the connection that carries
+     * them, or to {@link ProtocolHost#home()}.
      */
     default List<Transport> transports(ProtocolHost host) {
         return List.of();
     }
 
-    /** The protocol has joined the host; comes first. Peers that are connected already are told next. */
+    /**
+     * Called on the host's event loop when the protocol has been added, before all other notifications.
+     * {@link #connected} is then called for each peer that is already connected.
+     */
     default void begin(ProtocolHost host) {}
 
-    /** There is a connection with this peer now, where there was none. */
+    /** Called on the host's event loop when the first connection to a peer has been established. */
     default void connected(PeerId peer) {}
 
-    /** The last connection with this peer has gone. */
+    /** Called on the host's event loop when the last connection to a peer has closed. */
     default void disconnected(PeerId peer) {}
 
     /**
-     * The other side of a connection has said what it speaks and where it listens, at first or anew; between {@link #connected} and
-     * {@link #disconnected}.
+     * Called on the host's event loop when a remote peer has sent or updated its identify information. This happens
+     * only between {@link #connected} and {@link #disconnected}.
      */
     default void identified(HostConnection connection, Identified said) {}
 
-    /** Somebody wants a connection with a peer that is not reached at any known address. Who knows more, or can find out, says so. */
+    /**
+     * Called on the host's event loop when a peer cannot be reached at any known address. A protocol that can find more
+     * addresses reports them to {@code search}, now or later.
+     */
     default void search(PeerSearch search) {}
 
     /**
-     * An application has called for a peer, and nobody has answered: what may be in the way and what helps, for people.
+     * Returns a human-readable diagnosis and remedy after an application's dial got no response, or empty if this
+     * protocol has nothing to add. Called on the host's event loop.
      *
-     * @param addresses all that were tried or are known
+     * @param addresses all addresses that were tried or are known
      */
     default Optional<String> whyUnreached(Optional<PeerId> peer, List<Multiaddr> addresses) {
         return Optional.empty();
     }
 
-    /** Whether this protocol knows that peers in other networks can connect to this host now. */
+    /**
+     * Returns whether this protocol knows that peers in other networks can connect to this host now. Called on the
+     * host's event loop.
+     */
     default boolean makesReachable() {
         return false;
     }
 
-    /** A new connection is secure and kept. On the connection's loop. */
+    /**
+     * Called on the <em>connection's</em> event loop when a new connection is established, so it can open streams
+     * directly.
+     */
     default void opened(HostConnection connection) {}
 
-    /** What the host serves has changed, or where it listens. */
+    /** Called on the host's event loop when the host's protocols or addresses have changed. */
     default void hostChanged() {}
 
     /**
-     * The host is about to be closed. What has to be said to others than peers, such as to a router, is begun now; the host waits
-     * for it, two seconds at most. On the thread that closes the host.
+     * Called on the thread that closes the host, before the connections close. A protocol can start cleanup that
+     * involves other parties here, such as removing a port mapping. The host waits up to two seconds for it.
      *
-     * @return resolved when it has been said; empty for nothing
+     * @return a result that completes when the cleanup is done, or empty if there is nothing to wait for
      */
     default Optional<Pending<Boolean>> leave() {
         return Optional.empty();
     }
 
-    /** The host is being closed, or the protocol was taken from it; the last call. */
+    /** Called last, on the host's event loop, when the host closes or the protocol is removed. */
     default void end() {}
 }

@@ -3,12 +3,12 @@ package dev.starling.peer.protocol;
 import dev.starling.peer.Subscription;
 
 /**
- * The way to a handler of the application: one thing at a time, in order. What it does not keep up with is dropped and counted. Safe to
- * use from any thread.
+ * A bounded queue that delivers items to an application handler on its own thread, in order and one at a time. If the
+ * queue is full, new items are dropped and counted. This type is thread-safe.
  *
- * @param <T> what it handles
+ * @param <T> the type of the items
  */
 public interface Inbox<T> extends Subscription {
-    /** Never waits. */
+    /** Queues an item, or drops it if the queue is full. Never blocks. */
     void put(T thing);
 }

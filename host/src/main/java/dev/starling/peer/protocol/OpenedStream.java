@@ -2,20 +2,23 @@ package dev.starling.peer.protocol;
 
 import java.nio.ByteBuffer;
 
-/** A stream that a machine runs over, as its owner sees it. On the connection's loop. */
+/** A protocol's handle to a stream on which its state machine runs. Use it only on the connection's event loop. */
 public interface OpenedStream {
     /**
-     * Hands bytes to the machine, once it is ready: {@code LayerInput.FromAbove}. A peer that takes nothing while much piles up is
-     * cut off.
+     * Passes bytes to the machine as {@code LayerInput.FromAbove}, or buffers them until the machine is ready. The
+     * stream is reset if more than {@link StreamUse.Result#waitingBytesMax} bytes are waiting to be sent.
      */
     void write(ByteBuffer data);
 
-    /** Whether bytes are taken from the other side; off holds it back once its window is full. On at first. */
+    /**
+     * Enables or suspends reading. While it is suspended, the remote peer blocks once its window is full. Reading is
+     * initially enabled.
+     */
     void reading(boolean wanted);
 
-    /** Nothing more will be written: {@code LayerInput.EndAbove}. */
+    /** Signals the end of the output by passing {@code LayerInput.EndAbove} to the machine. */
     void finish();
 
-    /** The stream is dead in both directions. */
+    /** Aborts the stream in both directions. */
     void reset();
 }

@@ -6,25 +6,35 @@ import dev.starling.encoding.PeerId;
 import dev.starling.peerstore.PeerBook;
 import java.util.List;
 
-/** Somebody wants a connection with a peer, and the host knows no address at which it answers. On the home loop. */
+/**
+ * A request to find the addresses of a peer that the host cannot reach at any known address. Use it only on the host's
+ * event loop.
+ */
 public interface PeerSearch {
+    /** Returns the id of the peer to find. */
     PeerId peer();
 
-    /** Where the peer may be reached: dialed at once, or after those that are being dialed. */
+    /**
+     * Reports addresses at which the peer may be reachable. The host dials them immediately, or after the dials in
+     * progress.
+     */
     void found(List<Multiaddr> addresses);
 
-    /** As {@link #found}, for addresses that a remote peer has supplied; see {@link ProtocolHost#connectUntrusted}. */
+    /**
+     * Reports addresses like {@link #found}, if a remote peer has supplied them. See
+     * {@link ProtocolHost#connectUntrusted}.
+     */
     default void foundUntrusted(List<Multiaddr> addresses, IpAddress source) {
         found(PeerBook.acceptableIpAddresses(addresses, source));
     }
 
     /**
-     * Says that more may be found later, so that nobody is told before that there is none.
+     * Registers a lookup in progress, so that the search does not fail while it may still find addresses.
      *
-     * @return to be run once, when nothing more will come
+     * @return a task to run on the host's event loop when the lookup has finished
      */
     Runnable looking();
 
-    /** Whether nobody waits any more. */
+    /** Returns whether the search has succeeded, failed or been cancelled. */
     boolean isOver();
 }

@@ -24,103 +24,127 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
-/** The libp2p host of one peer, as its protocols use it. From any thread unless a method says otherwise. */
+/**
+ * The services that a peer's libp2p host offers to its protocols. Methods may be called from any thread and do not
+ * block, unless they state otherwise. Each method that takes a callback states on which thread it runs.
+ */
 public interface ProtocolHost {
     /**
-     * The host of a peer, on which protocols are composed.
+     * Returns the libp2p host of a peer, starting it if necessary.
      *
-     * @throws PeerException with UNSUPPORTED for a peer that is none of a world's own
+     * @throws PeerException with {@code UNSUPPORTED} if the peer was not opened by a world
      */
     static ProtocolHost of(Peer peer) {
         if (peer instanceof Composable composable) {
             return composable.protocolHost();
         }
         throw new PeerException(
-                PeerException.Code.UNSUPPORTED, "protocols join peers that a world has opened, not " + peer);
+                PeerException.Code.UNSUPPORTED,
+                "protocols can be added only to a peer that a world has opened, not to " + peer);
     }
 
-    /** A peer that protocols can be composed on. */
+    /** Implemented by peers that have a {@link ProtocolHost}. */
     interface Composable {
+        /** Returns the peer's libp2p host, starting it if necessary. */
         ProtocolHost protocolHost();
     }
 
     /**
-     * Adds a protocol, until the subscription is closed.
+     * Adds a protocol until the subscription is closed. {@link HostProtocol#begin} is then called on the host's event
+     * loop.
      *
-     * @throws PeerException with UNSUPPORTED where something that it serves is served already
+     * @throws PeerException with {@code UNSUPPORTED} if one of its protocol ids already has a handler
      */
     Subscription add(HostProtocol protocol);
 
-    /** The protocol of this kind that has joined the host; for those that have something to say to others beside the wire. */
+    /**
+     * Returns the added protocol of the given class, if there is one. Protocols use this to call each other locally.
+     */
     <T extends HostProtocol> Optional<T> joined(Class<T> kind);
 
-    /** Who we are. */
+    /** Returns the local peer's key pair. */
     Identity identity();
 
-    /** Where protocols live: their clock, their timers and their randomness. */
+    /** Returns the host's event loop, which runs the protocols and provides their clock, timers and randomness. */
     LinkLoop home();
 
-    /** Where others reach this host, without its peer id. */
+    /** Returns the addresses at which others can reach this host, without its peer id. */
     List<Multiaddr> addresses();
 
-    /** Those of {@link #addresses} at which a socket of this machine listens. */
+    /** Returns those {@link #addresses} on which a local socket listens. */
     List<Multiaddr> bound();
 
-    /** Those of {@link #addresses} that are of use to somebody who is seen at this address, and those that the user announces. */
+    /**
+     * Returns the addresses to advertise to a peer with the given remote address: those {@link #addresses} that it can
+     * use, and those that the application announces.
+     */
     List<Multiaddr> addressesFor(Multiaddr observed);
 
     /**
-     * Further addresses by which others reach this host, without its peer id: a relay's, a port that a router forwards. Others are
-     * told.
+     * Sets additional addresses at which others can reach this host, such as a relay address or a mapped port. The host
+     * advertises them to its peers.
      *
-     * @param way a name of the protocol's own; what was said under it before holds no longer
+     * @param way a key chosen by the protocol; the call replaces the earlier addresses for this key
+     * @param addresses the addresses without this host's peer id, or an empty list to remove them
      */
     void reachedAt(String way, List<Multiaddr> addresses);
 
-    /** What this peer listens to beside streams. */
+    /** Returns the peer's UDP sockets outside libp2p that can have a port mapping. */
     List<DatagramDoor> doors();
 
-    /** Whether connections with this peer are spared when there are too many; others may want the same under another name. */
+    /** Sets whether the connections to a peer are exempt from trimming. Each {@code reason} is tracked separately. */
     void protect(PeerId peer, String reason, boolean wanted);
 
-    /** How much connections with this peer are worth when there are too many, beside others' reasons; 0 for nothing. */
+    /**
+     * Sets a weight that makes the connections to a peer less likely to be trimmed. The weights for different reasons
+     * add up, and 0 removes the weight.
+     */
     void prefer(PeerId peer, String reason, int weight);
 
     /**
-     * Whether the peer is one of those that the user has named to begin with: whoever knows nothing of this host but its id looks for it
-     * there. On the home loop.
+     * Returns whether a peer is one of the bootstrap peers, which is where others look for this host by its id. Call
+     * this on the host's event loop.
      */
     boolean beginsWith(PeerId peer);
 
-    /** The addresses to begin with, as they were given. */
+    /** Returns the configured bootstrap addresses. */
     List<Multiaddr> bootstrap();
 
-    /** Whether this host has dialed an address from a port on which it listens, as far as it remembers: some routers let in just those. */
+    /**
+     * Returns whether this host has recently dialed an IP address from a listening port. An address-restricted NAT
+     * admits only such addresses.
+     */
     boolean hasApproached(IpAddress ip);
 
-    /** Whether this host has a way to dial such an address. */
+    /** Returns whether this host has a transport for the address. */
     boolean dials(Multiaddr address);
 
-    /** Whether this host can dial such an address, once all that this needs is loaded. May wait: not on a loop. */
+    /**
+     * Preloads the transport for an address and returns whether there is one. May block, so do not call it on an event
+     * loop.
+     */
     boolean prepares(Multiaddr address);
 
-    /** Connections that are secure and kept, oldest first. */
+    /** Returns a snapshot of the established connections, oldest first. */
     List<HostConnection> connections();
 
     /**
-     * A connection with a peer: the one that exists, or a new one.
+     * Obtains an existing connection to a peer, or dials a new one.
      *
-     * @param known addresses beside those in the book of peers; they are dialed unchecked, so use {@link #connectUntrusted} for
-     *     addresses from a remote peer
-     * @param answer called once, on the home loop, never inside this call
+     * @param known addresses in addition to those in the peer store; they are dialed unchecked, so use
+     *     {@link #connectUntrusted} for addresses from a remote peer
+     * @param answer called once, on the host's event loop, never inside this call
      */
     void connect(PeerId peer, List<Multiaddr> known, Duration timeout, Answer answer);
 
     /**
-     * As {@link #connect}, for addresses that a remote peer has supplied. The host resolves DNS names first and then dials only the
-     * addresses that {@link PeerBook#acceptable} permits, so that a remote peer cannot direct it to local services.
+     * Connects like {@link #connect}, to addresses that a remote peer has supplied. The host resolves DNS names first
+     * and then dials only the addresses that {@link PeerBook#acceptable} permits, so that a remote peer cannot direct
+     * it to local services.
      *
-     * @param source the address of the peer that supplied them, or the value of {@link PeerBook#ANYBODY} if that is unknown
+     * @param source the address of the peer that supplied them, or the value of {@link PeerBook#ANYBODY} if that is
+     *     unknown
+     * @param answer called once, on the host's event loop
      */
     default void connectUntrusted(
             PeerId peer, List<Multiaddr> addresses, IpAddress source, Duration timeout, Answer answer) {
@@ -128,102 +152,135 @@ public interface ProtocolHost {
     }
 
     /**
-     * A direct connection beside the one by way of a relay that there is, dialed at these addresses and those in the book of peers.
-     * {@link #connect} would be answered with the one that there is.
+     * Dials a new connection to these addresses and those in the peer store, even if a relayed connection exists, which
+     * {@link #connect} would return.
      *
-     * @param meeting whether the peer dials us at this moment, by {@link #meet}: we dial from the port on which we listen, and where it is
-     *     the peer that gets through, that counts as if we had
+     * @param meeting true for a hole punch, in which the remote peer calls {@link #meet} at the same time. This host
+     *     then dials from its listening port, and also treats an inbound connection from that peer as its own dial
+     * @param answer called once, on the host's event loop
      */
     void connectDirectly(PeerId peer, List<Multiaddr> to, boolean meeting, Duration timeout, Answer answer);
 
-    /** A further connection with whoever answers at just this address, which names no peer. */
+    /**
+     * Dials a new connection to one address without a peer id, and accepts any peer that responds.
+     *
+     * @param answer called once, on the host's event loop
+     */
     void connectAt(Multiaddr to, Duration timeout, Answer answer);
 
     /**
-     * As {@link #connectDirectly}, from a port that is free now and has been used to talk to this address: what is between lets answers
-     * in there.
+     * Dials like {@link #connectDirectly}, but from the given free local port, whose earlier traffic has opened a NAT
+     * mapping to the address.
+     *
+     * @param answer called once, on the host's event loop
      */
     void connectFrom(int port, PeerId peer, Multiaddr to, Duration timeout, Answer answer);
 
     /**
-     * Listens at a further address, of which nobody is told. May wait: not on a loop.
+     * Listens for libp2p connections on an additional address, which is not advertised. May block, so do not call it on
+     * an event loop.
      *
-     * @throws PeerException as {@link dev.starling.peer.link.Transport#listen}
+     * @throws PeerException with the codes of {@link dev.starling.peer.link.Transport#listen}
      */
     Listening listen(Multiaddr address);
 
-    /** Runs something that may wait, on a thread of its own. */
+    /** Runs a task, which may block, on a new thread with the given name. */
     void apart(String name, Runnable task);
 
     /**
-     * Whether strangers reach a peer at just this address: dials it from a port on which nobody listens. The connection is none of those
-     * that others are given, and is closed by whoever asked.
+     * Performs a dial-back: tests whether a peer accepts unsolicited connections at one address by dialing it from a
+     * non-listening port. The connection is not shared with other protocols, and the caller must close it.
+     *
+     * @param answer called once, on the host's event loop
      */
     void tryOut(PeerId peer, Multiaddr address, Duration timeout, Answer answer);
 
     /**
-     * Dials somebody who dials us at this very moment, so that the routers before both let the other side in (TCP's simultaneous
-     * open); over QUIC only opens the way for him. What comes of it is taken as if they alone had dialed.
+     * Performs the passive side of a hole punch with a peer that is dialing this host at the same time. With TCP this
+     * is a simultaneous open, and with QUIC it only opens the local NAT. The resulting connection is treated as
+     * inbound.
      *
-     * @return by which the attempt is given up
+     * @param failure called on the host's event loop if the attempt fails
+     * @return the handle for cancelling the attempt
      */
     Dialing meet(Multiaddr address, Dialing.Failure failure);
 
     /**
-     * Takes plain byte streams at a further address, of which nobody is told. May wait: not on a loop.
+     * Listens for raw byte streams on an additional address, which is not advertised. May block, so do not call it on
+     * an event loop.
      *
-     * @throws PeerException as {@link dev.starling.peer.link.Transport#listen}
+     * @param acceptor called on the event loop of each accepted link
+     * @throws PeerException with the codes of {@link dev.starling.peer.link.Transport#listen}
      */
     Listening listenPlainly(Multiaddr address, LinkAcceptor acceptor);
 
     /**
-     * Begins a conversation in texts with a server, as {@link dev.starling.peer.link.LinkDriver#converse}, or with a peer at
-     * a {@link TextStreams#url}.
+     * Opens a text connection to a WebSocket server like {@link dev.starling.peer.link.LinkDriver#converse}, or to a
+     * peer at a {@link TextStreams#url}.
+     *
+     * @param handler called on any thread, one call at a time; must not block
      */
     TextLink converse(URI server, TextLink.Handler handler);
 
     /**
-     * A plain byte stream, for talk with somebody who is no peer, such as a router; the address may begin with a name.
+     * Dials a raw byte stream to a host that is not a libp2p peer, such as a router. The address may start with a DNS
+     * name.
      *
-     * @return by which the attempt is given up
+     * @param connected called on the new link's event loop
+     * @param failure called on the host's event loop
+     * @return the handle for cancelling the attempt
      */
     Dialing dialPlainly(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure);
 
-    /** What comes of a wish for a connection. */
+    /**
+     * The callback for a connection request. Exactly one method is called, on the host's event loop, and it must not
+     * block.
+     */
     interface Answer {
+        /** Called with the established connection. */
         void connected(HostConnection connection);
 
+        /** Called if no connection could be established. */
         void failed(PeerException why);
     }
 
-    /** Takes links that somebody else has opened to this host, as those that its sockets accept. */
+    /**
+     * Returns an acceptor that turns inbound links of a custom transport into connections of this host. Call it on the
+     * link's event loop.
+     */
     LinkAcceptor acceptor();
 
     /**
-     * What is known of peers: addresses, protocols, how well they were reached.
+     * Accesses the peer store, which holds the addresses, protocols and dial results of known peers.
      *
-     * @param use is called on the home loop; the book is not to be kept
+     * @param use called on the host's event loop; it must not block or retain the store
      */
     void book(Consumer<? super PeerBook> use);
 
-    /** What a protocol keeps beyond the life of the peer, where the peer has a store; otherwise it lives as long as the peer. */
+    /**
+     * Returns the storage area with the given name. It is persistent if the peer has a store, and otherwise in memory.
+     * The first call for a name may block while it reads the disk.
+     */
     Shelf shelf(String name);
 
-    /** Where the shelves are kept, and who tells when they are durable; empty for a peer without a store. */
+    /**
+     * Returns the peer's persistent store, which also reports when writes are durable, or empty if the peer has no
+     * store.
+     */
     Optional<PeerStore> store();
 
-    /** The datagrams of this peer, for protocols beside streams. */
+    /** Returns the peer's datagram driver, for protocols that use UDP directly. */
     DatagramDriver datagrams();
 
-    /** A result that application code waits for and a protocol completes. */
+    /** Returns a new result that a protocol can complete and application code can wait for. */
     <T> Pending<T> pending();
 
     /**
-     * Calls a handler of the application's on a thread of its own, so that it may block.
+     * Creates a queue that calls an application handler on its own thread, so that the handler may block.
      *
-     * @param name of the thread
-     * @param bytesOf what one thing weighs while it waits
-     * @param closed told once when it is closed
+     * @param name the name of the thread
+     * @param bytesOf returns the size of an item in bytes; called on the producer's thread and on the handler's thread
+     * @param closed called once, on the thread that closes the queue
      */
     <T> Inbox<T> inbox(
             String name,
@@ -231,6 +288,9 @@ public interface ProtocolHost {
             ToIntFunction<? super T> bytesOf,
             Consumer<? super Inbox<T>> closed);
 
-    /** Counts something under a name, lower case with dashes; it goes out in the peer's status. */
+    /**
+     * Increments the counter with the given name, in lower case with dashes. It appears in the peer's status with the
+     * prefix {@code host.}.
+     */
     void count(String name);
 }

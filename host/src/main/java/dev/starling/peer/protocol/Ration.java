@@ -11,21 +11,22 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What a relay grants one {@link StreamLink}, and what has been used of it. Bytes of both directions are counted together: the
- * specification and go-libp2p grant each its own, the relays of rust-libp2p and js-libp2p add them up. From any thread, except where it
- * says otherwise.
+ * The circuit quota of one relayed {@link StreamLink}: the limits that the relay has granted and the amount used. It
+ * counts the bytes of both directions together. The specification and go-libp2p limit each direction separately, but
+ * the relays of rust-libp2p and js-libp2p add them up. Methods may be called from any thread unless they state
+ * otherwise.
  */
 public final class Ration implements RelayLimit {
     private static final long SECOND = 1_000_000_000L;
     private static final long SECOND_MS = 1000;
     private static final long MINUTE_MS = 60 * SECOND_MS;
-    /** A limit beyond it is as good as none, and would overflow. */
+    /** A longer limit is effectively unlimited, and would overflow. */
     private static final long SECONDS_MAX = Integer.MAX_VALUE;
-    /** What is written last has to get there, and so has the end of its stream. */
+    /** A reserve that lets the last write and the end of its stream arrive before the limit. */
     private static final long LAST_NS = 2 * SECOND;
 
     private static final long LAST_BYTES = 2048;
-    /** The heads of yamux and of a record of Noise or TLS, for each write and for each record of a long one. */
+    /** The overhead of the yamux header and the Noise or TLS record, for each write and each further record. */
     private static final int HEAD_BYTES = 40;
 
     private static final int RECORD_BYTES = 16_000;
@@ -36,10 +37,13 @@ public final class Ration implements RelayLimit {
     private final LinkLoop.Timer warning;
     private volatile CircuitLimit limit = CircuitLimit.NONE;
     private long carried;
-    /** Taken from applications, and not yet on the link. */
+    /** The bytes accepted from applications that have not yet been written to the link. */
     private long promised;
 
-    /** Without a limit so far; time counts from now, which is before the relay begins to count. On the loop. */
+    /**
+     * Creates a quota without limits. Its time starts now, which is before the relay starts counting. Call this on
+     * {@code loop}.
+     */
     public Ration(LinkLoop loop, Pending<String> nearlyReached) {
         this.loop = loop;
         this.nearlyReached = nearlyReached;
@@ -47,7 +51,7 @@ public final class Ration implements RelayLimit {
         warning = loop.timer(this::warn);
     }
 
-    /** The relay has said what it grants. On the loop. */
+    /** Sets the limits that the relay has announced. Call this on the link's event loop. */
     public void grant(CircuitLimit granted) {
         CircuitLimit sane = new CircuitLimit(seconds(granted.seconds()), granted.bytes());
         if (!sane.equals(limit)) {
@@ -56,17 +60,20 @@ public final class Ration implements RelayLimit {
         }
     }
 
-    /** The relay of js-libp2p writes milliseconds there, 120,000 by default. Whole thousands from a minute's on are taken for that. */
+    /**
+     * Corrects the duration of js-libp2p's relay, which sends milliseconds (120,000 by default). Multiples of 1,000
+     * from 60,000 upwards are read as milliseconds.
+     */
     private static long seconds(long told) {
         return Math.min(told >= MINUTE_MS && told % SECOND_MS == 0 ? told / SECOND_MS : told, SECONDS_MAX);
     }
 
-    /** Whether there is a limit at all. */
+    /** Returns whether the relay has set a limit. */
     public boolean isLimited() {
         return limit.limited();
     }
 
-    /** So many bytes have come over the link. */
+    /** Counts bytes received on the link. */
     void came(int bytes) {
         synchronized (this) {
             carried += bytes;
@@ -74,7 +81,7 @@ public final class Ration implements RelayLimit {
         look();
     }
 
-    /** So many were given to it. */
+    /** Counts bytes written to the link. */
     void left(int bytes) {
         synchronized (this) {
             carried += bytes;
@@ -83,18 +90,18 @@ public final class Ration implements RelayLimit {
         look();
     }
 
-    /** The link is gone. On the loop. */
+    /** Called on the link's event loop when the link has closed. */
     void end() {
         warning.at(Env.NEVER);
         if (isLimited()) {
-            nearlyReached.fail(new PeerException(PeerException.Code.CLOSED, "the connection is over"));
+            nearlyReached.fail(new PeerException(PeerException.Code.CLOSED, "the connection is closed"));
         }
     }
 
     /**
-     * An application wants to write so much.
+     * Reserves quota for an application's write of this many bytes.
      *
-     * @throws PeerException with {@code LIMITED} where it would not arrive
+     * @throws PeerException with {@code LIMITED} if the write would exceed the quota
      */
     public void take(int bytes) {
         if (bytes == 0 || !isLimited()) {
@@ -107,10 +114,11 @@ public final class Ration implements RelayLimit {
             if (late || cost > room) {
                 throw new PeerException(
                         PeerException.Code.LIMITED,
-                        text() + (late ? ", and the time is over" : ", and has room for " + room + " more")
+                        text() + (late ? ", and that time has expired" : ", and has room for " + room + " more")
                                 + ": none of these "
                                 + bytes
-                                + " bytes were taken; open another stream when there is a direct connection, or use a relay"
+                                + " bytes were written; open another stream when there is a direct connection,"
+                                + " or use a relay"
                                 + " without limits, such as 'starling seed --relay'");
             }
             promised += cost;
@@ -133,7 +141,7 @@ public final class Ration implements RelayLimit {
         nearlyReached.complete(text() + ", of which three quarters are used up");
     }
 
-    /** The limit, for people. */
+    /** Returns a human-readable description of the limits. */
     public String text() {
         CircuitLimit now = limit;
         String time = now.seconds() == 0 ? "" : now.seconds() + " s";

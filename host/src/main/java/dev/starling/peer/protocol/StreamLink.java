@@ -10,13 +10,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A link over a stream of another connection, as a relay's transport needs it: the result of a {@link StreamUse} whose machine passes
- * bytes on once it is ready. It lives on the loop of the connection that carries it.
+ * A {@link Link} that is tunnelled through a stream of another connection, as circuit relay requires. Use it as the
+ * result of a {@link StreamUse} whose machine passes bytes through once it is ready. The link and all its callbacks run
+ * on the event loop of the connection that carries it.
  *
- * @param <R> what the machine is ready with
+ * @param <R> the result of the machine's handshake
  */
 public final class StreamLink<R> implements Link, StreamUse.Result<R> {
-    /** More than a connection lets wait in its link. */
+    /** This exceeds the amount that a connection buffers in its link. */
     private static final int WAITING_BYTES_MAX = 2 << 20;
 
     private final LinkLoop loop;
@@ -29,14 +30,21 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
     private @Nullable Ration ration;
     private int sentBytes;
 
-    /** Told when the stream ends before there is a link. */
+    /**
+     * The callback for a stream that ends before the link is established. It runs on the carrying connection's event
+     * loop.
+     */
     @FunctionalInterface
     public interface Failure {
-        /** As of {@link StreamUse.Result#ended}. */
+        /** Called with the code and reason of {@link StreamUse.Result#ended}. */
         void failed(String code, String reason);
     }
 
-    /** @param loop of the connection that carries it */
+    /**
+     * Creates a link that is passed to {@code acceptor} when the stream's machine is ready.
+     *
+     * @param loop the event loop of the carrying connection, on which {@code acceptor} and {@code failure} are called
+     */
     public StreamLink(LinkLoop loop, Multiaddr local, Multiaddr remote, LinkAcceptor acceptor, Failure failure) {
         this.loop = loop;
         this.local = local;
@@ -45,13 +53,15 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
         this.failure = failure;
     }
 
-    /** What passes is counted against this; before the stream is opened. */
+    /**
+     * Counts this link's traffic against a circuit quota, and returns this link. Call this before the stream is opened.
+     */
     public StreamLink<R> rationed(Ration given) {
         ration = given;
         return this;
     }
 
-    /** What it is counted against; null for nothing. */
+    /** Returns the circuit quota, or null if the link has no quota. */
     public @Nullable Ration ration() {
         return ration;
     }
@@ -68,12 +78,12 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
         return WAITING_BYTES_MAX;
     }
 
-    /** Whoever uses the link begins in a moment, outside of the machine. */
+    /** Passes the link to its acceptor in a separate task, outside the machine's call stack. */
     @Override
     public void ready(R value) {
         reading(false);
         loop.execute(() -> {
-            // What came meanwhile follows afterwards, unless its user wants to wait.
+            // Data that has arrived in the meantime is delivered afterwards, unless the acceptor suspends reading.
             reading(true);
             try {
                 handler = acceptor.accepted(this);
@@ -94,7 +104,7 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
         }
     }
 
-    /** Never inside {@link #write}. */
+    /** Notifies the handler in a separate task, so that this never happens inside {@link #write}. */
     @Override
     public void sent(int bytes) {
         if (sentBytes == 0) {

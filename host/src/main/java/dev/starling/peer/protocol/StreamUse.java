@@ -6,49 +6,56 @@ import dev.starling.core.Machine;
 import java.nio.ByteBuffer;
 
 /**
- * A machine for one stream, and who is told what comes of it. On the connection's loop.
+ * The state machine for one stream, together with the callbacks that receive its results. Both run on the connection's
+ * event loop and must not block.
  *
- * @param <R> what the machine is ready with
+ * @param <R> the value of the machine's {@code Ready} output
  */
 public record StreamUse<R>(Machine<LayerInput, LayerOutput<R>> machine, Result<R> result) {
-    /** The code with which {@link Result#ended} tells that both sides have finished. */
+    /** The code that {@link Result#ended} receives when both sides have finished normally. */
     public static final String DONE = "ended";
 
     private static final int WAITING_BYTES_MAX = 64 << 10;
 
-    /** One that nobody waits for. */
+    /** Returns a use of the machine that ignores its results. */
     public static <R> StreamUse<R> of(Machine<LayerInput, LayerOutput<R>> machine) {
         return new StreamUse<>(machine, (code, reason) -> {});
     }
 
-    /** Takes what a machine comes to. */
+    /**
+     * The callbacks for the outputs of a stream's machine. All of them run on the connection's event loop and must not
+     * block.
+     */
     @FunctionalInterface
     public interface Result<R> {
-        /** The stream is open; by this one more can be said on it, also on one that the other side has opened. */
+        /** Called when the stream is open, whichever side opened it, with the handle for writing to it. */
         default void opened(OpenedStream stream) {}
 
-        /** {@code LayerOutput.Ready}: the answer is there, or bytes may pass. */
+        /** Called for {@code LayerOutput.Ready}, when the response has arrived or data may flow. */
         default void ready(R value) {}
 
-        /** {@code LayerOutput.Up}: bytes for whoever uses the protocol; lent. */
+        /** Called for {@code LayerOutput.Up} with received data. The buffer is valid only during this call. */
         default void received(ByteBuffer data) {}
 
-        /** So many bytes of {@link OpenedStream#write} have been taken for the other side. */
+        /** Called when this many bytes from {@link OpenedStream#write} have been passed to the multiplexer. */
         default void sent(int bytes) {}
 
-        /** How much may wait for a side that does not read, in bytes; beyond it the stream is reset. */
+        /**
+         * Returns the maximum number of bytes to buffer for a peer that does not read. Beyond that, the stream is
+         * reset. The default is 64 KiB.
+         */
         default int waitingBytesMax() {
             return WAITING_BYTES_MAX;
         }
 
-        /** The other side writes nothing more. */
+        /** Called when the remote peer has finished writing. */
         default void finished() {}
 
         /**
-         * The stream is over; comes once, also where it never came to be.
+         * Called once when the stream has ended, or if it could not be opened.
          *
-         * @param code for counters; {@link #DONE} where both sides have finished
-         * @param reason for people
+         * @param code an identifier for counters, which is {@link #DONE} if both sides finished normally
+         * @param reason a human-readable description
          */
         void ended(String code, String reason);
     }

@@ -24,17 +24,20 @@ public final class TextStreams {
 
     private TextStreams() {}
 
-    /** The URL of the server that a peer runs under this protocol id. */
+    /** Returns the URL of the server that a peer runs under this protocol id. */
     public static URI url(PeerId peer, String protocol) {
         return URI.create(SCHEME + "://" + peer + protocol);
     }
 
-    /** Whether the URL has the scheme of {@link #url}. */
+    /** Returns whether the URL has the scheme of {@link #url}. */
     public static boolean isUrl(URI server) {
         return SCHEME.equals(server.getScheme());
     }
 
-    /** Lets other peers use a server under this protocol id until the subscription is closed. */
+    /**
+     * Lets other peers use a server under this protocol id until the subscription is closed. The server is called on
+     * the event loop of each client's connection.
+     */
     public static Subscription serve(ProtocolHost host, String protocol, TextServer server) {
         StreamService service = connection -> new StreamUse<>(new TextFrames(), new Served(connection.loop(), server));
         return host.add(new HostProtocol() {
@@ -46,9 +49,10 @@ public final class TextStreams {
     }
 
     /**
-     * Connects to the server at a {@link #url}.
+     * Connects to the server at a {@link #url}. The handler runs on the connection's event loop, or on the host's event
+     * loop if the dial fails.
      *
-     * @throws PeerException with BAD_ADDRESS if the URL contains no peer id
+     * @throws PeerException with {@code BAD_ADDRESS} if the URL contains no peer id
      */
     public static TextLink converse(ProtocolHost host, URI server, TextLink.Handler handler) {
         PeerId peer;
@@ -146,7 +150,7 @@ public final class TextStreams {
     private static final class Client extends End implements TextLink, ProtocolHost.Answer {
         private final String protocol;
         private final TextLink.Handler handler;
-        /** The home loop until there is a connection, and then the connection's loop. */
+        /** The host's event loop until there is a connection, and then the connection's event loop. */
         private volatile LinkLoop loop;
 
         private volatile boolean closed;

@@ -6,12 +6,18 @@ import dev.starling.peer.link.LinkLoop;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What passes on one connection, for whoever minds that its way may be gone. On the connection's loop, unless it says otherwise. */
+/**
+ * The activity monitor of one connection, used to detect a failed network path. Its methods must be called on the
+ * connection's event loop unless they state otherwise, and its callbacks run there.
+ */
 public final class Traffic {
     private static final long PAUSE_NS = 1_000_000_000L;
 
     private static final long PATIENCE_MIN_NS = 250_000_000L;
-    /** A connection that has just been made is alive: while no application waits on it, the first question only measures. */
+    /**
+     * The timeout for the first probe of an unused connection. A new connection is alive, so that probe only measures
+     * the round-trip time.
+     */
     private static final long PATIENCE_FIRST_NS = 10_000_000_000L;
 
     private static final int PATIENCE_FACTOR = 3;
@@ -27,21 +33,25 @@ public final class Traffic {
     private volatile boolean used;
     private volatile long answerNs;
 
-    /** Nobody minds yet. */
+    /** Creates a monitor without a watcher. */
     public Traffic(LinkLoop loop) {
         this.loop = loop;
     }
 
     /**
-     * Has somebody told, at most once a second, that much came and then nothing, or that something was written and nothing came after
-     * it. That alone means little: the other side may be busy, or have nothing to say.
+     * Sets a callback for suspicious silence: heavy inbound traffic has stopped, or a write was followed by no inbound
+     * data. It runs on the connection's event loop at most once per second. Silence alone does not prove a failure,
+     * because the remote peer may be busy or idle.
      */
     public void watch(Runnable quiet) {
         told = quiet;
         timer = loop.timer(this::look);
     }
 
-    /** Has somebody told whenever nothing has come for so long, on a connection that is {@link #watch}ed; in place of who was before. */
+    /**
+     * Sets a callback that runs on the connection's event loop whenever nothing has been received for {@code idleNs}
+     * nanoseconds. It replaces any earlier callback, and requires an earlier call of {@link #watch}.
+     */
     public void whenIdle(long idleNs, Runnable idle) {
         neverIdle();
         if (told == null) {
@@ -58,14 +68,14 @@ public final class Traffic {
         idleTimer.at(loop.nowNs() + idleNs);
     }
 
-    /** The end of {@link #whenIdle}. */
+    /** Removes the callback of {@link #whenIdle}. */
     public void neverIdle() {
         if (idleTimer != null) {
             idleTimer.at(Env.NEVER);
         }
     }
 
-    /** Something has come from the other side. */
+    /** Records that data was received. */
     public void heard() {
         signs++;
         unansweredBytes = 0;
@@ -75,7 +85,7 @@ public final class Traffic {
         }
     }
 
-    /** Something was written. */
+    /** Records that data was written. */
     public void wrote(int bytes) {
         unansweredBytes += bytes;
         if (told != null) {
@@ -103,7 +113,7 @@ public final class Traffic {
         arm();
     }
 
-    /** The connection is over. */
+    /** Stops monitoring because the connection has closed. */
     public void end() {
         LinkLoop.Timer present = timer;
         neverIdle();
@@ -114,49 +124,54 @@ public final class Traffic {
         }
     }
 
-    /** A question on it took so long to be answered. From any thread. */
+    /** Records the round-trip time of a probe, in nanoseconds. May be called from any thread. */
     public void answeredAfter(long ns) {
         answerNs = Math.max(1, ns);
     }
 
-    /** Whether one was. From any thread. */
+    /** Returns whether a round-trip time has been recorded. May be called from any thread. */
     public boolean isMeasured() {
         return answerNs > 0;
     }
 
     /**
-     * How long an answer may take before it is missed. From any thread.
+     * Returns the probe timeout in nanoseconds. May be called from any thread.
      *
-     * @param usualNs how long answers take on other connections at present
+     * @param usualNs the current typical round-trip time of other connections
      */
     public long patienceNs(long usualNs) {
         long leastNs = isMeasured() ? PATIENCE_MIN_NS : used ? PAUSE_NS : PATIENCE_FIRST_NS;
         return Math.max(leastNs, PATIENCE_FACTOR * Math.max(answerNs, usualNs));
     }
 
-    /** An application has written to it. From any thread. */
+    /** Records that an application has written to the connection. May be called from any thread. */
     public void used() {
         if (!used) {
             used = true;
         }
     }
 
-    /** How often something has come. */
+    /** Returns the number of times that data was received. */
     public long signs() {
         return signs;
     }
 
-    /** What was written since then: it may still be on its way where that is slow. */
+    /**
+     * Returns the number of bytes written since data was last received. On a slow path, they may still be in flight.
+     */
     public long unansweredBytes() {
         return unansweredBytes;
     }
 
-    /** Whether it owes an answer for longer than one takes, so that another connection is better. From any thread. */
+    /**
+     * Returns whether a probe is overdue, so that another connection should be preferred. May be called from any
+     * thread.
+     */
     public boolean isSilent() {
         return silent;
     }
 
-    /** From any thread. */
+    /** Sets the value of {@link #isSilent}. May be called from any thread. */
     public void silent(boolean value) {
         silent = value;
     }

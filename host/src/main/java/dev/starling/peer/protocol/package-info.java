@@ -1,19 +1,25 @@
 /**
- * How a protocol joins a libp2p host, from outside as well as from inside: identify, its push and ping are the first ones that
- * do so.
+ * Defines the extension API for adding protocols and transports to a libp2p host. Starling's own protocols, such as
+ * identify, ping, the DHT and gossipsub, use the same API. For a simple request-response protocol,
+ * {@link dev.starling.peer.Peer#handle} is easier.
  *
  * <pre>
- *   class Dht implements {@link dev.starling.peer.protocol.HostProtocol}
- *       serves()                    what others may open, with the machine that serves each stream
- *       begin(host)                 {@link dev.starling.peer.protocol.ProtocolHost}: streams, dials, timers, book of peers, datagrams
- *       connected, identified …     who comes, says what it is, and goes
+ *   class MyProtocol implements {@link dev.starling.peer.protocol.HostProtocol}
+ *       serves()                    the protocol ids to accept, each with a state machine for its streams
+ *       begin(host)                 {@link dev.starling.peer.protocol.ProtocolHost}: streams, dials, timers, peer store
+ *       connected, identified …     notifications about peers
  *
- *   peer opened with it:   world.peer(options -> options.protocol(new Dht()))
- *   or composed on it:     ProtocolHost.of(peer).add(new Dht())
+ *   add it at startup:   world.peer(options -> options.protocol(new MyProtocol()))
+ *   or later:            ProtocolHost.of(peer).add(new MyProtocol())
  * </pre>
  *
- * A protocol lives on the host's home loop, where no lock is needed and nothing may block; a machine that serves a stream lives
- * on the loop of its connection.
+ * <p><b>Threading.</b> A protocol's callbacks run on the host's event loop,
+ * {@link dev.starling.peer.protocol.ProtocolHost#home()}, unless they state otherwise. A stream's state machine and its
+ * callbacks run on the connection's event loop, {@link dev.starling.peer.protocol.HostConnection#loop()}, which may be
+ * a different thread. State that is confined to one loop needs no locks; pass work between loops with
+ * {@link dev.starling.peer.link.LinkLoop#execute}. No code on an event loop may block. Use
+ * {@link dev.starling.peer.protocol.ProtocolHost#apart} or {@link dev.starling.peer.protocol.ProtocolHost#inbox} for
+ * blocking work.
  */
 @NullMarked
 package dev.starling.peer.protocol;

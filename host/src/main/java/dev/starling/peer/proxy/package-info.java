@@ -1,4 +1,6 @@
-/** The path from a protocol to the user's proxy, which only the real world has. This package is not public API. */
+/**
+ * Lets protocols dial through the user's proxy, which exists only in the real world. This package is not public API.
+ */
 @NullMarked
 package dev.starling.peer.proxy;
 

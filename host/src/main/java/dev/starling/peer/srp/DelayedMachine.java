@@ -9,9 +9,9 @@ import dev.starling.peer.PathDelay;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/** A machine that gets its datagrams later than they came. */
+/** A machine decorator that delays inbound datagrams to simulate path latency. */
 final class DelayedMachine<C, E> implements Machine<DatagramInput<C>, DatagramOutput<E>>, Triage {
-    /** What a path can hold; more is lost. */
+    /** The maximum number of delayed datagrams. Further ones are dropped. */
     private static final int HELD_MAX = 16_384;
 
     private record Held<C>(long atNs, long number, DatagramInput.Received<C> datagram) {}

@@ -9,10 +9,13 @@ import dev.starling.srp.SrpCommand;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** The machine in a world of the first release, which runs it itself ({@link dev.starling.peer.host.PeerHost#machine()}). */
+/**
+ * Adapts a driver of the first release, which runs the machine itself
+ * ({@link dev.starling.peer.host.PeerHost#machine()}).
+ */
 @SuppressWarnings("deprecation")
 record DriverRun(PeerDriver driver) implements DatagramRun<SrpCommand> {
-    /** Null in a world that runs machines by {@link WorldDriver#datagrams()}. */
+    /** Returns the adapter, or null if the world runs machines through {@link WorldDriver#datagrams()}. */
     static @Nullable DriverRun of(WorldDriver driver) {
         return driver instanceof PeerDriver released ? new DriverRun(released) : null;
     }

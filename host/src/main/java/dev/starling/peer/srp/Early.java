@@ -12,21 +12,22 @@ import java.util.Map;
 import java.util.SequencedMap;
 
 /**
- * Messages of one group that no handler has had, for subscriptions that come a little late. Joining delivers what is cached at once, while the
- * application's thread is still on its way to subscribe; and who misses a rotation stays behind for good. Any thread.
+ * Buffers the messages of one group that no handler has received, for subscriptions that are created slightly late.
+ * Joining delivers cached messages immediately, before the application has had time to subscribe. Key rotations are
+ * buffered too, because a member that misses one is excluded permanently. This class is thread-safe.
  */
 final class Early {
     private static final Duration JOINING = Duration.ofSeconds(1);
     private static final int ROTATIONS_MAX = 16;
 
     private final Pending<Boolean> closed;
-    /** Bounded by the cache and the rate at which packets are taken in. */
+    /** The messages of the first second. The cache size and the inbound rate limit bound their number. */
     private final Map<Bytes, Message> first = new LinkedHashMap<>(0);
 
     private final SequencedMap<Bytes, Message> rotations = new LinkedHashMap<>(0);
     private boolean joining = true;
 
-    /** The group is joined now. */
+    /** Starts buffering, at the moment when the group is joined. */
     Early(WorldDriver driver, String name) {
         closed = new Pending<>(driver.waitPoint());
         driver.spawn(name, () -> {
@@ -46,7 +47,7 @@ final class Early {
         }
     }
 
-    /** One that has keys for this peer; it waits however long. */
+    /** Buffers a key rotation that is addressed to this peer, without a time limit. */
     synchronized void rotated(Message rotation) {
         rotations.put(rotation.packetId(), rotation);
         if (rotations.size() > ROTATIONS_MAX) {
@@ -54,7 +55,7 @@ final class Early {
         }
     }
 
-    /** A handler is about to get it. */
+    /** Removes a message that a handler is about to receive. */
     synchronized void taken(Message message) {
         first.remove(message.packetId());
         rotations.remove(message.packetId());

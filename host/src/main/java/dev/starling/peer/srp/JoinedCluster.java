@@ -28,7 +28,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** One group that a peer has joined. */
+/** The implementation of {@link Cluster} for one group that a peer has joined. */
 final class JoinedCluster implements Cluster {
     private static final int ID_BYTES = 32;
     private static final int FETCHES_MAX = 4096;
@@ -43,11 +43,14 @@ final class JoinedCluster implements Cluster {
     private final List<Mailbox<Question>> questions = new CopyOnWriteArrayList<>();
     private final List<Mailbox<Answer>> answers = new CopyOnWriteArrayList<>();
     private final List<Ordered> ordered = new CopyOnWriteArrayList<>();
-    /** Held so that a new subscription gets each unread message once: as one that waits, or as one that comes. */
+    /**
+     * Ensures that a new subscription receives each unread message exactly once, either from the backlog or as it
+     * arrives.
+     */
     private final Object delivering = new Object();
 
     private final Early early;
-    /** Guards itself. */
+    /** Guarded by its own monitor. */
     private final SequencedMap<Bytes, Pending<Message>> fetches = new LinkedHashMap<>();
 
     JoinedCluster(SrpHost peer, ClusterKeys keys) {
@@ -120,7 +123,7 @@ final class JoinedCluster implements Cluster {
         });
     }
 
-    /** What a new subscription begins with. */
+    /** Returns the backlog of unread messages for a new subscription. */
     private List<Message> before(Predicate<Message> wanted) {
         List<Message> left = peer.unread()
                 .waiting(message -> message.clusterId().equals(keys.clusterId())
@@ -137,7 +140,8 @@ final class JoinedCluster implements Cluster {
     @Override
     public Subscription subscribeInOrder(Duration patience, Consumer<Message> handler) {
         if (patience.compareTo(PATIENCE_MIN) < 0) {
-            throw new IllegalArgumentException("the patience is at least 10 ms, not " + patience.toMillis() + " ms");
+            throw new IllegalArgumentException(
+                    "the timeout must be at least 10 ms, not " + patience.toMillis() + " ms");
         }
         Consumer<Message> reading = reading(handler);
         Ordered subscription = new Ordered(
@@ -175,7 +179,7 @@ final class JoinedCluster implements Cluster {
         if (givenUp != null) {
             givenUp.fail(new PeerException(
                     PeerException.Code.BUSY,
-                    "the message has not come, and " + FETCHES_MAX + " others were asked for since"));
+                    "the fetch was abandoned because " + FETCHES_MAX + " later fetches are pending"));
         }
         peer.command(new SrpCommand.Fetch(packetId));
         peer.withMachine(machine -> machine.read(packetId)
@@ -201,7 +205,7 @@ final class JoinedCluster implements Cluster {
         requireStrict(next);
         if (next.sharedKey().equals(keys.sharedKey())) {
             throw new IllegalArgumentException(
-                    "the next keys are those of this group, which shuts nobody out; take another secret");
+                    "the next keys equal the current keys, so no member would be excluded; use another secret");
         }
         return publish(PublishOptions.DEFAULT.event(Rotation.EVENT).ttl(ROTATION_LIVES), Rotation.write(next, members));
     }
@@ -217,8 +221,8 @@ final class JoinedCluster implements Cluster {
 
     private static void requireStrict(ClusterKeys keys) {
         if (!keys.isStrict()) {
-            throw new IllegalArgumentException("only in a strict group it is sure who tells new keys, and " + keys
-                    + " is none; use keys.strict()");
+            throw new IllegalArgumentException(
+                    "key rotation requires a strict group, but " + keys + " is not strict; use keys.strict()");
         }
     }
 
@@ -254,8 +258,8 @@ final class JoinedCluster implements Cluster {
         if (question.length() > SrpPacket.MESSAGE_MAX) {
             throw new PeerException(
                     PeerException.Code.TOO_LARGE,
-                    "a question of " + question.length() + " bytes exceeds the limit of " + SrpPacket.MESSAGE_MAX
-                            + " bytes; ask for less");
+                    "a query of " + question.length() + " bytes exceeds the limit of " + SrpPacket.MESSAGE_MAX
+                            + " bytes; shorten it");
         }
         long token = peer.nextToken();
         Mailbox<Answer> mailbox = new Mailbox<>(peer.driver(), name("answers"), handler, closed -> {
@@ -311,7 +315,10 @@ final class JoinedCluster implements Cluster {
         fetched(message);
     }
 
-    /** An own message is not delivered, but others follow it. */
+    /**
+     * Marks this peer's own message as delivered in causal order. Subscriptions do not receive it, but other messages
+     * may follow it.
+     */
     void published(Bytes packetId) {
         ordered.forEach(subscription -> subscription.published(packetId));
     }
@@ -327,7 +334,7 @@ final class JoinedCluster implements Cluster {
     }
 
     void asked(SrpEvent.Asked event) {
-        // A question without cluster or group, as the reference asks it, is for everybody.
+        // A query without a cluster or subcluster id, as the reference implementation sends it, addresses all groups.
         if (isFor(event.clusterId(), keys.clusterId()) && isFor(event.subclusterId(), keys.subclusterId())) {
             Question question = new Question(event.queryId(), event.json());
             questions.forEach(mailbox -> mailbox.put(question));

@@ -6,9 +6,9 @@ import dev.starling.srp.SrpMachine;
 import dev.starling.srp.SrpPacket;
 import org.jspecify.annotations.Nullable;
 
-/** Writes to the peer's store what its machine tells. On the machine's loop. */
+/** Writes the state changes that the SRP machine reports to the peer's store. Runs on the machine's event loop. */
 final class KeptState {
-    /** How many connections pass between two times that the list of known peers is kept. */
+    /** The period, in new connections, at which the list of known peers is persisted. */
     private static final int PEERS_EVERY = 64;
 
     private final SrpMachine machine;

@@ -17,11 +17,14 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** A subscription in causal order whose patience ends. One handler does everything with the order; another only tells it that time passes. */
+/**
+ * A subscription that delivers messages in causal order with a timeout. One thread does all ordering and delivery, and
+ * a second thread only sends it clock ticks.
+ */
 final class Ordered implements Subscription {
     private static final int WAITING_MAX = 4096;
     private static final int REMEMBERED_MAX = 65_536;
-    /** Time is told in these parts of the patience: a message waits for one of them longer at most. */
+    /** The number of ticks per timeout. A message waits at most one tick longer than the timeout. */
     private static final int BEATS = 8;
 
     private static final Duration LONG = Duration.ofDays(3650);
@@ -36,9 +39,9 @@ final class Ordered implements Subscription {
     private final Mailbox<Task> tasks;
     private final WaitPoint changed;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
-    /** The sizes of the messages that wait. Looked up, never iterated. */
+    /** The sizes of the buffered messages. The map is never iterated, so its order does not matter. */
     private final Map<Bytes, Integer> sizes = new HashMap<>();
-    /** Counted by the clock, so that a slow handler's queue does not fill with beats. */
+    /** The clock thread counts the ticks, so that they do not fill the queue of a slow handler. */
     private final AtomicLong beats = new AtomicLong();
 
     private final AtomicLong droppedAtBeat = new AtomicLong(-1);
@@ -67,7 +70,7 @@ final class Ordered implements Subscription {
         while (changed.await(() -> someWait || closed, LONG) && !changed.await(() -> closed, part)) {
             long beat = beats.incrementAndGet();
             long dropped = tasks.dropped();
-            // One waits in the queue at most, unless a full queue may have dropped it.
+            // Queue at most one tick, unless a full queue may have dropped the previous one.
             if (droppedAtBeat.getAndSet(dropped) != dropped) {
                 tasks.put(new Task(0, () -> release(beat)));
             }
@@ -89,7 +92,7 @@ final class Ordered implements Subscription {
         tasks.put(new Task(message.payload().length(), () -> take(message)));
     }
 
-    /** One that an earlier life has left: it is in memory anyway. */
+    /** Queues an unread message from the backlog. It is never dropped, because it is already in memory. */
     void keep(Message message) {
         tasks.keep(new Task(0, () -> take(message)));
     }
@@ -110,12 +113,12 @@ final class Ordered implements Subscription {
         }
     }
 
-    /** These messages will not come, and nothing waits for them; once. */
+    /** Marks earlier messages as delivered, so that no message waits for them. Called once. */
     void past(List<Bytes> packetIds) {
         tasks.keep(new Task(0, () -> packetIds.forEach(order::assume)));
     }
 
-    /** The same for an own message. */
+    /** Marks this peer's own message as delivered. */
     void published(Bytes packetId) {
         tasks.put(new Task(0, () -> order.assume(packetId)));
     }

@@ -10,9 +10,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of packets, a span for each peer that takes one. Nothing is added to the packets: the trace's id is the first half
- * of the packet's id, and a peer's span is named by both the packet's id and its own, which the next peer knows as the
- * sender's. So the tree grows by itself, through peers that record nothing as well.
+ * Traces the propagation of packets, with one span for each peer that stores a packet. Nothing is added to the packets.
+ * The trace id is the first half of the packet id. A peer's span id is derived from the packet id and its own id, which
+ * the next peer knows as the sender. The span tree therefore forms without coordination, even through peers that do not
+ * trace.
  */
 final class PacketSpans {
     private final Tracing tracing;
@@ -25,7 +26,10 @@ final class PacketSpans {
         this.self = self;
     }
 
-    /** @param from the id of the peer it came from, null for an own packet or where it is not known */
+    /**
+     * @param from the id of the peer that forwarded the packet, or null if it is this peer's own or the sender is
+     *     unknown
+     */
     void stored(SrpPacket packet, @Nullable Bytes from) {
         TraceContext trace = TraceContext.ofTrace(packet.packetId(), 0, true);
         if (!tracing.samples(trace)) {

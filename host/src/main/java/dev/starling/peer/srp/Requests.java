@@ -16,14 +16,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Commands under way, by token. Bounded: the oldest publication is forgotten beyond the limit. */
+/** Tracks the SRP commands in flight by token. Beyond its limit, it forgets the oldest publication. */
 final class Requests {
-    /** As many as can wait to be sent. */
+    /** The number of publications that can be waiting to be sent. */
     private static final int PUBLICATIONS_MAX = 8192;
-    /** More than the send queue and the commands on their way to it hold. */
+    /** This exceeds the combined capacity of the send queue and the command queue. */
     private static final int STREAMS_MAX = 65_536;
 
-    /** A publication as its publisher sees it. */
+    /** The implementation of {@link Publication}. */
     static final class Publishing implements Publication {
         private final SrpHost peer;
         private final long token;
@@ -123,7 +123,7 @@ final class Requests {
         streams.remove(token);
     }
 
-    /** Its last packet has left. */
+    /** Called when the last packet of a unicast message has been sent. */
     void streamed(long token) {
         Pending<Boolean> sent;
         synchronized (this) {
@@ -148,7 +148,7 @@ final class Requests {
         } else {
             publishing.stored.fail(new PeerException(
                     PeerException.Code.STORAGE,
-                    "the message is published but could not be made durable; see the state folder's warning"));
+                    "the message is published but could not be made durable; see the warning about the state folder"));
         }
     }
 

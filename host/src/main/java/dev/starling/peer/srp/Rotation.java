@@ -10,32 +10,38 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Optional;
 
-/** The message by which a strict group goes on with other keys (docs/protocol/srp.md §19): the next keys, sealed for each member who stays. */
+/**
+ * The codec for the key rotation message of a strict group (docs/protocol/srp.md §19). The message contains the next
+ * keys, encrypted separately for each remaining member.
+ */
 final class Rotation {
     static final String EVENT = "starling/rotation";
 
     private static final int MEMBERS_MAX = 10_000;
     private static final int KEY_BYTES = 32;
-    /** The beginning of a member's key, by which it finds its box without trying all. */
+    /** The length of the public key prefix by which a member finds its box without trying all of them. */
     private static final int HINT_BYTES = 8;
 
     private static final int ENTRY_BYTES = HINT_BYTES + SealedBox.OVERHEAD + KEY_BYTES;
 
-    /** A member could name the reader in every entry, and each takes an agreement. */
+    /**
+     * Limits the decryption attempts, because a malicious sender could address every entry to the reader and each
+     * attempt costs a key agreement.
+     */
     private static final int TRIES_MAX = 4;
 
     private Rotation() {}
 
     static byte[] write(ClusterKeys next, Collection<Bytes> members) {
         if (members.size() > MEMBERS_MAX) {
-            throw new IllegalArgumentException("keys are told to " + MEMBERS_MAX + " members at once, not "
-                    + members.size() + "; tell them in parts");
+            throw new IllegalArgumentException("a rotation can address at most " + MEMBERS_MAX + " members, not "
+                    + members.size() + "; rotate in batches");
         }
         ByteBuffer out = ByteBuffer.allocate(KEY_BYTES + members.size() * ENTRY_BYTES)
                 .put(next.clusterId().shared());
         for (Bytes member : members) {
             byte[] boxKey = boxKey(member);
-            // Known to nobody who does not know what the box holds.
+            // The ephemeral key can be derived only from the secret that the box contains.
             byte[] ephemeral = Hashes.hmacSha256(next.sharedKey().shared(), member.shared());
             out.put(member.shared(), 0, HINT_BYTES)
                     .put(SealedBox.seal(next.sharedKey().shared(), boxKey, ephemeral));
@@ -43,17 +49,21 @@ final class Rotation {
         return out.array();
     }
 
-    /** @throws IllegalArgumentException for what cannot be a member's key */
+    /**
+     * Converts a member's Ed25519 key to X25519.
+     *
+     * @throws IllegalArgumentException if it is not a valid key
+     */
     static byte[] boxKey(Bytes member) {
         byte[] boxKey = member.length() == KEY_BYTES ? X25519.fromEd25519Public(member.shared()) : null;
         if (boxKey == null) {
             throw new IllegalArgumentException(
-                    member + " is no Ed25519 key; take Message.signer() or Identity.publicKey()");
+                    member + " is not an Ed25519 public key; use Message.signer() or Identity.publicKey()");
         }
         return boxKey;
     }
 
-    /** Empty for who is left out. */
+    /** Decrypts the next keys, or returns empty if the reader is excluded. */
     static Optional<ClusterKeys> read(Bytes message, Identity reader) {
         Bytes hint = reader.publicKey().slice(0, HINT_BYTES);
         byte[] secret = X25519.fromEd25519Seed(reader.seed().shared());

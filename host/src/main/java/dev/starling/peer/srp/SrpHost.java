@@ -50,10 +50,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The Stream Relay Protocol of one peer. Any thread, except where a loop is named. */
+/** Runs the Stream Relay Protocol for one peer. Methods may be called from any thread unless they state otherwise. */
 public final class SrpHost {
     private static final Duration STATUS_WAIT = Duration.ofSeconds(5);
-    /** The largest datagram of the protocol, and some. */
+    /** The maximum datagram size of the protocol, with some headroom. */
     private static final int DATAGRAM_BYTES_MAX = 2048;
 
     private final Identity identity;
@@ -66,24 +66,24 @@ public final class SrpHost {
     private final Unread unread = new Unread();
     private final @Nullable PacketSpans spans;
     private final Pending<Reachability> ready;
-    /** As it was last found out. */
+    /** The result of the latest NAT detection. */
     private volatile @Nullable Reachability reachability;
 
     private final WaitPoint linksChanged;
     private final AtomicLong tokens = new AtomicLong();
-    /** By cluster and subcluster id: the same secret under two names makes two groups. */
+    /** The joined groups by cluster and subcluster id, because the same secret with two names makes two groups. */
     private final Map<Bytes, JoinedCluster> clusters = new LinkedHashMap<>();
 
     private final List<Mailbox<Message>> packetHandlers = new CopyOnWriteArrayList<>();
     private final Requests requests = new Requests();
-    /** Null until it is open. */
+    /** Null until the host is opened. */
     private volatile @Nullable DatagramRun<SrpCommand> running;
 
     private @Nullable List<LocalNetwork> networks;
     private volatile int links;
     private volatile @Nullable String closedBecause;
 
-    /** Nothing runs yet. */
+    /** Creates the host without starting it. */
     public SrpHost(Identity identity, String label, PeerOptions options, WorldDriver driver) {
         this.identity = identity;
         this.label = label;
@@ -104,9 +104,9 @@ public final class SrpHost {
     }
 
     /**
-     * Binds the sockets and begins.
+     * Binds the sockets and starts the machine.
      *
-     * @throws PeerException when an address cannot be bound
+     * @throws PeerException if an address cannot be bound
      */
     public void open() {
         Endpoint listen = options.listenEndpoint();
@@ -124,7 +124,10 @@ public final class SrpHost {
         driver.datagrams().networks(this::look);
     }
 
-    /** Which networks this machine is in, every now and then; on a thread of the world, until the peer is closed. */
+    /**
+     * Notifies the machine if the local networks have changed. A thread of the world calls this periodically until the
+     * peer is closed.
+     */
     private void look(List<LocalNetwork> now) {
         List<LocalNetwork> before = networks;
         networks = now;
@@ -141,7 +144,7 @@ public final class SrpHost {
         return open;
     }
 
-    /** The machine to drive. */
+    /** Returns the machine to drive, including the tap and the delay if they are configured. */
     public Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>> machine() {
         DatagramTap tap = options.tap();
         PathDelay delay = options.pathDelay();
@@ -150,7 +153,7 @@ public final class SrpHost {
         return delay == null ? seen : new DelayedMachine<>(seen, delay);
     }
 
-    /** Queues the first commands: the state that was kept, and peers to begin with. May read a disk. */
+    /** Queues the initial commands, which restore the stored state and add the bootstrap peers. May read from disk. */
     public void start() {
         if (store != null) {
             SrpState state = store.load();
@@ -195,17 +198,17 @@ public final class SrpHost {
         return requests;
     }
 
-    /** Runs a task between two inputs of the machine. */
+    /** Runs a task on the machine's event loop between two inputs. */
     void onLoop(Runnable task) {
         run().onLoop(task);
     }
 
-    /** The same for one that looks at the machine. */
+    /** Runs a task that accesses the machine on the machine's event loop. */
     void withMachine(Consumer<SrpMachine> task) {
         onLoop(() -> task.accept(machine));
     }
 
-    /** Sends a command or says why it cannot be. */
+    /** Queues a command, or throws if the peer is closed or the queue is full. */
     void command(SrpCommand command) {
         String reason = closedBecause;
         if (reason != null) {
@@ -217,7 +220,7 @@ public final class SrpHost {
         }
     }
 
-    /** The main socket, as a router may let strangers in to it. */
+    /** Returns the main socket as a target for port mapping. */
     public DatagramDoor door() {
         return new DatagramDoor() {
             @Override
@@ -232,7 +235,7 @@ public final class SrpHost {
         };
     }
 
-    /** Where the main socket is bound. */
+    /** Returns the address to which the main socket is bound. */
     public Endpoint localEndpoint() {
         return run().local(SrpMachine.MAIN);
     }
@@ -241,12 +244,12 @@ public final class SrpHost {
         return ready;
     }
 
-    /** One more peer to begin with. */
+    /** Adds a bootstrap peer. */
     public void introduce(Endpoint endpoint) {
         command(new SrpCommand.AddBootstrap(endpoint));
     }
 
-    /** Joins a group, once. */
+    /** Joins a group, or returns it if it is already joined. */
     public Cluster cluster(ClusterKeys keys) {
         synchronized (clusters) {
             JoinedCluster known = clusters.get(idOf(keys));
@@ -284,7 +287,7 @@ public final class SrpHost {
         return Bytes.concat(keys.clusterId(), keys.subclusterId());
     }
 
-    /** Each message of every group joined. */
+    /** Subscribes to the messages of all joined groups. */
     public Subscription onPacket(Consumer<Message> handler) {
         Mailbox<Message> mailbox =
                 new Mailbox<>(driver, label + " packets", unread.reading(handler), packetHandlers::remove);
@@ -292,7 +295,7 @@ public final class SrpHost {
         return mailbox;
     }
 
-    /** To the group joined under an id. */
+    /** Publishes to the joined group that has the request's cluster id. */
     public Publication publish(Publish request) {
         for (JoinedCluster cluster : joined()) {
             if (cluster.keys().clusterId().equals(request.clusterId())) {
@@ -304,14 +307,14 @@ public final class SrpHost {
                 "no group of cluster " + request.clusterId() + " was joined; call cluster(keys) first");
     }
 
-    /** Looks at the machine on its loop. */
+    /** Reads the machine's state on its event loop and blocks for the result. Returns empty after a timeout. */
     <T> Optional<T> look(Function<SrpMachine, T> question) {
         Pending<T> answer = new Pending<>(driver.waitPoint());
         run().onLoop(() -> answer.complete(question.apply(machine)));
         return answer.await(STATUS_WAIT);
     }
 
-    /** Counters, links and queues, as they were a moment ago. */
+    /** Returns a snapshot of the counters, links and cache. */
     public PeerStatus status() {
         return look(this::statusOf).orElseThrow(this::unanswered);
     }
@@ -352,17 +355,17 @@ public final class SrpHost {
         return type == null ? "unknown" : type.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** The link to one peer. */
+    /** Returns the link to one peer, if there is one. */
     public Optional<PeerStatus.Link> link(Bytes peerId) {
         return look(srp -> srp.link(peerId)).orElseThrow(this::unanswered).map(SrpHost::linkOf);
     }
 
-    /** Waits for so many links. */
+    /** Blocks until there are at least {@code count} links. Returns false if the timeout elapses first. */
     public boolean awaitLinks(int count, Duration timeout) {
         return linksChanged.await(() -> links >= count, timeout);
     }
 
-    /** Takes an event of the machine; on the loop, must not block. */
+    /** Handles an event of the machine. Runs on the machine's event loop and must not block. */
     public void onEvent(SrpEvent event) {
         kept.onEvent(event);
         unread.onEvent(event);
@@ -429,7 +432,10 @@ public final class SrpHost {
         }
     }
 
-    /** Stored means durable where there is a store: what is acknowledged survives the process. */
+    /**
+     * Acknowledges a publication. With a store, this waits until it is durable, so an acknowledged message survives a
+     * crash.
+     */
     private void published(SrpEvent.Published event) {
         joined().forEach(cluster -> cluster.published(event.packetIds().getFirst()));
         if (store == null) {
@@ -439,7 +445,7 @@ public final class SrpHost {
         }
     }
 
-    /** Says good-bye to the other peers; what is known of them is kept. */
+    /** Notifies the other peers that this one is leaving, and persists the list of known peers. */
     public void stop() {
         if (closedBecause == null && running != null) {
             run().command(new SrpCommand.Stop());
@@ -449,7 +455,7 @@ public final class SrpHost {
         }
     }
 
-    /** The world has ended the peer: whoever waits learns why. */
+    /** Called when the world has shut the peer down. Fails all pending operations with the reason. */
     public void closed(String reason) {
         if (closedBecause != null) {
             return;

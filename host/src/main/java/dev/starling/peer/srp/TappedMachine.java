@@ -7,7 +7,7 @@ import dev.starling.core.Machine;
 import dev.starling.core.Triage;
 import dev.starling.peer.DatagramTap;
 
-/** A machine whose datagrams somebody sees, and may stop, on their way in and out. */
+/** A machine decorator that passes all inbound and outbound datagrams to a {@link DatagramTap}, which may drop them. */
 record TappedMachine<C, E>(Machine<DatagramInput<C>, DatagramOutput<E>> machine, DatagramTap tap)
         implements Machine<DatagramInput<C>, DatagramOutput<E>>, Triage {
     @Override

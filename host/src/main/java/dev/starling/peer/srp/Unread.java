@@ -16,25 +16,26 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which kept messages no handler has had yet, so that a later life delivers them (docs/protocol/srp.md §14). What is written down are those
- * that were read: a crash then makes one come twice, and loses none. Any thread.
+ * Tracks which stored messages a handler has processed, so that the others are delivered after a restart
+ * (docs/protocol/srp.md §14). It persists the ids of processed messages, so a crash can cause a duplicate but never a
+ * loss. This class is thread-safe.
  */
 final class Unread {
     static final String SHELF = "srp-read";
 
-    /** The shelf's whole piece, from the first life on that takes notes. */
+    /** The marker blob, which is present from the first run that has recorded deliveries. */
     private static final Bytes BEGUN = Bytes.utf8("1");
 
-    /** Whether each stored message is read. */
+    /** Whether each stored message has been processed. */
     private final Map<Bytes, Boolean> stored = new HashMap<>(0);
-    /** Left by earlier lives, and not opened yet. */
+    /** The unread messages from earlier runs that have not been decrypted yet. */
     private final Set<Bytes> left = new HashSet<>(0);
-    /** Those of them that are, for subscriptions that are made after that; the oldest first. */
+    /** The unread messages from earlier runs that have been decrypted, oldest first, for later subscriptions. */
     private final Map<Bytes, Message> opened = new LinkedHashMap<>(0);
-    /** Null where nothing is kept. */
+    /** Null if the peer has no store. */
     private @Nullable Shelf shelf;
 
-    /** Returns the ids that earlier lives have left unread, of these packets. */
+    /** Loads the log and returns the ids of those restored packets that earlier runs left unread. */
     synchronized Set<Bytes> open(Shelf kept, List<SrpPacket> restored) {
         shelf = kept;
         restored.stream().filter(packet -> packet.index() <= 0).forEach(packet -> left.add(packet.packetId()));
@@ -61,7 +62,7 @@ final class Unread {
         if (event instanceof SrpEvent.Stored(SrpPacket packet, var from) && packet.index() <= 0) {
             stored.putIfAbsent(packet.packetId(), false);
             if (from == null) {
-                // Own messages are not delivered.
+                // This peer's own messages are not delivered.
                 isRead(packet.packetId());
             }
         } else if (event instanceof SrpEvent.Removed removed) {
@@ -75,7 +76,7 @@ final class Unread {
         }
     }
 
-    /** Whether a message that is being delivered is one that an earlier life has left. */
+    /** Returns whether a message that is being delivered is an unread one from an earlier run. */
     synchronized boolean wasLeft(Message message) {
         boolean earlier = left.remove(message.packetId());
         if (earlier) {
@@ -84,12 +85,12 @@ final class Unread {
         return earlier;
     }
 
-    /** Some of the earlier lives' messages that have been opened and still wait. */
+    /** Returns the decrypted, still unread messages from earlier runs that match the filter. */
     synchronized List<Message> waiting(Predicate<Message> wanted) {
         return opened.values().stream().filter(wanted).toList();
     }
 
-    /** The same handler; a message from which it has returned is read. */
+    /** Wraps a handler so that each message is marked as read when the handler returns. */
     Consumer<Message> reading(Consumer<Message> handler) {
         return message -> {
             handler.accept(message);

@@ -1,5 +1,6 @@
 /**
- * The Stream Relay Protocol on a peer: groups, publications, questions. A peer without it has nothing of this package.
+ * Runs the Stream Relay Protocol on a peer and implements groups, publications and queries. A peer with SRP disabled
+ * uses nothing from this package.
  *
  * <pre>
  *   Peer.cluster ─► JoinedCluster ─► SrpHost ── commands ──► SrpMachine on two UDP sockets of the world

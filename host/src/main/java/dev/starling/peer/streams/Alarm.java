@@ -5,8 +5,8 @@ import dev.starling.peer.link.LinkLoop;
 import java.util.function.LongSupplier;
 
 /**
- * Ticks a machine when its deadline has come. Deadlines move with every input, mostly to later: the timer below is moved
- * only to earlier moments, and looks again when it goes off.
+ * Ticks a machine when its deadline is reached. Deadlines change with every input and usually move later. The
+ * underlying timer is therefore only ever moved earlier, and the deadline is checked again when it fires.
  */
 final class Alarm {
     private final LinkLoop loop;
@@ -23,7 +23,7 @@ final class Alarm {
         timer = loop.timer(this::due);
     }
 
-    /** After each handle. */
+    /** Checks the machine's deadline. Call this after each input. */
     void look() {
         long next = deadlineNs.getAsLong();
         if (next < armedNs && !stopped) {
@@ -40,7 +40,10 @@ final class Alarm {
         look();
     }
 
-    /** For good: a machine that nobody gives anything keeps its last deadline, which would go off without end. */
+    /**
+     * Stops the timer permanently. A machine that gets no more input retains its last deadline, which would otherwise
+     * fire forever.
+     */
     void stop() {
         stopped = true;
         armedNs = Env.NEVER;

@@ -9,11 +9,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the book of peers outlive the process: read when the host begins, written soon after something
- * has changed, and when it closes. On the home loop.
+ * Persists the peer store. It is read when the host starts, and written shortly after a change and when the host
+ * closes. Runs on the host's event loop.
  */
 final class Bookkeeping {
-    /** Who knows few depends on each of them after a crash, and has little to write. */
+    /**
+     * The write delay grows with the store. A small store is cheap to write, and each of its peers matters after a
+     * crash.
+     */
     private static final long DELAY_PER_PEER_NS = 1_000_000_000L;
 
     private static final long DELAY_MAX_NS = 60_000_000_000L;
@@ -33,7 +36,7 @@ final class Bookkeeping {
         timer = home.timer(this::write);
     }
 
-    /** What the last life left. */
+    /** Restores the snapshot of the previous run. */
     void restore(Bytes snapshot) {
         PeerStore from = store;
         if (from == null || snapshot.isEmpty()) {
@@ -46,7 +49,7 @@ final class Bookkeeping {
         }
     }
 
-    /** There is something new to know. */
+    /** Schedules a write because the peer store has changed. */
     void changed() {
         if (!changed && store != null) {
             changed = true;
@@ -54,7 +57,7 @@ final class Bookkeeping {
         }
     }
 
-    /** Hands over what is known, if that has changed. */
+    /** Writes a snapshot if the peer store has changed. */
     void write() {
         PeerStore to = store;
         if (to != null && changed) {
@@ -65,7 +68,7 @@ final class Bookkeeping {
         }
     }
 
-    /** Adds its counters. */
+    /** Adds this object's counters to {@code all}. */
     void counters(Map<String, Long> all) {
         all.put("book.peers", (long) book.size());
         all.put("book.bytes", book.bytes());

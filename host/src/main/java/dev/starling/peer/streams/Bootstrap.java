@@ -17,19 +17,22 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /**
- * The peers to begin with: all of them are dialed at the start, and again whenever there are too few connections, each
- * time after a longer while. On the home loop.
+ * Dials all bootstrap peers at startup, and again with exponential backoff while there are too few connections. Runs on
+ * the host's event loop.
  */
 final class Bootstrap {
     private static final long SECOND = 1_000_000_000L;
     private static final long FIRST_NS = 2 * SECOND;
     private static final long MAX_NS = 300 * SECOND;
-    /** Without any connection nothing else can help. */
+    /** The longest backoff without any connection, when only the bootstrap peers can help. */
     private static final long ALONE_MAX_NS = 30 * SECOND;
 
     private static final long DIAL_NS = 30 * SECOND;
 
-    /** Peers of one round: a list behind a name may be long, and is its owner's. */
+    /**
+     * The maximum number of peers dialed in one round, because a dnsaddr list is controlled by its owner and may be
+     * long.
+     */
     private static final int PEERS_MAX = 32;
 
     private static final int ANSWERED_MAX = 1024;
@@ -44,10 +47,12 @@ final class Bootstrap {
     private final LinkLoop home;
     private final LinkLoop.Timer timer;
     private long backOffNs = FIRST_NS;
-    /** Which peer answered at an address that names none, so that it is not connected to again and again. */
+    /**
+     * The peer that responded at each address without a peer id, so that it is not dialed again while it is connected.
+     */
     private final Map<Multiaddr, PeerId> answered = new HashMap<>();
 
-    /** Addresses at which another peer has answered than they name, with that in words. */
+    /** The addresses at which a peer with a different id responded, each with its warning message. */
     private final Map<Multiaddr, String> wrong = new LinkedHashMap<>();
 
     private final Consumer<? super String> told;
@@ -61,11 +66,11 @@ final class Bootstrap {
     private String lastFailure = "";
 
     /**
-     * What a host lends it.
+     * The services that the host provides.
      *
-     * @param connections how many there are
-     * @param connected whether there is one with a peer
-     * @param dialed told when a round of dials is over
+     * @param connections returns the number of connections
+     * @param connected tests whether a peer is connected
+     * @param dialed called when a round of dials has finished
      */
     record Surroundings(
             LinkLoop home,
@@ -76,8 +81,8 @@ final class Bootstrap {
             Runnable dialed) {}
 
     /**
-     * @param below with fewer connections they are dialed again
-     * @param told that an address names the wrong peer
+     * @param below the number of connections below which the bootstrap peers are dialed again
+     * @param told receives a warning if an address has the wrong peer id
      */
     Bootstrap(List<Multiaddr> addresses, int below, Consumer<? super String> told, Surroundings around) {
         this.told = told;
@@ -92,7 +97,7 @@ final class Bootstrap {
         timer = home.timer(this::due);
     }
 
-    /** The host listens, and may dial. */
+    /** Starts the first round. Called when the host is listening and may dial. */
     void begin() {
         if (!addresses.isEmpty() && !begun) {
             begun = true;
@@ -100,31 +105,32 @@ final class Bootstrap {
         }
     }
 
-    /** Whether the peer is one of them, as far as that is known. */
+    /** Returns whether a peer is known to be a bootstrap peer. */
     boolean names(PeerId peer) {
         return answered.containsValue(peer)
                 || addresses.stream().anyMatch(address -> address.peerId().equals(Optional.of(peer)));
     }
 
-    /** Whether a round of dials is under way. */
+    /** Returns whether a round of dials is in progress. */
     boolean isDialing() {
         return open > 0;
     }
 
-    /** For people, where there is nobody who could be asked for a peer. */
+    /** Returns a human-readable diagnosis if the host has bootstrap addresses but no connection at all. */
     Optional<String> trouble() {
         if (addresses.isEmpty() || connections.getAsInt() > 0) {
             return Optional.empty();
         }
         if (!wrong.isEmpty()) {
-            return Optional.of("none of the peers to begin with is connected: " + String.join("; ", wrong.values()));
+            return Optional.of("no bootstrap peer is connected: " + String.join("; ", wrong.values()));
         }
         String what = lastFailure.isEmpty() ? addresses.getFirst() + ": no answer yet" : lastFailure;
-        return Optional.of("none of the peers to begin with is connected (" + what
-                + "): check that one runs, and that this network lets its port out; some let only 80 and 443 out");
+        return Optional.of("no bootstrap peer is connected (" + what
+                + "): check that one is running and that this network allows outbound connections"
+                + " to its port; some allow only ports 80 and 443");
     }
 
-    /** There are more connections, or fewer. */
+    /** Schedules or cancels the next round after the number of connections has changed. */
     void look() {
         if (!begun || open > 0) {
             return;
@@ -139,9 +145,9 @@ final class Bootstrap {
             timer.at(Env.NEVER);
         } else if (!waiting || lostAll) {
             waiting = true;
-            // However long it had to wait for more peers: this is another matter.
+            // Losing all connections resets the backoff, however long the host has been waiting for more peers.
             backOffNs = lostAll ? FIRST_NS : backOffNs;
-            // Not all at once when something that many were connected with goes down.
+            // Jitter prevents a thundering herd when a node with many connections goes down.
             long jitterNs = (long) (backOffNs * (home.random().nextDouble() - 0.5) / 2);
             timer.at(home.nowNs() + backOffNs + jitterNs);
             backOffNs = Math.min(alone ? ALONE_MAX_NS : MAX_NS, 2 * backOffNs);
@@ -190,7 +196,7 @@ final class Bootstrap {
                 ask(Optional.of(one.getKey()), one.getValue());
             }
         }
-        // Each may be another peer's: the first that answers says nothing of the others.
+        // Addresses without a peer id may belong to different peers, so each is dialed separately.
         for (Multiaddr address : unnamed) {
             PeerId before = answered.get(address);
             if ((before == null || !connected.test(before)) && dialed++ < PEERS_MAX) {
@@ -216,7 +222,7 @@ final class Bootstrap {
         @Override
         public void tried(List<Attempt> attempts) {
             for (Attempt attempt : attempts) {
-                // Others are from the book of peers, and nobody's mistake.
+                // Other attempted addresses come from the peer store and are not configuration errors.
                 to.stream()
                         .filter(address ->
                                 address.withoutPeerId().equals(attempt.address().withoutPeerId()))
@@ -247,8 +253,8 @@ final class Bootstrap {
     }
 
     private void namesAnother(Multiaddr address, String reason) {
-        String sentence = "the peer id in " + address + " is not that of the peer which answers there (" + reason
-                + "); take the address that it prints now. A peer keeps its id only with a key or a state folder";
+        String sentence = "the peer id in " + address + " does not match the peer at that address (" + reason
+                + "); use the address that the peer prints now. A peer keeps its id only with a key or a state folder";
         if (wrong.size() < PEERS_MAX && wrong.putIfAbsent(address, sentence) == null) {
             told.accept(sentence);
         }
@@ -262,13 +268,13 @@ final class Bootstrap {
         }
     }
 
-    /** No more rounds. */
+    /** Stops dialing. */
     void stop() {
         begun = false;
         timer.at(Env.NEVER);
     }
 
-    /** Adds its counters. */
+    /** Adds this object's counters to {@code all}. */
     void counters(Map<String, Long> all) {
         if (!addresses.isEmpty()) {
             all.put("bootstrap.rounds", rounds);

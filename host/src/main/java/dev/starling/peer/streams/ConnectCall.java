@@ -7,6 +7,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peerstore.PeerBook;
 import dev.starling.swarm.SwarmOutput.Unreachable.Attempt;
+import dev.starling.text.Times;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -14,7 +15,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** An application's call for a connection: it waits, and where nobody answers it learns what may be in the way. */
+/**
+ * An application's blocking connect call. If no address responds, it adds the protocols' diagnostics to the exception.
+ */
 final class ConnectCall implements Connecting.Asker {
     private static final Set<String> UNANSWERED = Set.of(
             "unfinished",
@@ -34,7 +37,7 @@ final class ConnectCall implements Connecting.Asker {
     private final Optional<PeerId> peer;
     private final boolean anew;
     private final Pending<HostedConnection> result;
-    /** On the home loop. */
+    /** Accessed on the host's event loop. */
     private final List<Attempt> attempts = new ArrayList<>(0);
 
     ConnectCall(StreamHost host, PeerBook book, Bootstrap bootstrap, Optional<PeerId> peer, boolean anew) {
@@ -49,7 +52,7 @@ final class ConnectCall implements Connecting.Asker {
     @Override
     public void reached(HostedConnection connection) {
         if (!result.complete(connection) && anew) {
-            // He has given up in this moment, and nobody else knows of it.
+            // The caller has just timed out, and no one else owns this new connection.
             connection.close();
         }
     }
@@ -82,18 +85,21 @@ final class ConnectCall implements Connecting.Asker {
         result.fail(parts.size() == 1 ? why : new PeerException(why.code(), String.join("; ", parts), why));
     }
 
-    /** Who has taken the connection, and then not made it secure, has no router in the way. */
+    /**
+     * Returns whether an attempt got no response. A failed handshake does not count, because it shows that no NAT is in
+     * the way.
+     */
     private static boolean isUnanswered(Attempt attempt) {
         return UNANSWERED.contains(attempt.code()) && !attempt.reason().contains("secure");
     }
 
     /**
-     * On the application's thread.
+     * Blocks the application's thread until the result is available.
      *
-     * @param giveUp called when nobody waits any more
+     * @param giveUp cancels the request after a timeout or an interrupt
      */
     Connection await(List<Multiaddr> to, Duration timeout, Runnable giveUp) {
-        // The machine ends it in time; the margin is for a loop that is busy.
+        // The swarm enforces the timeout. The margin allows for a busy event loop.
         Optional<HostedConnection> connection;
         try {
             connection = result.await(timeout.plusSeconds(2));
@@ -109,9 +115,10 @@ final class ConnectCall implements Connecting.Asker {
         }
         PeerException late = new PeerException(
                 PeerException.Code.TIMEOUT,
-                "no connection with " + peer.map(PeerId::toString).orElse(String.valueOf(to)) + " within " + timeout);
+                "no connection with " + peer.map(PeerId::toString).orElse(String.valueOf(to)) + " within "
+                        + Times.text(timeout));
         if (!result.fail(late)) {
-            // It has come in this moment: somebody has to own it.
+            // The result has just arrived, so the caller must take ownership of the connection.
             return result.await(Duration.ZERO).orElseThrow(() -> late);
         }
         giveUp.run();

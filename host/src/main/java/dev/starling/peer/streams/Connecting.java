@@ -25,33 +25,37 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connection requests and their results. IP addresses are dialed at once, and DNS names join the race as they resolve. Every address
- * that a remote peer has supplied passes {@link PeerBook#acceptable} after resolution. Runs on the home loop.
+ * Tracks connection requests and their results. IP addresses are dialed at once, and DNS names join the race as they
+ * resolve. Every address that a remote peer has supplied passes {@link PeerBook#acceptable} after resolution. Runs on
+ * the host's event loop.
  */
 final class Connecting {
-    /** The source of the addresses that the other side reports. A relayed peer may be anywhere, so it gets the least trust. */
+    /**
+     * Returns the source of the addresses that the remote peer reports. A relayed peer may be anywhere, so it gets the
+     * least trust.
+     */
     static Optional<IpAddress> teller(HostedConnection connection) {
         return connection.relayed()
                 ? PeerBook.ANYBODY
                 : connection.remoteAddress().endpoint().map(Endpoint::ip).or(() -> PeerBook.ANYBODY);
     }
 
-    /** Who asked. */
+    /** The callback for the result of a request. */
     interface Asker {
         void reached(HostedConnection connection);
 
-        /** What became of each address, before {@link #failed}. */
+        /** Called before {@link #failed} with the result of each attempt. */
         default void tried(List<SwarmOutput.Unreachable.Attempt> attempts) {}
 
         void failed(PeerException why);
     }
 
     /**
-     * A question.
+     * A connection request.
      *
-     * @param peer whom it must be; empty takes whoever answers
+     * @param peer the expected peer, or empty to accept any peer
      * @param source the remote peer that supplied {@code to}; empty if the application did
-     * @param anew a connection of its own even where one exists
+     * @param anew whether to dial a new connection even if one exists
      */
     record Question(
             Optional<PeerId> peer,
@@ -101,7 +105,11 @@ final class Connecting {
         return naming;
     }
 
-    /** @param token names the question; never used twice */
+    /**
+     * Starts a request.
+     *
+     * @param token a unique id for the request
+     */
     void ask(long token, Question question) {
         Request request = new Request(token, question);
         requests.put(token, request);
@@ -147,7 +155,7 @@ final class Connecting {
         return request;
     }
 
-    /** One question, with its DNS lookups and its dials. */
+    /** The state of one request, with its DNS lookups and its dials. */
     private final class Request {
         private final long token;
         private final Question question;
@@ -191,7 +199,7 @@ final class Connecting {
                 }
                 return;
             }
-            // The address book does not record who supplied a name, so its names lead to public addresses only.
+            // The peer store does not record who supplied a name, so its names lead to public addresses only.
             List<Multiaddr> to = permitted(found, PeerBook.ANYBODY);
             if (book.learned(question.peer().orElseThrow(), to, PeerBook.ANYBODY, home.nowNs()) > 0) {
                 dial(List.of());
@@ -278,7 +286,7 @@ final class Connecting {
         return attempt.reason().contains(address) ? attempt.reason() : address + ": " + attempt.reason();
     }
 
-    /** The world has closed all links: whoever still waits learns so. */
+    /** Fails all pending requests after the world has closed the links. */
     void closed() {
         PeerException cause = new PeerException(PeerException.Code.CLOSED, "the peer is closed");
         List.copyOf(requests.values())

@@ -1,20 +1,23 @@
 package dev.starling.peer.streams;
 
-/** What the host learns of a connection; on the link's loop. */
+/** Receives the lifecycle events of connections, on the link's event loop. */
 interface ConnectionFate {
     void secured(HostedConnection connection);
 
     void over(HostedConnection connection, String code, String reason);
 
-    /** It came into use, or fell out of it. */
+    /** Called when the first stream has opened or the last stream has ended. */
     void used(HostedConnection connection);
 
-    /** One of the sides is closing it: no new streams. From any thread. */
+    /**
+     * Called when either side starts to close the connection, so that it takes no new streams. May be called from any
+     * thread.
+     */
     void closing(HostedConnection connection);
 
-    /** It is about to be over, and what was written is still leaving. */
+    /** Called when the connection is about to end while written data is still being sent. */
     void leaving(HostedConnection connection);
 
-    /** Nothing of it is left. */
+    /** Called when the link has closed. */
     void gone(HostedConnection connection);
 }

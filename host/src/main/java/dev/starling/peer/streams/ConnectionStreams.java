@@ -20,7 +20,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The streams of one connection from their being asked for to their end: who gets each, and what it may take. On the connection's loop. */
+/**
+ * Manages the streams of one connection from the open request to their end, including their listeners and resource
+ * reservations. Runs on the connection's event loop.
+ */
 final class ConnectionStreams {
     final StreamUsers users = new StreamUsers();
     final StreamShares shares = new StreamShares();
@@ -29,14 +32,14 @@ final class ConnectionStreams {
     private final Consumer<ConnectionInput> later;
     private final Runnable useChanged;
     private final WantedStreams wanted = new WantedStreams();
-    /** Streams whose readers are to be told of what came. */
+    /** The streams with new data whose readers have not been woken yet. */
     private final Backlog<HostedStream> untold = new Backlog<>();
 
     private volatile int count;
 
     /**
-     * @param later gives the connection's machine something after what it is busy with
-     * @param useChanged told when the first stream has come, and when the last has gone
+     * @param later queues an input for the connection's machine, to be handled after the current one
+     * @param useChanged called when the first stream opens and when the last one ends
      */
     ConnectionStreams(HostedConnection connection, Consumer<ConnectionInput> later, Runnable useChanged) {
         this.connection = connection;
@@ -44,12 +47,12 @@ final class ConnectionStreams {
         this.useChanged = useChanged;
     }
 
-    /** How many are in use. From any thread. */
+    /** Returns the number of streams in use. May be called from any thread. */
     int count() {
         return count;
     }
 
-    /** Asks for a stream; null, or why there is none. */
+    /** Requests an outbound stream. Returns null, or the refusal if a resource limit is reached. */
     @Nullable
     Refusal ask(List<String> protocols, Function<StreamScope, Wanted> by) {
         return switch (shares.ask()) {
@@ -66,12 +69,12 @@ final class ConnectionStreams {
         wanted.refuse(token, code, reason);
     }
 
-    /** None of those that were asked for will come. */
+    /** Fails all pending open requests. */
     void refuseWanted(String reason) {
         wanted.refuseAll("closed", reason);
     }
 
-    /** One that was asked for is there. */
+    /** Handles an outbound stream that has been opened. */
     void opened(long token, long stream, String protocol) {
         Wanted by = wanted.take(token);
         Optional<Refusal> refusal = by == null ? Optional.empty() : shares.agreed(stream, protocol, by.scope());
@@ -92,7 +95,7 @@ final class ConnectionStreams {
             }
             case Wanted.Layered(LayerStream<?> user, StreamScope scope) -> {
                 if (user.isOver()) {
-                    // Its owner has given it up meanwhile.
+                    // The protocol has already reset the stream.
                     giveUp(stream);
                 } else {
                     begin(stream, user);
@@ -101,7 +104,7 @@ final class ConnectionStreams {
         }
     }
 
-    /** The other side has opened one. */
+    /** Handles a stream that the remote peer has opened. */
     void accepted(long stream, String protocol) {
         StreamHost host = connection.host();
         Service service = host.service(protocol);
@@ -123,14 +126,15 @@ final class ConnectionStreams {
     }
 
     /**
-     * Whether new streams are reset: that the protocol is not spoken would be wrong, and remembered. A closing connection
-     * still answers pings: js-libp2p gives it up, with all that it has not read, where a ping fails.
+     * Returns whether new streams are reset. Rejecting the protocol instead would be wrong, and the remote peer would
+     * cache that. A closing connection still answers pings, because js-libp2p drops the connection and all its unread
+     * data if a ping fails.
      */
     private boolean refuses(Service service) {
         return connection.isOver() || (connection.departure().begun() && service instanceof Service.Blocking);
     }
 
-    /** A protocol serves from its beginning to its end; what it throws costs the stream. */
+    /** Serves a stream if its protocol is currently registered. An exception resets only this stream. */
     private void serve(long stream, StreamService machines, BooleanSupplier joined) {
         try {
             if (joined.getAsBoolean()) {
@@ -188,7 +192,7 @@ final class ConnectionStreams {
         }
     }
 
-    /** Its readers are told at the next {@link #tellReaders}. */
+    /** Schedules the stream's readers to be woken at the next {@link #tellReaders}. */
     void tellLater(HostedStream stream) {
         untold.add(stream);
     }
@@ -199,11 +203,11 @@ final class ConnectionStreams {
         }
     }
 
-    /** The connection is over, and all streams with it. */
+    /** Ends all streams because the connection has closed. */
     void over(String code, String reason) {
         users.takeAll().forEach(user -> user.lost(code, reason));
         shares.releaseAll();
         count = 0;
-        refuseWanted("the connection is over: " + reason);
+        refuseWanted("the connection is closed: " + reason);
     }
 }

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** With what an identity proves itself: made for its first connection, and shared by all. From any thread. */
+/**
+ * The Noise static key and the TLS certificates of an identity. They are created on first use and shared by all
+ * connections. This class is thread-safe.
+ */
 final class Credentials {
     private final Identity identity;
     private final VerifiedProofs verified;
@@ -31,7 +34,7 @@ final class Credentials {
         this.verified = verified;
     }
 
-    /** One connection's security by this name; on the link's loop. */
+    /** Returns the security protocol with the given name for one connection. Runs on the link's event loop. */
     ConnectionSetup.Security security(String name, LinkLoop loop, boolean dialer, Optional<PeerId> expected) {
         List<String> muxers = List.of(ConnectionSetup.YAMUX);
         return switch (name) {
@@ -42,7 +45,7 @@ final class Credentials {
                         () -> new NoiseMachine(new NoiseSetup(
                                 identity, own, verified, dialer, expected, muxers, NoiseLimits.DEFAULT)));
             }
-            // Certificates take longer than all else of a start, and are made when both sides have agreed on them.
+            // Creating certificates is the slowest part of startup, so it waits until TLS has been negotiated.
             case "tls" ->
                 new ConnectionSetup.Security(
                         TlsMachine.PROTOCOL,
@@ -50,7 +53,7 @@ final class Credentials {
                                 certificates(loop), verified, dialer, expected, muxers, TlsLimits.DEFAULT)));
             default ->
                 throw new PeerException(
-                        PeerException.Code.UNSUPPORTED, "no security protocol is named " + name + "; use noise or tls");
+                        PeerException.Code.UNSUPPORTED, "unknown security protocol " + name + "; use noise or tls");
         };
     }
 

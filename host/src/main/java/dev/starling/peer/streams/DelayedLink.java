@@ -11,11 +11,11 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One byte stream, held back in the direction of its peer. What was held comes before the end of the link, however early
- * that is. As much is held as the other side sends within the delay.
+ * A link decorator that delays inbound bytes to simulate latency. Delayed bytes are always delivered before the link's
+ * close event. It buffers as much as the remote side sends within the delay.
  */
 final class DelayedLink implements Link, LinkHandler {
-    /** @param bytes none where the other side has ended */
+    /** @param bytes the data, or null for the end of the stream */
     private record Held(long atNs, @Nullable ByteBuffer bytes) {}
 
     private final Link link;
@@ -32,7 +32,7 @@ final class DelayedLink implements Link, LinkHandler {
         timer = link.loop().timer(this::release);
     }
 
-    /** Whom it serves; before anything comes. */
+    /** Sets the handler. Call this before any data arrives. */
     void serve(LinkHandler value) {
         handler = value;
     }
@@ -40,7 +40,7 @@ final class DelayedLink implements Link, LinkHandler {
     private LinkHandler handler() {
         LinkHandler served = handler;
         if (served == null) {
-            throw new IllegalStateException("a link serves nobody yet");
+            throw new IllegalStateException("the link has no handler yet");
         }
         return served;
     }
@@ -88,7 +88,7 @@ final class DelayedLink implements Link, LinkHandler {
 
     @Override
     public void pause() {
-        // It follows what is passed on.
+        // The handler receives its own pause after the delayed bytes.
     }
 
     @Override

@@ -23,7 +23,7 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Byte streams whose bytes reach the peer later than they came. Only their bytes: connecting takes no longer. */
+/** A link driver decorator that delays the inbound bytes of its links. Connection setup is not delayed. */
 record DelayedLinks(LinkDriver links, PathDelay delay) implements LinkDriver, ProxyDialer {
     @Override
     public LinkLoop home() {

@@ -10,19 +10,26 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a connection ends in order: no new streams of applications; when nobody uses those that exist any more and all that was
- * written has left, the machine says goodbye. On the connection's loop, except where it says otherwise.
+ * Closes one connection gracefully. Applications can open no new streams. When the existing streams are closed and all
+ * written data has been sent, the connection's machine is closed. Runs on the connection's event loop unless a method
+ * states otherwise.
  */
 final class Departure {
-    /** What the host itself is saying then, such as who it is, has a moment to come to its end. */
+    /** The grace period for the host's own streams, such as identify. */
     private static final long LAST_WORDS_NS = 500_000_000L;
 
-    /** What only the host has said is given up after so long without a sign of life: four times a lost packet's repeating. */
+    /**
+     * The time without inbound data after which data from the host's own protocols is abandoned. It allows four
+     * retransmissions of a lost packet.
+     */
     private static final long SILENCE_NS = 3_000_000_000L;
-    /** And later where it may still be on its way, at 64 kB a second. */
+    /** The extra time for each byte that may still be in flight, assuming 64 kB/s. */
     private static final long BYTE_NS = 1_000_000_000L / 64_000;
 
-    /** A peer that reads sends a window update within one initial yamux window, so a longer queue does not delay its next sign of life. */
+    /**
+     * A peer that reads sends a window update within one initial yamux window, so a longer queue does not delay its
+     * next response.
+     */
     private static final long QUEUED_BYTES_COUNTED_MAX = 256 << 10;
 
     private final HostedConnection connection;
@@ -32,7 +39,7 @@ final class Departure {
     private volatile boolean begun;
     private volatile long unarrivedBytes;
     private volatile long takenBytes;
-    /** An application has ended a stream in order, and counts on its bytes. */
+    /** Whether an application has closed a stream normally and expects its data to be delivered. */
     private boolean promised;
 
     private long signs = -1;
@@ -45,22 +52,25 @@ final class Departure {
         this.users = users;
     }
 
-    /** From any thread. */
+    /** Returns whether the close has started. May be called from any thread. */
     boolean begun() {
         return begun;
     }
 
-    /** Whether something that was written may not have come, and is worth waiting for; false before it has begun. From any thread. */
+    /**
+     * Returns whether written data may be undelivered and is still worth waiting for. This is false before the close
+     * has started. May be called from any thread.
+     */
     boolean isAwaited() {
         return unarrivedBytes > 0 && connection.loop().nowNs() < awaitedUntilNs;
     }
 
-    /** The end of a stream is about to be said. */
+    /** Called before the FIN of a stream is sent. */
     void finishes(long stream) {
         promised |= users.get(stream) instanceof HostedStream ended && counts(ended);
     }
 
-    /** A ping is of no use to anybody later. */
+    /** Returns whether a stream's data must be delivered. A late ping has no value. */
     private static boolean counts(HostedStream stream) {
         return !stream.protocol().equals(PingResponder.PROTOCOL);
     }
@@ -78,7 +88,7 @@ final class Departure {
         }
     }
 
-    /** What was written and has left, all in all. From any thread. */
+    /** Returns the total number of written bytes that have been sent. May be called from any thread. */
     long takenBytes() {
         return takenBytes;
     }
@@ -88,7 +98,7 @@ final class Departure {
         look();
     }
 
-    /** To be called after whatever happens. */
+    /** Advances the close. Call this after every input to the connection. */
     void look() {
         if (!begun) {
             return;
@@ -109,7 +119,7 @@ final class Departure {
         }
     }
 
-    /** The link is closed: nothing waits for this connection any more. */
+    /** Cancels the timer after the link has closed. */
     void closed() {
         LinkLoop.Timer waiting = lastWords;
         if (waiting != null) {

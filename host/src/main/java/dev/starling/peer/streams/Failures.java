@@ -7,8 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Application code that threw. Other peers can make it do so at will, so of each kind the first is told with its cause, then
- * one a minute with the number of those between; all are counted elsewhere. Safe to use from any thread.
+ * Reports exceptions from application code with a rate limit, because remote peers can trigger them at will. The first
+ * failure of each kind is reported immediately. After that, one per minute is reported with the number of suppressed
+ * ones. Other classes count all failures. This class is thread-safe.
  */
 final class Failures {
     private static final long REST_NS = TimeUnit.MINUTES.toNanos(1);
@@ -29,9 +30,10 @@ final class Failures {
     }
 
     /**
-     * Tells whoever hears of the world's failures, unless that has just been done.
+     * Reports a failure to the world's failure handler, unless one of the same kind was reported in the last minute.
      *
-     * @param what failed, such as "the handler of /echo/1.0.0"; of a bounded number of kinds
+     * @param what the code that failed, such as "the handler of /echo/1.0.0"; the number of distinct values must be
+     *     bounded
      */
     void tell(String what, Exception cause) {
         long untold;
@@ -46,7 +48,7 @@ final class Failures {
             untold = kind.untold;
             kind.untold = 0;
         }
-        String more = untold == 0 ? "" : "; it did so " + untold + " times since that was last told";
+        String more = untold == 0 ? "" : "; " + untold + " more failures were suppressed since the last report";
         driver.spawn(what, () -> {
             throw new IllegalStateException(what + " failed: " + cause + more, cause);
         });

@@ -6,32 +6,32 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /**
- * The end of a host's connections in order: those who wait for something to read are told, handlers come to their end, streams
- * end behind what was written, and the connections behind their streams. As long as the other sides take what was written,
- * that is waited for.
+ * Shuts down all connections of a host gracefully. It wakes blocked readers, lets handlers finish, closes each stream
+ * after its written data, and then closes the connections. It waits as long as the remote peers continue to accept
+ * data.
  */
 final class Farewell {
-    /** How long handlers may take to notice. */
+    /** The time that handlers get to notice the shutdown. */
     private static final Duration HANDLERS = Duration.ofMillis(250);
-    /** For connections on which nothing is under way. */
+    /** The time allowed for connections that have no data in flight. */
     private static final Duration IDLE = Duration.ofSeconds(2);
-    /** Who has taken nothing for so many seconds is given up. A slow reader grants a whole portion of 128 KiB at a time. */
+    /** The shutdown ends after this many seconds without progress. A slow reader grants window in steps of 128 KiB. */
     private static final int STANDSTILL_SECONDS = 30;
-    /** Somebody who takes a byte now and then does not hold us up for ever. */
+    /** The overall limit, so that a peer that reads a byte occasionally cannot delay the shutdown forever. */
     private static final int LONGEST_SECONDS = 600;
 
     private final SwarmRun swarm;
     private final StreamHandlers handlers;
     private final WaitPoint changed;
 
-    /** @param changed signalled when there are fewer connections */
+    /** @param changed signalled when a connection has closed */
     Farewell(SwarmRun swarm, StreamHandlers handlers, WaitPoint changed) {
         this.swarm = swarm;
         this.handlers = handlers;
         this.changed = changed;
     }
 
-    /** Returns when nothing is left, or nothing moves any more. */
+    /** Performs the shutdown. Returns when all connections have closed or make no more progress. */
     void say() {
         swarm.kept().forEach(HostedConnection::stopWaiting);
         Uninterrupted.get(() -> handlers.awaitNone(HANDLERS));

@@ -7,7 +7,7 @@ import dev.starling.peer.streams.known.OpenedRecords;
 import dev.starling.peer.streams.self.SelfDescription;
 import java.util.List;
 
-/** What every host speaks, whatever else joins it. */
+/** Creates the protocols that every host runs: identify and ping. */
 final class FirstProtocols {
     private FirstProtocols() {}
 

@@ -6,14 +6,14 @@ import dev.starling.peer.protocol.DatagramDoor;
 import java.util.List;
 
 /**
- * What a host is made from.
+ * The parameters of a libp2p host.
  *
- * @param set what its user has set
- * @param agent the agent version of identify
- * @param doors what the peer listens to beside streams
+ * @param set the application's options
+ * @param agent the agent version for identify
+ * @param doors the peer's UDP sockets outside libp2p that can have a port mapping
  */
 public record HostOptions(Identity identity, PeerOptions set, String agent, List<DatagramDoor> doors) {
-    /** Of a peer that speaks nothing else. */
+    /** Creates the parameters for a peer that runs only libp2p. */
     public HostOptions(Identity identity, PeerOptions set, String agent) {
         this(identity, set, agent, List.of());
     }

@@ -25,14 +25,17 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What a host speaks: who serves the streams of each protocol, and who wants to know of peers. From any thread unless it says otherwise. */
+/**
+ * The registry of a host's protocols. It maps protocol ids to stream handlers and dispatches notifications to each
+ * {@link HostProtocol}. Methods may be called from any thread unless they state otherwise.
+ */
 final class HostProtocols {
     private final Map<String, Service> services = new ConcurrentHashMap<>();
-    /** Those that have begun. */
+    /** The protocols whose {@code begin} has been called. */
     private final List<HostProtocol> begun = new CopyOnWriteArrayList<>();
-    /** Those that are about to. */
+    /** The protocols that were added and are waiting for {@code begin}. */
     private final List<HostProtocol> coming = new CopyOnWriteArrayList<>();
-    /** Peers with a connection; on the home loop. */
+    /** The connected peers. Accessed on the host's event loop. */
     private final Set<PeerId> present = new LinkedHashSet<>();
 
     private final Transports transports;
@@ -40,9 +43,9 @@ final class HostProtocols {
     private final BiConsumer<String, RuntimeException> failed;
 
     /**
-     * @param transports takes those that protocols bring
-     * @param home runs a task on the home loop
-     * @param failed told of what protocols throw
+     * @param transports receives the transports that protocols provide
+     * @param home runs a task on the host's event loop
+     * @param failed receives the exceptions that protocols throw
      */
     HostProtocols(Transports transports, Consumer<Runnable> home, BiConsumer<String, RuntimeException> failed) {
         this.transports = transports;
@@ -59,12 +62,16 @@ final class HostProtocols {
         return services.containsKey(id);
     }
 
-    /** What others are told of, sorted. */
+    /** Returns the sorted protocol ids to advertise. */
     List<String> ids() {
         return services.keySet().stream().sorted().toList();
     }
 
-    /** @throws PeerException where the id is none, or served already */
+    /**
+     * Registers a handler.
+     *
+     * @throws PeerException if the id is invalid or already has a handler
+     */
     void serve(String id, Service service) {
         if (id.isEmpty() || id.length() > IdentifyMessage.TEXT_BYTES_MAX || id.contains("\n")) {
             throw new PeerException(
@@ -75,21 +82,21 @@ final class HostProtocols {
         if (services.putIfAbsent(id, service) != null) {
             throw new PeerException(
                     PeerException.Code.UNSUPPORTED,
-                    id + " is handled already; close the subscription of the handler before");
+                    id + " is already handled; close the subscription of its handler first");
         }
     }
 
-    /** In place of what served it before. */
+    /** Registers a handler, replacing any earlier one. */
     void replace(String id, Service service) {
         services.put(id, service);
     }
 
-    /** Whether this service was there. */
+    /** Removes a handler and returns whether it was registered. */
     boolean remove(String id, Service service) {
         return services.remove(id, service);
     }
 
-    /** Adds a protocol with all that it serves, or nothing of it; returns what takes it away again. */
+    /** Adds a protocol with all its handlers, or with none of them on failure. Returns a task that removes it. */
     Runnable add(HostProtocol protocol, ProtocolHost host) {
         Map<String, Service> served = new LinkedHashMap<>();
         List<Transport> ways;
@@ -124,8 +131,8 @@ final class HostProtocols {
     }
 
     <T extends HostProtocol> Optional<T> joined(Class<T> kind) {
-        // The home loop adds to the begun before it takes from the coming: looked at in this order, none is missed
-        // between the two.
+        // The event loop adds a protocol to the started list before it removes it from the waiting list, so reading in
+        // this order cannot miss it.
         Optional<T> notBegun = first(coming, kind);
         return first(begun, kind).or(() -> notBegun);
     }
@@ -134,7 +141,7 @@ final class HostProtocols {
         return all.stream().filter(kind::isInstance).map(kind::cast).findFirst();
     }
 
-    /** On the home loop. */
+    /** Runs on the host's event loop. */
     void presence(PeerId peer, boolean connected) {
         if (connected) {
             present.add(peer);
@@ -145,43 +152,46 @@ final class HostProtocols {
         }
     }
 
-    /** On the home loop. What comes from a connection's loop may come late: of whom has gone, nobody hears any more. */
+    /**
+     * Runs on the host's event loop. An event from a connection's loop can arrive late, and is dropped if the peer has
+     * disconnected.
+     */
     void identified(HostedConnection connection, Identified said) {
         if (present.contains(connection.remote())) {
             each(protocol -> protocol.identified(connection, said));
         }
     }
 
-    /** On the home loop. */
+    /** Runs on the host's event loop. */
     void search(PeerSearch search) {
         each(protocol -> protocol.search(search));
     }
 
-    /** On the home loop. */
+    /** Collects the protocols' diagnostics for a failed dial. Runs on the host's event loop. */
     List<String> whyUnreached(Optional<PeerId> peer, List<Multiaddr> addresses) {
         List<String> said = new ArrayList<>();
         each(protocol -> protocol.whyUnreached(peer, addresses).ifPresent(said::add));
         return said;
     }
 
-    /** Whether any protocol makes this host reachable. On the home loop. */
+    /** Returns whether any protocol makes this host reachable. Runs on the host's event loop. */
     boolean makeReachable() {
         List<Boolean> answers = new ArrayList<>();
         each(protocol -> answers.add(protocol.makesReachable()));
         return answers.contains(true);
     }
 
-    /** On the connection's loop. */
+    /** Runs on the connection's event loop. */
     void opened(HostedConnection connection) {
         each(protocol -> protocol.opened(connection));
     }
 
-    /** On the home loop. */
+    /** Runs on the host's event loop. */
     void hostChanged() {
         each(HostProtocol::hostChanged);
     }
 
-    /** What the protocols still say to others than peers. From any thread. */
+    /** Starts the protocols' cleanup and returns the results to wait for. May be called from any thread. */
     List<Pending<Boolean>> leave() {
         List<Pending<Boolean>> last = new ArrayList<>();
         for (HostProtocol protocol : begun) {
@@ -190,7 +200,7 @@ final class HostProtocols {
         return last;
     }
 
-    /** On the home loop. */
+    /** Runs on the host's event loop. */
     void end() {
         each(HostProtocol::end);
         begun.clear();
@@ -202,7 +212,7 @@ final class HostProtocols {
         }
     }
 
-    /** What a protocol throws is its own affair. */
+    /** Runs a protocol's callback and isolates its exceptions. */
     private void guarded(HostProtocol protocol, Runnable action) {
         try {
             action.run();

@@ -41,15 +41,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A link and the connection machine on it. Lives on the link's loop; the methods of {@link Connection} may be called from
- * anywhere. The host above learns of its fate through {@link ConnectionFate}, on the link's loop.
+ * A libp2p connection, which drives a connection state machine on a link. It runs on the link's event loop, but the
+ * methods of {@link Connection} may be called from any thread. It reports its lifecycle to the host through
+ * {@link ConnectionFate}, on the link's event loop.
  */
 final class HostedConnection implements HostConnection, LinkHandler {
     private final StreamHost host;
     private final long number;
     private final Link link;
     private final boolean outbound;
-    /** Asked of all connections again and again. */
+    /** Cached because it is frequently queried for all connections. */
     private final boolean relayed;
 
     private final ConnectionFate fate;
@@ -58,7 +59,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
     private final Alarm alarm;
     private final Outflow outflow;
     private final Departure departure;
-    /** What the machine is to be given after what it is busy with. */
+    /** The inputs that wait until the machine has finished the current one. */
     private final Backlog<ConnectionInput> later = new Backlog<>();
 
     private final ConnectionStreams streams;
@@ -76,7 +77,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
     private boolean flushAsked;
     private @Nullable String closeCode;
     private String closeReason = "";
-    /** The link is closed: whatever was on its way here from another loop comes too late. */
+    /** Whether the link has closed. Inputs that arrive later from other loops are ignored. */
     private boolean gone;
 
     HostedConnection(StreamHost host, long number, Link link, ConnectionSetup setup, ConnectionFate fate) {
@@ -99,7 +100,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
         other = new OtherSide(host.waitPoint());
         selfTold = new SelfTold(host.selfVersion());
         ration = link instanceof StreamLink<?> carried ? carried.ration() : null;
-        // Whoever speaks before we have begun waits.
+        // Suspend reading until the upgrade begins.
         link.reading(false);
     }
 
@@ -114,7 +115,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
 
     // ---- the link's loop ----
 
-    /** Begins the upgrade. */
+    /** Starts the security and multiplexer upgrade. */
     void begin(ConnectionScope scope) {
         streams.shares.begin(scope);
         give(new ConnectionInput.Begin());
@@ -122,7 +123,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
         link.reading(true);
     }
 
-    /** After what the machine is busy with. */
+    /** Passes an input to the machine, or queues it if the machine is busy. */
     void give(ConnectionInput input) {
         if (gone) {
             return;
@@ -152,7 +153,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
         streams.forget(stream);
     }
 
-    /** Lets leave what was written, once for all that happens in this turn of the loop. */
+    /** Schedules one flush for everything written in this iteration of the event loop. */
     void flushSoon() {
         if (!inBatch && !flushAsked) {
             flushAsked = true;
@@ -163,7 +164,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
     private void flush() {
         flushAsked = false;
         outflow.flush();
-        alarm.look(); // A link with streams of its own finds out only now that something has to wait.
+        alarm.look(); // A link with its own multiplexing learns only during the flush that some data has to wait.
     }
 
     @Override
@@ -180,7 +181,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
         flush();
     }
 
-    /** Tells a stream's readers once all that the link has at present was handed over. */
+    /** Wakes a stream's readers after the link has delivered its current batch of data. */
     void tellAtPause(HostedStream stream) {
         streams.tellLater(stream);
         if (!inBatch) {
@@ -224,7 +225,8 @@ final class HostedConnection implements HostConnection, LinkHandler {
                     abort(Shares.CODE, refusal.get().reason());
                 } else {
                     fate.secured(this);
-                    // Whoever asks gets another one from then on. It stays open: a direct way is looked for over it.
+                    // From then on, new requests get another connection. This one stays open because hole punching uses
+                    // it.
                     limit().ifPresent(limit -> limit.nearlyReached().onValue(words -> fate.closing(this)));
                 }
             }
@@ -256,16 +258,18 @@ final class HostedConnection implements HostConnection, LinkHandler {
         }
     }
 
-    /** Whoever asks for a connection from now on does not get this one; its streams go on. From any thread. */
+    /**
+     * Excludes this connection from new connection requests, while its streams continue. May be called from any thread.
+     */
     private void passOver() {
         open = false;
         fate.closing(this);
     }
 
     /**
-     * An application is about to write so much. From any thread.
+     * Accounts for an application's write before it happens. May be called from any thread.
      *
-     * @throws PeerException where a relay would not carry it
+     * @throws PeerException if the write would exceed the relay's limit
      */
     void writes(int bytes) {
         traffic().used();
@@ -285,12 +289,12 @@ final class HostedConnection implements HostConnection, LinkHandler {
         over = true;
         open = false;
         streams.over(code, closeReason);
-        other.silent(PeerException.Code.CLOSED, "the connection is over: " + closeReason);
+        other.silent(PeerException.Code.CLOSED, "the connection is closed: " + closeReason);
         host.undelivered(lost);
         fate.over(this, code, closeReason);
     }
 
-    /** No new streams from now on; on the link's loop. */
+    /** Starts the graceful close and refuses new streams. Runs on the link's event loop. */
     private void leave() {
         if (!departure.begun() && closeCode == null) {
             open = false;
@@ -300,8 +304,8 @@ final class HostedConnection implements HostConnection, LinkHandler {
     }
 
     /**
-     * The peer is being closed: streams that nobody has ended end behind what was written, and the connection with them. From
-     * any thread.
+     * Closes all open streams after their written data, and then the connection, because the peer is closing. May be
+     * called from any thread.
      */
     void end() {
         loop().execute(() -> {
@@ -310,7 +314,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
         });
     }
 
-    /** The peer is about to be closed: nobody waits for what comes any more. From any thread. */
+    /** Wakes all blocked readers because the peer is about to close. May be called from any thread. */
     void stopWaiting() {
         loop().execute(() -> streams.users.applications().forEach(HostedStream::stopWaiting));
     }
@@ -330,7 +334,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
     public OpenedStream open(List<String> protocols, StreamUse<?> use) {
         LayerStream<?> stream = new LayerStream<>(this, use);
         if (gone || departure.begun() || closeCode != null) {
-            stream.lost("closed", "the connection is over: " + closeReason);
+            stream.lost("closed", "the connection is closed: " + closeReason);
             return stream;
         }
         Refusal refusal = streams.ask(protocols, scope -> new Wanted.Layered(stream, scope));
@@ -340,13 +344,14 @@ final class HostedConnection implements HostConnection, LinkHandler {
         return stream;
     }
 
-    /** What the other side has said about itself, at first or anew. */
+    /** Records an identify message from the remote peer, either the first one or a push. */
     void told(IdentifyMessage message, boolean recordVerified, boolean pushed) {
         host.identified(this, other.told(message, recordVerified, pushed), pushed);
     }
 
     void notTold(String code, String reason) {
-        other.silent(PeerException.Code.PROTOCOL, remote() + " did not say what it is (" + code + "): " + reason);
+        other.silent(
+                PeerException.Code.PROTOCOL, remote() + " did not send an identify message (" + code + "): " + reason);
     }
 
     SelfTold selfTold() {
@@ -361,12 +366,18 @@ final class HostedConnection implements HostConnection, LinkHandler {
         return channel;
     }
 
-    /** Whether it is over already; on the home loop a stale answer is harmless, since {@link ConnectionFate#over} follows. */
+    /**
+     * Returns whether the connection has ended. A stale result on the host's event loop is harmless, because
+     * {@link ConnectionFate#over} follows.
+     */
     boolean isOver() {
         return over;
     }
 
-    /** Whether the host is to look at {@link #use()}; false while it has not done so since it was last asked to. */
+    /**
+     * Returns whether the host must be asked to read {@link #use()}. This is false while an earlier request is still
+     * pending.
+     */
     boolean toldOfUse() {
         return useTold.compareAndSet(false, true);
     }
@@ -375,7 +386,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
         return departure;
     }
 
-    /** Streams in use now. */
+    /** Returns the number of streams in use, and clears the pending request. */
     int use() {
         useTold.set(false);
         return streams.count();
@@ -393,7 +404,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
         return number;
     }
 
-    /** The key that the other side has proven. */
+    /** Returns the remote peer's authenticated public key. */
     PublicKey remoteKey() {
         return Objects.requireNonNull(secured).remoteKey();
     }
@@ -464,7 +475,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
                 pending.fail(new PeerException(
                         PeerException.Code.CLOSED,
                         "the connection with " + remote()
-                                + (closeCode == null ? " is being closed" : " is over: " + closeReason)));
+                                + (closeCode == null ? " is being closed" : " is closed: " + closeReason)));
                 return;
             }
             Refusal refusal = streams.ask(list, scope -> new Wanted.App(pending, scope));

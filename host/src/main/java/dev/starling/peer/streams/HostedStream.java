@@ -18,18 +18,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An application's stream. Two buffers lie between its threads and the connection's loop: what came and was not read, at
- * most the window that the muxer has granted, and what was written and not handed over, at most the credit that the muxer
- * has given. What happens on the loop and what on the application's threads stands in two sections below.
+ * The implementation of {@link Stream} for applications. Two buffers separate the application's threads from the
+ * connection's event loop. The receive buffer is bounded by the window that the multiplexer has granted, and the send
+ * buffer by the credit that it has given. The methods below are grouped by the thread that runs them.
  */
 final class HostedStream implements Stream, StreamUser {
     private static final Duration FOR_EVER = Duration.ofDays(3650);
     private static final int READ_MAX = 64 << 10;
-    /** Read bytes are reported to the muxer in portions: it grants anew at half a window, 128 KiB. */
+    /** Consumed bytes are reported in batches, because a window update is sent only after half a window (128 KiB). */
     private static final int REPORT_BYTES = 64 << 10;
-    /** A reader that waits is woken for so much at once, for less when all that has come has been handed over. */
+    /** A blocked reader is woken when this many bytes have arrived, or at the end of the link's current batch. */
     private static final int WAKE_READER_BYTES = 256 << 10;
-    /** A writer that waits for room is not woken for less, unless the muxer's buffer is smaller. */
+    /** A blocked writer is woken only for this much credit, unless the multiplexer's buffer is smaller. */
     private static final int WAKE_WRITER_BYTES = 128 << 10;
 
     private final HostedConnection connection;
@@ -45,9 +45,9 @@ final class HostedStream implements Stream, StreamUser {
     private final StreamMemory memory;
     private Duration timeout = FOR_EVER;
     private int credit;
-    /** What of it there is when nothing waits to be sent. */
+    /** The credit that is available when nothing is waiting to be sent. */
     private int creditMax;
-    /** What came since readers were told. */
+    /** The bytes received since the readers were last woken. */
     private int untold;
 
     private int unreported;
@@ -83,7 +83,7 @@ final class HostedStream implements Stream, StreamUser {
         boolean refused = false;
         boolean full = false;
         while (data.hasRemaining() && !refused && !full) {
-            // What was put in before a reader closed is reported by whoever closed.
+            // Bytes that were buffered before a concurrent closeRead are reported by that call.
             left = data.remaining();
             InBuffer.Piece whole = InBuffer.whole(data);
             synchronized (lock) {
@@ -101,7 +101,7 @@ final class HostedStream implements Stream, StreamUser {
             return;
         }
         if (full) {
-            giveUp(PeerException.Code.BUSY, "has no memory for what waits to be read", Shares.CODE);
+            giveUp(PeerException.Code.BUSY, "was reset because there is no memory for its unread data", Shares.CODE);
             return;
         }
         if (untold == 0) {
@@ -113,7 +113,7 @@ final class HostedStream implements Stream, StreamUser {
         }
     }
 
-    /** What came at once is handed over at once: a reader that is woken for each piece sleeps as often. */
+    /** Wakes the reader once for each batch, to avoid a context switch for every frame. */
     void tellReader() {
         if (untold > 0) {
             untold = 0;
@@ -155,7 +155,7 @@ final class HostedStream implements Stream, StreamUser {
         synchronized (lock) {
             whole = ended;
         }
-        // What came up to the end of the other side's half may still be read, as in go-yamux.
+        // Data that arrived before the remote FIN can still be read, as in go-yamux.
         die(StreamFailures.reset(this, code), !whole || code.equals("refused"));
         connection.host().streamClosed(this, StreamFailures.withoutNumber(code));
     }
@@ -167,7 +167,7 @@ final class HostedStream implements Stream, StreamUser {
         }
     }
 
-    /** The peer is about to be closed: nobody waits for what comes any more. */
+    /** Wakes blocked readers and refuses new writes because the peer is about to close. */
     void stopWaiting() {
         synchronized (lock) {
             writes.close();
@@ -181,7 +181,7 @@ final class HostedStream implements Stream, StreamUser {
         }
     }
 
-    /** The handler has come to its end. */
+    /** Closes the stream after its handler has returned. */
     void endOfHandler() {
         if (isClosing()) {
             end();
@@ -190,7 +190,7 @@ final class HostedStream implements Stream, StreamUser {
         }
     }
 
-    /** The peer is being closed: the stream ends behind what was written, or is reset where that is not all. */
+    /** Ends the stream because the peer is closing: after its written data, or with a reset if a write was refused. */
     void end() {
         WriteCalls.End how;
         synchronized (lock) {
@@ -205,7 +205,7 @@ final class HostedStream implements Stream, StreamUser {
 
     @Override
     public void lost(String code, String reason) {
-        die(new PeerException(PeerException.Code.CLOSED, "the connection is over (" + code + "): " + reason), false);
+        die(new PeerException(PeerException.Code.CLOSED, "the connection is closed (" + code + "): " + reason), false);
         connection.host().streamClosed(this, code);
     }
 
@@ -215,14 +215,14 @@ final class HostedStream implements Stream, StreamUser {
         connection.host().streamClosed(this, "finished");
     }
 
-    /** Whether nobody here uses it any more; the other side may not have ended. */
+    /** Returns whether the application has finished with this stream. The remote side may still be open. */
     boolean isClosed() {
         synchronized (lock) {
             return dead != null || (finishSaid && readClosed);
         }
     }
 
-    /** True once: somebody is told of the stream's end. */
+    /** Returns true only the first time, so that the end of the stream is reported once. */
     boolean tellOnce() {
         synchronized (lock) {
             boolean first = !told;
@@ -231,7 +231,7 @@ final class HostedStream implements Stream, StreamUser {
         }
     }
 
-    /** Under the lock. */
+    /** Returns the credit at which a writer is woken. The caller holds the lock. */
     private int wakeBytes() {
         return Math.min(WAKE_WRITER_BYTES, (creditMax + 1) / 2);
     }
@@ -252,7 +252,7 @@ final class HostedStream implements Stream, StreamUser {
         writable.signal();
     }
 
-    /** Hands over what was written, then the end of it. */
+    /** Passes the written data to the multiplexer, followed by the FIN if the stream is closed for writing. */
     private void pump() {
         while (true) {
             OutBuffer.Chunk chunk;
@@ -329,7 +329,7 @@ final class HostedStream implements Stream, StreamUser {
         return bytes;
     }
 
-    /** Notes what was read; whether it is enough to tell the muxer. Under the lock. */
+    /** Counts consumed bytes and returns whether to report them to the multiplexer now. The caller holds the lock. */
     private boolean count(int bytes) {
         if (in.size() == 0) {
             memory.empty();
@@ -339,7 +339,7 @@ final class HostedStream implements Stream, StreamUser {
         return !before && unreported >= REPORT_BYTES;
     }
 
-    /** At the end of the stream: until all is reported the muxer keeps it; under the lock. */
+    /** Returns whether unreported bytes make the multiplexer retain the ended stream. The caller holds the lock. */
     private boolean isRestToReport() {
         return unreported > 0 && dead == null;
     }
@@ -458,7 +458,7 @@ final class HostedStream implements Stream, StreamUser {
         } while (at < end);
     }
 
-    /** Takes so much of the credit, or all of it. */
+    /** Takes up to {@code wanted} bytes of credit and returns the amount taken. */
     private int reserve(int wanted) {
         synchronized (lock) {
             refuseWriting();
@@ -468,7 +468,7 @@ final class HostedStream implements Stream, StreamUser {
         }
     }
 
-    /** Large pieces are copied while the loop goes on; under the writers' lock, so that those of two writers do not mix. */
+    /** Buffers data, copying large pieces outside the stream's lock. The writers' lock prevents interleaving. */
     private void put(byte[] from, int offset, int length) {
         int at = offset;
         int end = offset + length;
@@ -562,7 +562,7 @@ final class HostedStream implements Stream, StreamUser {
                 return;
             }
         }
-        die(new PeerException(PeerException.Code.RESET, "the stream for " + protocol + " was reset here"), true);
+        die(new PeerException(PeerException.Code.RESET, "the stream for " + protocol + " was reset locally"), true);
         connection.loop().execute(() -> {
             connection.give(new ConnectionInput.Reset(number));
             connection.forget(number);

@@ -19,17 +19,17 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Identify and its push on the connections of a host (identify/README.md). On each connection's loop. */
+/** Runs the identify and identify-push protocols (identify/README.md) on the event loop of each connection. */
 final class Identifying implements HostProtocol {
     private static final int PUSHES_MAX = 4;
-    /** Half of what the second try waits. */
+    /** The base of the retry backoff. The first retry waits twice this long. */
     private static final long PUSH_AGAIN_NS = 250_000_000L;
 
     private final SelfDescription self;
     private final OpenedRecords records;
     private volatile @Nullable ProtocolHost host;
 
-    /** @param records takes those whose signatures hold */
+    /** @param records the cache that verifies signed peer records */
     Identifying(SelfDescription self, OpenedRecords records) {
         this.self = self;
         this.records = records;
@@ -44,7 +44,10 @@ final class Identifying implements HostProtocol {
                 connection -> new StreamUse<>(new IdentifyReceiver(), new Heard(own(connection), true)));
     }
 
-    /** What is known of the other side is part of its connection, which is why this protocol knows more of it than others do. */
+    /**
+     * Returns the implementation class. The remote peer's identify state is part of the connection, so this protocol
+     * needs more access than others.
+     */
     private static HostedConnection own(HostConnection connection) {
         return (HostedConnection) connection;
     }
@@ -59,7 +62,7 @@ final class Identifying implements HostProtocol {
         host = given;
     }
 
-    /** Asks a new connection what it is. */
+    /** Sends the identify request on a new connection. */
     @Override
     public void opened(HostConnection connection) {
         connection.open(
@@ -76,8 +79,8 @@ final class Identifying implements HostProtocol {
     }
 
     /**
-     * Tells the other side what has changed since it was last told, if it has said that it wants to know: one push at a time,
-     * as js-libp2p accepts no second one, and the state as it is by then.
+     * Pushes the current state if it has changed and the remote peer supports pushes. Only one push is in flight at a
+     * time, because js-libp2p rejects a second one.
      */
     private void look(HostedConnection connection) {
         SelfTold told = connection.selfTold();
@@ -92,7 +95,7 @@ final class Identifying implements HostProtocol {
                         new IdentifySender(self.message(connection.remoteAddress())), new Pushed(connection, now)));
     }
 
-    /** Learns how a push has ended. */
+    /** Handles the result of a push. */
     private final class Pushed implements StreamUse.Result<IdentifyMessage> {
         private final HostedConnection connection;
         private final int version;
@@ -102,7 +105,7 @@ final class Identifying implements HostProtocol {
             this.version = version;
         }
 
-        /** Every stream comes to this in the end. */
+        /** Called for every push stream, whether or not it succeeded. */
         @Override
         public void ended(String code, String reason) {
             SelfTold told = connection.selfTold();
@@ -113,7 +116,7 @@ final class Identifying implements HostProtocol {
             boolean arrived = code.equals(StreamUse.DONE);
             told.failed = arrived ? 0 : told.failed + 1;
             if (arrived || told.failed > PUSHES_MAX) {
-                // Whoever does not take it after several times learns of the next change.
+                // After several failures, stop retrying until the next change.
                 told.version = version;
                 told.failed = 0;
                 look(connection);
@@ -125,7 +128,7 @@ final class Identifying implements HostProtocol {
         }
     }
 
-    /** Takes what the other side says of itself. */
+    /** Receives the remote peer's identify message. */
     private final class Heard implements StreamUse.Result<IdentifyMessage> {
         private final HostedConnection connection;
         private final boolean pushed;
@@ -139,9 +142,9 @@ final class Identifying implements HostProtocol {
         public void ready(IdentifyMessage message) {
             boolean foreign =
                     message.key().isPresent() && !message.key().get().peerId().equals(connection.remote());
-            // The field is optional (identify/README.md): the key has been proven.
+            // The field is optional (identify/README.md), because the handshake has already authenticated the key.
             if (foreign) {
-                ended("identify-key", "the key it names is not the one it has proven");
+                ended("identify-key", "the key in its identify message differs from the key of its handshake");
                 return;
             }
             connection.told(

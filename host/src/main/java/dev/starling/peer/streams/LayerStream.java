@@ -13,8 +13,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * A stream whose protocol is a machine of the host: identify, push, ping. What the machine says beyond the stream's credit
- * waits here, up to what its owner permits; a peer that lets more pile up is cut off.
+ * A stream that is driven by a protocol's state machine, such as identify or ping. Output beyond the stream's credit is
+ * buffered here, up to the protocol's limit. If the remote peer lets more accumulate, the stream is reset.
  */
 final class LayerStream<R> implements StreamUser, OpenedStream {
     private final HostedConnection connection;
@@ -22,11 +22,11 @@ final class LayerStream<R> implements StreamUser, OpenedStream {
     private final StreamUse.Result<R> result;
     private final LoopEnv<LayerOutput<R>> env;
     private final Alarm alarm;
-    /** For the other side, until there is credit. */
+    /** The output that waits for credit. */
     private final Deque<ByteBuffer> waiting = new ArrayDeque<>(1);
 
     private int waitingBytes;
-    /** What its owner has said before the machine was ready, or while it was busy. */
+    /** The data that the protocol wrote before the machine was ready, or while it was busy. */
     private final Deque<byte[]> unsaid = new ArrayDeque<>(0);
 
     private int unsaidBytes;
@@ -34,18 +34,21 @@ final class LayerStream<R> implements StreamUser, OpenedStream {
     private boolean handling;
     private boolean finishAsked;
     private boolean finishGiven;
-    /** What the machine said beside its owner's bytes, until it was ready, and has not left yet. */
+    /**
+     * The number of unsent handshake bytes, which the machine emitted before it was ready and which are not reported to
+     * the protocol.
+     */
     private int ownBytes;
 
-    /** What has come while nobody was reading; the other side's window bounds it. */
+    /** The data received while reading was suspended. The receive window bounds it. */
     private final Deque<byte[]> unread = new ArrayDeque<>(0);
 
-    /** What the machine had for its owner in such a moment; comes first. */
+    /** The machine's output for the protocol while reading was suspended. It is delivered first. */
     private final Deque<byte[]> untold = new ArrayDeque<>(0);
 
     private boolean reading = true;
     private boolean endHeld;
-    /** The muxer's; 0 before it is open. */
+    /** The multiplexer's stream number, or 0 until the stream is open. */
     private long number;
 
     private int credit;
@@ -53,7 +56,7 @@ final class LayerStream<R> implements StreamUser, OpenedStream {
     private boolean finishSaid;
     private boolean over;
 
-    /** Not open yet. */
+    /** Creates a stream that is not open yet. */
     LayerStream(HostedConnection connection, StreamUse<R> use) {
         this.connection = connection;
         machine = use.machine();
@@ -62,7 +65,7 @@ final class LayerStream<R> implements StreamUser, OpenedStream {
         alarm = new Alarm(connection.loop(), machine::deadlineNs, () -> give(new LayerInput.Tick()));
     }
 
-    /** The stream is open under this number. */
+    /** Starts the machine when the stream has been opened with the given number. */
     void begin(long stream) {
         number = stream;
         guarded(() -> result.opened(this));
@@ -79,7 +82,7 @@ final class LayerStream<R> implements StreamUser, OpenedStream {
         data.get(copy);
         unsaidBytes += copy.length;
         if (unsaidBytes > result.waitingBytesMax()) {
-            reset("not-ready", "more was written than may wait until the other side has agreed");
+            reset("not-ready", "too much data was written before the protocol handshake finished");
         } else if (!over) {
             unsaid.add(copy);
         }
@@ -97,7 +100,7 @@ final class LayerStream<R> implements StreamUser, OpenedStream {
 
     @Override
     public void reset() {
-        reset("reset-here", "its owner has reset the stream");
+        reset("reset-here", "the stream was reset locally");
     }
 
     private void reset(String code, String reason) {
@@ -129,13 +132,16 @@ final class LayerStream<R> implements StreamUser, OpenedStream {
             take(ByteBuffer.wrap(next));
         }
         endIfRead();
-        // What was said meanwhile, from inside of what was just told.
+        // Pass on any data that the callbacks above have written.
         if (ready && !over) {
             guarded(this::sayRest);
         }
     }
 
-    /** The muxer forgets a stream once all of it is consumed: its end has to be told before. */
+    /**
+     * Passes received data to the machine. The multiplexer forgets a stream once all its data is consumed, so the end
+     * of the stream must be delivered first.
+     */
     private void take(ByteBuffer data) {
         int bytes = data.remaining();
         give(new LayerInput.FromBelow(data));
@@ -161,19 +167,19 @@ final class LayerStream<R> implements StreamUser, OpenedStream {
         }
     }
 
-    /** What a protocol throws ends its stream, and nothing else of the connection. */
+    /** Runs protocol code. An exception resets this stream and does not affect the connection. */
     private void guarded(Runnable action) {
         try {
             action.run();
         } catch (RuntimeException e) {
             connection.host().protocolFailed("a protocol's stream", e);
             if (!over) {
-                fail("protocol-failed", "the protocol of this stream failed here");
+                fail("protocol-failed", "the local protocol of this stream threw an exception");
             }
         }
     }
 
-    /** Whether it carries another connection, which ends by itself. */
+    /** Returns whether this stream carries another connection, which closes on its own. */
     boolean carriesLink() {
         return result instanceof Link;
     }
@@ -214,7 +220,7 @@ final class LayerStream<R> implements StreamUser, OpenedStream {
         }
     }
 
-    /** In the order in which it was said, and never inside the machine. */
+    /** Passes the buffered writes to the machine in order, and never re-entrantly. */
     private void sayRest() {
         for (byte[] next = unsaid.poll(); next != null && !over; next = unsaid.poll()) {
             unsaidBytes -= next.length;
@@ -259,7 +265,7 @@ final class LayerStream<R> implements StreamUser, OpenedStream {
             ownBytes += copy.length;
         }
         if (waitingBytes > result.waitingBytesMax()) {
-            fail("not-reading", "the other side does not read what it asked for");
+            fail("not-reading", "the send buffer is full because the remote peer does not read");
         } else {
             send();
         }

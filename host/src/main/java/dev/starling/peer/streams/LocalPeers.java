@@ -18,14 +18,14 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Peers of the local network: what multicast DNS says of them goes into the book of peers, and where the application
- * wants it they are dialed for as long as they are there. On the home loop.
+ * Adds the peers that multicast DNS discovers to the peer store. If the application has enabled it, they are also
+ * dialed for as long as they are present. Runs on the host's event loop.
  */
 final class LocalPeers {
     private static final long DIAL_NS = 30_000_000_000L;
     private static final long AGAIN_NS = 30_000_000_000L;
 
-    /** So many are dialed at the same time; how many connections there are is the swarm's to say. */
+    /** The maximum number of concurrent dials. The swarm limits the number of connections. */
     private static final int DIALED_MAX = 64;
 
     private final boolean dials;
@@ -62,7 +62,8 @@ final class LocalPeers {
                 found.put(peer, addresses);
                 long nowNs = home.nowNs();
                 for (Multiaddr address : addresses) {
-                    // The machine believes neighbours only what leads to neighbours: each speaks for its own network.
+                    // The mDNS machine accepts only addresses in the sender's own network, so each address can be its
+                    // own source.
                     book.learned(peer, List.of(address), address.endpoint().map(Endpoint::ip), nowNs);
                 }
                 dial(peer);
@@ -93,7 +94,7 @@ final class LocalPeers {
         }
     }
 
-    /** A dial is over; one that had no room may begin. */
+    /** Called when a dial has finished, and starts any dial that was deferred. */
     private void over(PeerId peer) {
         open--;
         dialing.remove(peer);
@@ -130,7 +131,7 @@ final class LocalPeers {
         again.at(Env.NEVER);
     }
 
-    /** Adds its counters. */
+    /** Adds this object's counters to {@code all}. */
     void counters(Map<String, Long> all) {
         if (lost + found.size() > 0) {
             all.put("mdns.now.peers", (long) found.size());

@@ -8,7 +8,7 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Resolving;
 import java.util.List;
 
-/** An attempt to connect that has to look up a name first. Its fields are the home loop's. */
+/** A dial that first resolves a DNS name. Its fields are confined to the host's event loop. */
 final class NamedDialing implements Dialing {
     private final LinkDriver links;
     private final LinkLoop home;
@@ -43,7 +43,7 @@ final class NamedDialing implements Dialing {
             return;
         }
         if (addresses.isEmpty()) {
-            failure.failed("name", "cannot find " + address + ": " + String.join("; ", problems));
+            failure.failed("name", "cannot resolve " + address + ": " + String.join("; ", problems));
             return;
         }
         Dialing dialing = links.dialFromAnyPort(addresses.getFirst(), connected, failure);

@@ -14,12 +14,12 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Looks up the names in addresses, several side by side. On the home loop. */
+/** Resolves the DNS names in multiaddrs concurrently. Runs on the host's event loop. */
 final class Naming {
-    /** Names of one question; further ones are left out. */
+    /** The maximum number of names in one request. Further names are skipped. */
     private static final int NAMES_MAX = 8;
 
-    /** Names being looked up for all questions together. */
+    /** The maximum number of concurrent lookups over all requests. */
     private static final int RUNNING_MAX = 64;
 
     private final LinkDriver links;
@@ -40,10 +40,10 @@ final class Naming {
     }
 
     /**
-     * What became of it.
+     * The result of a request.
      *
-     * @param found for each name, what it stands for as far as that is known by now
-     * @param problems for people
+     * @param found the addresses of each name that has been resolved
+     * @param problems human-readable descriptions of the failures
      */
     record Answer(Map<Multiaddr, List<Multiaddr>> found, List<String> problems) {
         List<Multiaddr> all() {
@@ -52,14 +52,16 @@ final class Naming {
     }
 
     /**
-     * @param withinNs what is not known by then is not waited for
-     * @param answer called once, unless it is cancelled; perhaps inside this call
+     * Resolves the names.
+     *
+     * @param withinNs the timeout, after which unfinished lookups are abandoned
+     * @param answer called once unless the request is cancelled, possibly inside this call
      */
     Lookup resolve(List<Multiaddr> named, long withinNs, Consumer<Answer> answer) {
         return resolve(named, withinNs, (name, found) -> {}, answer);
     }
 
-    /** As above, and also passes the addresses of each name to {@code each} as soon as they are known. */
+    /** Resolves the names, and also passes the addresses of each name to {@code each} as soon as they are known. */
     Lookup resolve(
             List<Multiaddr> named,
             long withinNs,
@@ -70,7 +72,7 @@ final class Naming {
         return lookup;
     }
 
-    /** The names of one question. */
+    /** The lookups of one request. */
     final class Lookup {
         private final BiConsumer<Multiaddr, List<Multiaddr>> each;
         private final Consumer<Answer> answer;
@@ -91,7 +93,7 @@ final class Naming {
                     continue;
                 }
                 if (open.size() >= NAMES_MAX || running >= RUNNING_MAX) {
-                    problems.add(name + ": left out, too many names are looked up at once");
+                    problems.add(name + ": skipped because too many DNS lookups are in progress");
                 } else {
                     running++;
                     open.put(name, links.resolve(name, done -> answered(name, done)));
@@ -135,7 +137,7 @@ final class Naming {
             open.clear();
         }
 
-        /** No answer comes any more. */
+        /** Cancels the request, so that its callback is not called. */
         void cancel() {
             over = true;
             stop();

@@ -7,7 +7,10 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.host.WaitPoint;
 import org.jspecify.annotations.Nullable;
 
-/** What the other side of a connection has said about itself. Written on the connection's loop, read from any thread. */
+/**
+ * The identify information of a connection's remote peer. It is written on the connection's event loop and read from
+ * any thread.
+ */
 final class OtherSide {
     private final WaitPoint waitPoint;
     private volatile Pending<Identified> latest;
@@ -23,7 +26,7 @@ final class OtherSide {
         return latest;
     }
 
-    /** Says it at first, or changes by a push what it has said before; returns the whole. */
+    /** Stores the first message or applies a push to the earlier state. Returns the complete new state. */
     Identified told(IdentifyMessage message, boolean recordVerified, boolean pushed) {
         Identified before = told;
         IdentifyMessage whole = pushed && before != null ? before.message().changedBy(message) : message;
@@ -40,7 +43,7 @@ final class OtherSide {
         return now;
     }
 
-    /** It will not say anything. */
+    /** Fails the result if no identify message has arrived, because none will. */
     void silent(PeerException.Code code, String why) {
         if (!latest.isDone()) {
             latest.fail(new PeerException(code, why));

@@ -8,22 +8,25 @@ import dev.starling.swarm.ConnectionInput;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** What leaves through a link, and the end of it. On the link's loop. */
+/** Writes to a link with flow control, and closes the link after the last write. Runs on the link's event loop. */
 final class Outflow {
-    /** What the link may hold of ours that has not left. */
+    /** The maximum number of unsent bytes in the link. */
     static final int UNSENT_BYTES_MAX = 512 << 10;
-    /** Beyond this a peer that makes us answer without reading is not listened to. */
+    /**
+     * Above this many unsent bytes, reading is suspended. This stops a peer that triggers responses without reading
+     * them.
+     */
     private static final int UNSENT_BYTES_DEAF = 2 * UNSENT_BYTES_MAX;
-    /** How long the other side may take to end its half after we have. */
+    /** The time that the remote peer gets to close its side after this side has finished. */
     private static final long CLOSING_NS = 2_000_000_000L;
-    /** How long the last bytes may wait for a side that takes nothing. */
+    /** The time for which the last bytes wait if the remote peer does not read. */
     private static final long STANDSTILL_NS = 10_000_000_000L;
 
-    /** Of both directions. */
+    /** The activity monitor for both directions. */
     final Traffic traffic;
 
     private final Link link;
-    /** Runs while we are ending and the other side has not ended. */
+    /** The timer that aborts the link if the remote peer does not close in time. */
     private LinkLoop.@Nullable Timer farewell;
 
     private int unsent;
@@ -36,7 +39,7 @@ final class Outflow {
         traffic = new Traffic(link.loop());
     }
 
-    /** The connection's machine is about to get this. */
+    /** Records an input before the connection's machine receives it. */
     void given(ConnectionInput input) {
         if (input instanceof ConnectionInput.Write(long stream, ByteBuffer data, int headroomBytes)) {
             traffic.wrote(data.remaining());
@@ -54,7 +57,7 @@ final class Outflow {
         }
     }
 
-    /** So many bytes have left. */
+    /** Called when the link has sent this many bytes. */
     void sent(int bytes) {
         unsent -= bytes;
         if (deaf && unsent < UNSENT_BYTES_MAX) {
@@ -64,9 +67,9 @@ final class Outflow {
     }
 
     /**
-     * How much more room there is than was given, where it is worth telling; otherwise 0.
+     * Returns the additional room to grant to the machine, or 0 if it is too little to be worth reporting.
      *
-     * @param given what the machine has been told of and not used
+     * @param given the room that the machine has been granted and has not used
      */
     int moreRoom(long given) {
         long room = UNSENT_BYTES_MAX - unsent - given;
@@ -78,12 +81,12 @@ final class Outflow {
         finishIfSent();
     }
 
-    /** Nothing more will be written. */
+    /** Marks the end of the output. */
     void finish() {
         finishing = true;
     }
 
-    /** Once all that was written has left, our half ends; the other side gets a while to take it, and to end its own. */
+    /** Half-closes the link once all data is sent, and starts the timeout for the remote peer to read and close. */
     void finishIfSent() {
         if (!finishing || finished) {
             return;
@@ -101,7 +104,7 @@ final class Outflow {
         timer.at(loop.nowNs() + (finished ? CLOSING_NS : STANDSTILL_NS));
     }
 
-    /** The link is closed. */
+    /** Called when the link has closed. */
     void closed() {
         traffic.end();
         LinkLoop.Timer timer = farewell;

@@ -12,11 +12,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Where this host can be reached, by all who know of a way: its listening sockets, whose interfaces come and go, the user, and
- * protocols such as a relay's. On the home loop, except where it says otherwise.
+ * Collects this host's addresses from its listeners, from the application's announcements and from protocols such as
+ * circuit relay. Runs on the host's event loop unless a method states otherwise.
  */
 final class OwnAddresses {
-    /** How often interfaces are looked at: a laptop that changes networks is found again within seconds. */
+    /**
+     * The interval for polling the interfaces, so that a laptop is reachable again within seconds of changing networks.
+     */
     private static final long LOOK_NS = 2_000_000_000L;
 
     private final LinkLoop home;
@@ -30,7 +32,7 @@ final class OwnAddresses {
     private volatile List<Multiaddr> reached = List.of();
 
     /**
-     * @param announced what the user says
+     * @param announced the addresses that the application announces
      * @param changed called after each change
      */
     OwnAddresses(LinkLoop home, List<Multiaddr> announced, Runnable changed) {
@@ -42,27 +44,30 @@ final class OwnAddresses {
         look = new Alarm(home, () -> lookNs, this::look);
     }
 
-    /** From any thread; {@link #begin} tells of it. */
+    /** Adds a listener, whose addresses {@link #begin} publishes. May be called from any thread. */
     void add(Listening listening) {
         listenings.add(listening);
     }
 
-    /** From any thread. */
+    /** Returns the listeners. May be called from any thread. */
     List<Listening> listenings() {
         return listenings;
     }
 
-    /** Where the sockets are that listen. From any thread. */
+    /** Returns the addresses of the listening sockets. May be called from any thread. */
     List<Multiaddr> bound() {
         return bound;
     }
 
-    /** Where others reach us, but for what the user announces: that he knows. From any thread. */
+    /**
+     * Returns this host's addresses, except for those that the application announces itself. May be called from any
+     * thread.
+     */
     List<Multiaddr> reached() {
         return reached;
     }
 
-    /** All that others are told. */
+    /** Returns all addresses to advertise. */
     List<Multiaddr> told() {
         Set<Multiaddr> all = new LinkedHashSet<>(reached);
         all.addAll(announced);
@@ -76,13 +81,13 @@ final class OwnAddresses {
                 .toList();
     }
 
-    /** From any thread: what is bound now, before anybody has been told. */
+    /** Records the currently bound addresses without notifying anyone. May be called from any thread. */
     void bind() {
         bound = listened();
         reached = bound;
     }
 
-    /** Tells of what is there, and looks for changes from now on. */
+    /** Publishes the current addresses and starts polling for changes. */
     void begin() {
         update();
         changed.run();
@@ -102,7 +107,7 @@ final class OwnAddresses {
         }
     }
 
-    /** Other addresses by this way than before; none take it away. */
+    /** Replaces the addresses from one source. An empty list removes the source. */
     void by(String way, List<Multiaddr> addresses) {
         if (addresses.isEmpty()) {
             ways.remove(way);
@@ -122,7 +127,7 @@ final class OwnAddresses {
         reached = List.copyOf(all);
     }
 
-    /** No more looking. */
+    /** Stops polling. */
     void stop() {
         look.stop();
     }

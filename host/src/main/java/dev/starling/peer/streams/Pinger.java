@@ -9,6 +9,7 @@ import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.ping.PingResponder;
+import dev.starling.text.Times;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -18,26 +19,26 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ping, both sides: 32 random bytes, timed until they are back. On each connection one stream at a time (ping/ping.md):
- * who asks while another waits for his answer comes after him, on the same stream. Safe to use from any thread.
+ * Implements both sides of the ping protocol, which measures the time to echo 32 random bytes. Each connection has only
+ * one ping stream at a time (ping/ping.md), so concurrent callers take turns on it. This class is thread-safe.
  */
 final class Pinger implements HostProtocol {
     private static final int WORD_BYTES = 8;
 
     private final LinkLoop home;
     private final Supplier<WaitPoint> waitPoint;
-    /** Of connections on which somebody asks. */
+    /** The queues of the connections that have a ping in progress. */
     private final Map<HostedConnection, Line> lines = new HashMap<>();
 
     private final AtomicLong numbers = new AtomicLong();
 
-    /** Those who ask on one connection; under the lock of {@link #lines}. */
+    /** The callers that ping one connection. Guarded by {@link #lines}. */
     private static final class Line {
         final WaitPoint free;
         int askers;
-        /** The number of the one whose turn it is; 0 for nobody's. */
+        /** The number of the caller whose turn it is, or 0 if the stream is free. */
         long turn;
-        /** What the last one has left for the next. */
+        /** The stream that the previous caller has left open for the next. */
         @Nullable
         Stream stream;
 
@@ -47,8 +48,8 @@ final class Pinger implements HostProtocol {
     }
 
     /**
-     * @param home the host's clock and chance
-     * @param waitPoint new places to wait
+     * @param home provides the clock and the randomness
+     * @param waitPoint creates wait points
      */
     Pinger(LinkLoop home, Supplier<WaitPoint> waitPoint) {
         this.home = home;
@@ -60,7 +61,10 @@ final class Pinger implements HostProtocol {
         return Map.of(PingResponder.PROTOCOL, connection -> StreamUse.of(new PingResponder()));
     }
 
-    /** One round trip; the time spent in line belongs to the timeout and not to the result. */
+    /**
+     * Measures one round trip. Time spent waiting for other callers counts towards the timeout but not towards the
+     * result.
+     */
     Duration ping(HostedConnection connection, Duration timeout) {
         long beganNs = home.nowNs();
         long self = numbers.incrementAndGet();
@@ -72,7 +76,7 @@ final class Pinger implements HostProtocol {
             if (!mine || !left.isPositive()) {
                 throw new PeerException(
                         PeerException.Code.TIMEOUT,
-                        connection.remote() + " has not answered the pings before this one within " + timeout);
+                        connection.remote() + " did not answer the earlier pings within " + Times.text(timeout));
             }
             return ask(connection, line, left);
         } finally {
@@ -97,7 +101,7 @@ final class Pinger implements HostProtocol {
         }
     }
 
-    /** The last one ends the stream. */
+    /** Ends a caller's turn. The last caller closes the stream. */
     private void leave(HostedConnection connection, Line line, long self) {
         Stream unused = null;
         synchronized (lines) {
@@ -115,7 +119,10 @@ final class Pinger implements HostProtocol {
         }
     }
 
-    /** The other side may have ended the stream since the last question, as js-libp2p does ten seconds after it was opened. */
+    /**
+     * Pings on the existing stream if it is still usable, and otherwise on a new one. js-libp2p closes a ping stream
+     * ten seconds after it was opened.
+     */
     private Duration ask(HostedConnection connection, Line line, Duration timeout) {
         Stream left = line.stream;
         line.stream = null;

@@ -33,7 +33,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
-/** A host as its protocols see it. */
+/** The implementation of {@link ProtocolHost}, which exposes a host to its protocols. */
 record ProtocolDoor(
         StreamHost host, Identity identity, LinkLoop home, Transports links, WorldDriver driver, SwarmRun swarm)
         implements ProtocolHost, ProxyDialer {
@@ -249,12 +249,12 @@ record ProtocolDoor(
         home.execute(() -> guarded(() -> swarm.useBook(use)));
     }
 
-    /** What a protocol throws is not the swarm's affair. */
+    /** Runs a protocol's callback so that its exceptions do not affect the swarm. */
     private void guarded(Runnable action) {
         try {
             action.run();
         } catch (RuntimeException e) {
-            host.protocolFailed("a protocol that was answered", e);
+            host.protocolFailed("a protocol's callback", e);
         }
     }
 

@@ -20,14 +20,17 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections with peers that are named by nothing but their id: first the addresses that are known, then what the host's protocols
- * find. On the home loop.
+ * Connects to peers that are given only by their id. It first dials the known addresses, and then those that the host's
+ * protocols find. Runs on the host's event loop.
  */
 final class Searches {
-    /** How long somebody who could help is waited for: a peer to begin with, or one that has not said yet what it speaks. */
+    /**
+     * The time to wait for a peer that could help: a bootstrap peer that is being dialed, or a peer whose identify is
+     * pending.
+     */
     private static final long HOPE_NS = 5_000_000_000L;
 
-    /** Known addresses have so long for themselves: an old one may never answer. */
+    /** The head start of the known addresses. It is limited because a stale address may never respond. */
     private static final long KNOWN_NS = 1_000_000_000L;
 
     private final LinkLoop home;
@@ -36,13 +39,13 @@ final class Searches {
     private final Consumer<PeerSearch> protocols;
     private final BooleanSupplier joining;
     private final Map<Long, Search> open = new HashMap<>();
-    /** Connections whose other side has not said yet what it speaks. */
+    /** The connections whose identify has not finished. */
     private final Set<Long> silent = new HashSet<>();
 
     /**
-     * @param tokens numbers for questions, never used twice
-     * @param protocols asks all of them
-     * @param joining whether the host is still dialing the peers to begin with
+     * @param tokens supplies unique request ids
+     * @param protocols passes a search to all protocols
+     * @param joining returns whether the host is still dialing its bootstrap peers
      */
     Searches(
             LinkLoop home,
@@ -57,7 +60,7 @@ final class Searches {
         this.joining = joining;
     }
 
-    /** As {@link Connecting#ask}, which it is for all who give an address. */
+    /** Starts a request. One that has addresses goes directly to {@link Connecting#ask}. */
     void ask(long token, Connecting.Question question) {
         Optional<PeerId> peer = question.peer();
         if (peer.isEmpty() || !question.to().isEmpty() || question.anew()) {
@@ -82,21 +85,21 @@ final class Searches {
         silent.add(connection.number());
     }
 
-    /** The protocols have been told what the other side speaks, or it is gone. */
+    /** Called when the protocols have received a connection's identify information, or the connection has closed. */
     void heard(HostedConnection connection) {
         if (silent.remove(connection.number())) {
             look();
         }
     }
 
-    /** The world has closed all links: whoever still waits learns so. */
+    /** Fails all pending searches after the world has closed the links. */
     void closed(PeerException cause) {
         List<Search> all = List.copyOf(open.values());
         open.clear();
         all.forEach(search -> search.question.asker().failed(cause));
     }
 
-    /** Whether there is hope may have changed. */
+    /** Checks whether any search should now fail. */
     void look() {
         List.copyOf(open.values()).forEach(Search::look);
     }
@@ -122,7 +125,7 @@ final class Searches {
             timer = home.timer(this::due);
         }
 
-        /** The addresses that are known, and soon those that are not. */
+        /** Dials the known addresses and schedules the search for more. */
         void begin() {
             timer.at(home.nowNs() + KNOWN_NS);
             dial(List.of(), Optional.empty());
@@ -151,7 +154,7 @@ final class Searches {
                         @Override
                         public void failed(PeerException why) {
                             dials.remove(dial);
-                            // What became of an address that was found says more than that none was known.
+                            // The failure of a discovered address is more informative than "no address known".
                             failure = failure == null || !to.isEmpty() ? why : failure;
                             due();
                         }
@@ -185,7 +188,7 @@ final class Searches {
         private PeerException failure() {
             PeerException known = failure;
             return known == null
-                    ? new PeerException(PeerException.Code.UNREACHABLE, "no answer of " + peer + " in time")
+                    ? new PeerException(PeerException.Code.UNREACHABLE, "timed out while looking for " + peer)
                     : known;
         }
 

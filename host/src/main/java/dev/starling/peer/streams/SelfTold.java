@@ -2,13 +2,16 @@ package dev.starling.peer.streams;
 
 import dev.starling.peer.streams.self.SelfDescription;
 
-/** What the other side of one connection knows of this host. On the connection's loop. */
+/**
+ * Tracks which version of this host's identify information one remote peer has. Confined to the connection's event
+ * loop.
+ */
 final class SelfTold {
-    /** Which of {@link SelfDescription#version} it was told last. */
+    /** The last {@link SelfDescription#version} that was sent. */
     int version;
-    /** Whether a push is under way. */
+    /** Whether a push is in flight. */
     boolean pushing;
-    /** Pushes in a row that did not arrive. */
+    /** The number of consecutive failed pushes. */
     int failed;
 
     SelfTold(int version) {

@@ -4,15 +4,15 @@ import dev.starling.peer.StreamHandler;
 import dev.starling.peer.protocol.StreamService;
 import java.util.function.BooleanSupplier;
 
-/** What serves the streams that others open for a protocol. */
+/** The handler for the inbound streams of one protocol id. */
 sealed interface Service {
-    /** Application code, blocking, on a thread of its own. */
+    /** An application handler, which runs on its own thread and may block. */
     record Blocking(StreamHandler handler) implements Service {}
 
     /**
-     * A protocol of the host: a machine on the connection's loop.
+     * A host protocol, whose state machine runs on the connection's event loop.
      *
-     * @param joined whether the protocol has begun and not ended; from any thread
+     * @param joined returns whether the protocol is currently active; called from any thread
      */
     record Layered(StreamService service, BooleanSupplier joined) implements Service {
         Layered(StreamService service) {

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** A stream as {@code java.io} knows it. */
+/** Adapts a {@link Stream} to the {@code java.io} stream classes. */
 final class StreamBytes {
     private StreamBytes() {}
 

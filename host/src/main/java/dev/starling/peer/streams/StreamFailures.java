@@ -5,19 +5,24 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.PeerException.Code;
 import dev.starling.peer.protocol.Ration;
 import dev.starling.swarm.ConnectionOutput.WasReset;
+import dev.starling.text.Times;
 import java.time.Duration;
 
-/** What is said when a stream does not do what it was asked for. */
+/** Creates the exceptions for failed stream operations. */
 final class StreamFailures {
     private StreamFailures() {}
 
-    /** @param code of {@link WasReset} */
+    /**
+     * Returns the exception for a reset stream.
+     *
+     * @param code the code of {@link WasReset}
+     */
     static PeerException reset(HostedStream stream, String code) {
         if (code.equals("refused")) {
             return new PeerException(
-                    Code.PROTOCOL, stream.connection().remote() + " does not speak " + stream.protocol());
+                    Code.PROTOCOL, stream.connection().remote() + " does not support " + stream.protocol());
         }
-        // Who is refused a write at a relay's limit has no other way to say so.
+        // A peer whose write exceeds the relay's limit can signal that only by a reset.
         String limit = stream.connection().limit().orElse(null) instanceof Ration ration
                 ? "; " + ration.text() + ", which may be the reason"
                 : "";
@@ -31,21 +36,25 @@ final class StreamFailures {
         }
         return switch (code) {
             case "reset" -> "was reset by the other side";
-            case WasReset.NOT_TAKEN -> "was given up: the other side takes nothing of what was written";
-            default -> "is over (" + code + ")";
+            case WasReset.NOT_TAKEN -> "was reset because the other side stopped reading";
+            default -> "has ended (" + code + ")";
         };
     }
 
-    /** For counters and events: whoever resets streams with all kinds of numbers makes no new codes. */
+    /**
+     * Removes the numeric error code for counters and events, so that a remote peer cannot create unlimited counter
+     * names.
+     */
     static String withoutNumber(String code) {
         return code.startsWith(WasReset.WITH_CODE) ? "reset" : code;
     }
 
     static PeerException late(HostedStream stream, String what, Duration timeout) {
-        return new PeerException(Code.TIMEOUT, what + " on the stream for " + stream.protocol() + " within " + timeout);
+        return new PeerException(
+                Code.TIMEOUT, what + " on the stream for " + stream.protocol() + " within " + Times.text(timeout));
     }
 
-    /** With the caller's stack. */
+    /** Returns a copy of the exception with the caller's stack trace. */
     static PeerException again(PeerException cause) {
         return new PeerException(cause.code(), String.valueOf(cause.getMessage()), cause);
     }

@@ -9,7 +9,10 @@ import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** Runs the application's handlers of streams, and ends their streams. Safe to use from any thread. */
+/**
+ * Runs the application's stream handlers on their own threads and ends their streams afterwards. This class is
+ * thread-safe.
+ */
 final class StreamHandlers {
     private final WorldDriver driver;
     private final Failures failures;
@@ -17,7 +20,7 @@ final class StreamHandlers {
     private final AtomicInteger running = new AtomicInteger();
     private final WaitPoint ended;
 
-    /** @param counter takes a code for each handler that did not end well */
+    /** @param counter receives a code for each handler that fails */
     StreamHandlers(WorldDriver driver, Failures failures, Consumer<String> counter) {
         this.driver = driver;
         this.failures = failures;
@@ -55,7 +58,7 @@ final class StreamHandlers {
         }
     }
 
-    /** Waits until no handler runs, for a while. */
+    /** Blocks until no handler is running. Returns false if the timeout elapses first. */
     boolean awaitNone(Duration atMost) {
         return ended.await(() -> running.get() == 0, atMost);
     }

@@ -42,12 +42,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The libp2p host of one peer: its listening addresses, its connections, and what serves streams. Made at the first use:
- * a peer that speaks SRP only has no host. Any thread, except where a loop is named.
+ * The libp2p host of one peer, with its listeners, connections and stream handlers. It is created on first use, so a
+ * peer that uses only SRP has no host. Methods may be called from any thread unless they state otherwise.
  */
 public final class StreamHost implements AutoCloseable {
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(30);
-    /** For what protocols say to others than peers at the end. */
+    /** The time that a protocol gets for its cleanup when the host closes. */
     private static final Duration LAST_WORDS = Duration.ofSeconds(2);
 
     private static final long REACHABLE_POLL_NS = 50_000_000L;
@@ -76,13 +76,13 @@ public final class StreamHost implements AutoCloseable {
     private volatile @Nullable LocalDiscovery discovery;
     private volatile boolean closed;
 
-    /** Nothing runs yet. */
+    /** Creates the host without listening or dialing. */
     public StreamHost(HostOptions options, WorldDriver driver) {
         if (options.set().security().isEmpty()
                 || !SECURITY.containsAll(options.set().security())) {
             throw new PeerException(
                     PeerException.Code.UNSUPPORTED,
-                    "security is one or more of " + SECURITY + ", not "
+                    "security must be one or more of " + SECURITY + ", not "
                             + options.set().security());
         }
         this.options = options;
@@ -109,11 +109,11 @@ public final class StreamHost implements AutoCloseable {
             swarm.restore(store.book());
             door.book(links::approachedBefore);
         }
-        // Who does not listen has a record too, an empty one: others hold it against older ones.
+        // A host without listeners also has an (empty) peer record, which supersedes its older records at other peers.
         links.home().execute(() -> self.addresses(List.of(), links.home().epochMs()));
     }
 
-    /** Where the application speaks the same protocol itself, it is the one that does. */
+    /** Adds a built-in protocol, unless the application has registered its own handler for the same id. */
     private void bring(HostProtocol protocol) {
         try {
             protocols.add(protocol, door);
@@ -127,15 +127,15 @@ public final class StreamHost implements AutoCloseable {
         failures.tell(what, cause);
     }
 
-    /** How protocols use this host. */
+    /** Returns the interface through which protocols use this host. */
     public ProtocolHost protocolHost() {
         return door;
     }
 
     /**
-     * Binds the addresses that the options name, and begins to look for peers where they say so; once.
+     * Binds the configured addresses and starts bootstrapping and discovery. Call this once.
      *
-     * @throws PeerException when one cannot be bound; those before stay bound until {@link #close}
+     * @throws PeerException if an address cannot be bound; earlier addresses stay bound until {@link #close}
      */
     public void listen() {
         for (Multiaddr address : options.set().streamAddresses()) {
@@ -192,7 +192,7 @@ public final class StreamHost implements AutoCloseable {
         }
     }
 
-    /** On the home loop. */
+    /** Propagates a change of this host's addresses. Runs on the host's event loop. */
     private void addressesChanged() {
         self.addresses(own.told(), links.home().epochMs());
         swarm.listens(own.bound());
@@ -215,13 +215,13 @@ public final class StreamHost implements AutoCloseable {
         return self.addressesFor(observed);
     }
 
-    /** Where others reach this host, with its peer id. */
+    /** Returns the addresses at which others can reach this host, each with its peer id. */
     public List<Multiaddr> addresses() {
         PeerId id = options.identity().peerId();
         return own.reached().stream().map(address -> address.withPeerId(id)).toList();
     }
 
-    /** Serves a protocol until the subscription is closed. */
+    /** Registers a stream handler until the subscription is closed. */
     public Subscription handle(String protocol, StreamHandler handler) {
         Service service = new Service.Blocking(handler);
         protocols.serve(protocol, service);
@@ -237,7 +237,7 @@ public final class StreamHost implements AutoCloseable {
         return Optional.ofNullable(options.set().store());
     }
 
-    /** The same for the same name, also without a store. */
+    /** Returns the storage area with the given name, which is the same object each time, even without a store. */
     Shelf shelf(String name) {
         PeerStore store = options.set().store();
         return shelves.computeIfAbsent(name, key -> store == null ? Shelf.inMemory() : store.shelf(key));
@@ -271,17 +271,18 @@ public final class StreamHost implements AutoCloseable {
         links.home().execute(protocols::hostChanged);
     }
 
-    /** Told of each event, in order and on the home loop; must not block. */
+    /** Adds a listener that receives all events in order on the host's event loop and must not block. */
     public Subscription onEvent(Consumer<? super ConnectionEvent> listener) {
         listeners.add(listener);
         return closing(() -> listeners.remove(listener));
     }
 
     /**
-     * A connection: the one that exists, or a new one.
+     * Returns an existing connection, or dials a new one and blocks until it is established.
      *
-     * @param peer whom it must be; empty takes whoever answers
-     * @throws PeerException with {@code UNREACHABLE} and what became of each address, {@code BAD_ADDRESS}, {@code TIMEOUT}
+     * @param peer the expected peer, or empty to accept any peer
+     * @throws PeerException with {@code UNREACHABLE} and the result of each attempt, {@code BAD_ADDRESS} or
+     *     {@code TIMEOUT}
      */
     public Connection connect(Optional<PeerId> peer, List<Multiaddr> to, boolean anew, Duration timeout) {
         if (closed) {
@@ -290,22 +291,25 @@ public final class StreamHost implements AutoCloseable {
         return swarm.connect(peer, to, anew, timeout);
     }
 
-    /** Neither dials nor admits the peer for so long, and drops its connections; a duration of 0 lifts it. */
+    /**
+     * Drops a peer's connections, and neither dials nor accepts it for the given duration. A zero duration lifts the
+     * ban.
+     */
     public void ban(PeerId peer, Duration duration) {
         swarm.tell(new SwarmInput.Ban(peer, duration.toNanos()));
     }
 
-    /** The application's regard for a peer. */
+    /** Sets a connection manager tag for a peer. */
     public void tag(PeerId peer, String name, int value, boolean protect) {
         swarm.tell(new SwarmInput.Tag(peer, name, value, protect));
     }
 
-    /** Connections that are secure and kept, oldest first. */
+    /** Returns the established connections, oldest first. */
     public List<Connection> connections() {
         return List.copyOf(swarm.kept());
     }
 
-    /** The swarm's counters, the world's, and those of failed protocols. */
+    /** Returns the counters of the host, its links, its resources, the swarm and mDNS. */
     public SortedMap<String, Long> counters() {
         SortedMap<String, Long> all = new TreeMap<>();
         counts.forEach((name, value) -> all.put("host." + name, value));
@@ -323,8 +327,8 @@ public final class StreamHost implements AutoCloseable {
     }
 
     /**
-     * Ends what is open in order, then everything else. What was written is waited for while the other sides take it; what they
-     * do not take is counted and told.
+     * Closes all streams and connections gracefully, and then releases everything else. It waits as long as remote
+     * peers accept the written data. Undelivered data is counted and reported.
      */
     @Override
     public void close() {
@@ -362,15 +366,18 @@ public final class StreamHost implements AutoCloseable {
     // ---- for this package ----
 
     /**
-     * What a connection starts from; on the link's loop.
+     * Returns the setup for a new connection. Runs on the link's event loop.
      *
-     * @param only the one security protocol to be proposed; empty for all, at the price of a round trip
+     * @param only the single security protocol to propose, or empty to negotiate among all at the cost of a round trip
      */
     ConnectionSetup setup(LinkLoop loop, boolean dialer, Optional<String> only, Optional<PeerId> expected) {
         return setup(credentials, protocols::serves, loop, dialer, only, expected);
     }
 
-    /** As somebody who is nobody, and serves nothing: whoever is dialed takes it for no connection with this host. */
+    /**
+     * Returns a setup with a throwaway identity and no protocols, so that the dialed peer does not mistake it for a
+     * connection to this host.
+     */
     ConnectionSetup unnamed(LinkLoop loop, PeerId expected) {
         Credentials nobody = new Credentials(Identity.generate(loop.random()), verified);
         return setup(nobody, id -> false, loop, true, Optional.empty(), Optional.of(expected));
@@ -406,17 +413,17 @@ public final class StreamHost implements AutoCloseable {
         return protocols;
     }
 
-    /** Signed records of others, each opened once. */
+    /** Returns the cache of verified peer records. */
     OpenedRecords records() {
         return records;
     }
 
-    /** Which state of this host others are told of now. */
+    /** Returns the current version of this host's identify information. */
     int selfVersion() {
         return self.version();
     }
 
-    /** Serves a protocol of the host itself, in place of what served it before. */
+    /** Registers a handler for one of the host's own protocols, replacing any earlier one. */
     void serve(String protocol, Service service) {
         protocols.replace(protocol, service);
     }
@@ -434,7 +441,7 @@ public final class StreamHost implements AutoCloseable {
         return failures;
     }
 
-    /** So many bytes were written to a connection that is over, and have not been delivered. */
+    /** Counts bytes that were written to a connection but not delivered before it ended. */
     void undelivered(long bytes) {
         undelivered.addAndGet(bytes);
     }
@@ -454,13 +461,19 @@ public final class StreamHost implements AutoCloseable {
         }
     }
 
-    /** The direct connection with the same peer that has come beside one over a relay; new streams go there. */
+    /**
+     * Returns the direct connection that new streams should use instead of a relayed one, or null if there is no such
+     * connection.
+     */
     @Nullable
     HostedConnection insteadOf(HostedConnection connection) {
         return connection.relayed() ? swarm.direct(connection.remote()) : null;
     }
 
-    /** From any loop: by way of the home loop, what a connection's loop tells stays behind what came of the connection. */
+    /**
+     * Delivers an event to the listeners. May be called on any event loop. Delivery goes through the host's event loop,
+     * so a connection's events stay behind its {@code Opened} event.
+     */
     void tell(ConnectionEvent event) {
         if (listeners.isEmpty()) {
             return;
@@ -472,7 +485,7 @@ public final class StreamHost implements AutoCloseable {
         }
     }
 
-    /** What a listener throws is its own affair, not that of the connection, of other listeners or of the loop. */
+    /** Calls one listener, so that its exceptions do not affect the connection, other listeners or the event loop. */
     private void tell(Consumer<? super ConnectionEvent> listener, ConnectionEvent event) {
         try {
             listener.accept(event);
@@ -486,7 +499,7 @@ public final class StreamHost implements AutoCloseable {
         counts.merge(code, 1L, Long::sum);
     }
 
-    /** Somebody may wait for the set of connections to change. */
+    /** Wakes the threads that wait for the set of connections to change. */
     void connectionsChanged() {
         changed.signal();
     }

@@ -2,28 +2,31 @@ package dev.starling.peer.streams;
 
 import java.nio.ByteBuffer;
 
-/** Who uses a stream of a connection. Called on the connection's loop; may not hand anything in before it returns. */
+/**
+ * Receives the events of one stream of a connection. It is called on the connection's event loop and must not re-enter
+ * the connection's machine.
+ */
 interface StreamUser {
-    /** Bytes of the other side; lent. */
+    /** Called with received bytes. The buffer is valid only during this call. */
     void data(ByteBuffer data);
 
-    /** The other side writes nothing more. */
+    /** Called when the remote peer has finished writing. */
     void finished();
 
-    /** So many bytes more may be written. */
+    /** Called when this many more bytes may be written. */
     void writable(int bytes);
 
-    /** Dead in both directions. */
+    /** Called when the stream has been reset. */
     void wasReset(String code);
 
-    /** The connection is over, and the stream with it. */
+    /** Called when the connection has ended, which also ends the stream. */
     void lost(String code, String reason);
 
-    /** What was written by an application and not handed to the muxer, bytes. */
+    /** Returns the number of written bytes that have not been passed to the multiplexer. */
     default long waitingBytes() {
         return 0;
     }
 
-    /** The stream has ended in both directions and is forgotten. */
+    /** Called when the stream has ended in both directions and the multiplexer has released it. */
     void gone();
 }

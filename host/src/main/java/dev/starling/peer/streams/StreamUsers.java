@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Who uses the streams of a connection, by their numbers. On the connection's loop. */
+/** The listeners of a connection's streams, by stream number. Confined to the connection's event loop. */
 final class StreamUsers {
     private Map<Long, StreamUser> all = Map.of();
 
@@ -27,17 +27,17 @@ final class StreamUsers {
         return all.size();
     }
 
-    /** Whether an application uses one of them. */
+    /** Returns whether an application still uses one of the streams. */
     boolean hasApplications() {
         return all.values().stream().anyMatch(user -> user instanceof HostedStream stream && !stream.isClosed());
     }
 
-    /** Whether one of them carries another connection. */
+    /** Returns whether one of the streams carries another connection. */
     boolean carryLinks() {
         return all.values().stream().anyMatch(user -> user instanceof LayerStream<?> layer && layer.carriesLink());
     }
 
-    /** Whether the host itself uses one. */
+    /** Returns whether a host protocol uses one of the streams. */
     boolean hasLayers() {
         return all.values().stream().anyMatch(LayerStream.class::isInstance);
     }
@@ -52,7 +52,7 @@ final class StreamUsers {
         return streams;
     }
 
-    /** What was written and not handed to the muxer, bytes. */
+    /** Returns the number of written bytes that have not been passed to the multiplexer. */
     long waitingBytes() {
         long bytes = 0;
         for (StreamUser user : all.values()) {
@@ -65,7 +65,7 @@ final class StreamUsers {
         return List.copyOf(all.entrySet());
     }
 
-    /** All of them; none is left. */
+    /** Removes and returns all listeners. */
     List<StreamUser> takeAll() {
         List<StreamUser> taken = List.copyOf(all.values());
         all = Map.of();

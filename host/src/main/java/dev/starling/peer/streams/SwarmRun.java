@@ -46,8 +46,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The swarm machine on the home loop: starts and cancels dials, lets connections in, keeps them or drops them, as it says.
- * Everything here runs on the home loop unless it says otherwise.
+ * Drives the swarm state machine and performs its outputs: it starts and cancels dials, and admits, establishes and
+ * drops connections. Everything runs on the host's event loop unless a method states otherwise.
  */
 final class SwarmRun implements ConnectionFate {
     private static final String GATED = SwarmInput.GATED;
@@ -61,17 +61,19 @@ final class SwarmRun implements ConnectionFate {
     private final Alarm alarm;
     private final Deque<SwarmInput> later = new ArrayDeque<>();
     private final Map<Long, Dialing> dials = new HashMap<>();
-    /** Those that are repeated with all our security protocols if the one that was proposed is not spoken any more. */
+    /**
+     * The dials that are repeated with all security protocols if the remote peer no longer supports the proposed one.
+     */
     private final Map<Long, Attempt> attempts = new HashMap<>();
-    /** Links that exist, secure or not. */
+    /** All connections that have a link, including those still in their handshake. */
     private final Map<Long, HostedConnection> live = new HashMap<>();
-    /** Connections that count; read from anywhere. */
+    /** The established connections. Read from any thread. */
     private final ConcurrentSkipListMap<Long, HostedConnection> kept = new ConcurrentSkipListMap<>();
 
     private final ConnectionGate gate;
     private final Shares shares;
     private final SpokenSecurity spoken;
-    /** Those that are over but for what is still leaving; from anywhere. */
+    /** The connections that have ended but are still sending their last data. Accessed from any thread. */
     private final Set<HostedConnection> leaving = ConcurrentHashMap.newKeySet();
 
     private final Connecting connecting;
@@ -94,7 +96,7 @@ final class SwarmRun implements ConnectionFate {
                 return given.permits(address, peer, outbound);
             } catch (RuntimeException e) {
                 host.count("gate-failed");
-                host.failures().tell("the gate of connections", e);
+                host.failures().tell("the connection gate", e);
                 return false;
             }
         };
@@ -141,7 +143,7 @@ final class SwarmRun implements ConnectionFate {
         alarm.look();
     }
 
-    /** Runs on the home loop: at once when there. */
+    /** Runs a task on the host's event loop, immediately if the caller is already on it. */
     private void atHome(Runnable task) {
         if (home.inLoop()) {
             task.run();
@@ -172,14 +174,14 @@ final class SwarmRun implements ConnectionFate {
         long number = connection.number();
         Multiaddr remote = connection.remoteAddress();
         if (!gate.permits(remote, Optional.empty(), false)) {
-            refuse(connection, GATED, "the application does not want connections from " + remote);
+            refuse(connection, GATED, "the application's connection gate rejected the connection from " + remote);
             return;
         }
         shares.take(number, true, remote)
                 .ifPresentOrElse(reason -> refuse(connection, Shares.CODE, reason), () -> begin(connection));
     }
 
-    /** It is we who do not want it. */
+    /** Rejects a connection because of a local decision. */
     private void refuse(HostedConnection connection, String code, String reason) {
         drop(connection.number(), code, reason);
         give(new SwarmInput.Gone(connection.number(), code, reason));
@@ -206,18 +208,18 @@ final class SwarmRun implements ConnectionFate {
     // ---- dialing ----
 
     /**
-     * A dial or the connection it led to, until it is secure.
+     * A dial, or its connection until the handshake is complete.
      *
-     * @param only the security protocol that the other side has spoken before: it is proposed together with its first message,
-     *     which saves a round trip (connections, multistream-select). That message would spoil the byte stream for another
-     *     protocol, so to others all are proposed one after another
+     * @param only the security protocol that the remote peer used before. It is proposed together with its first
+     *     message, which saves a round trip (connections, multistream-select). That message would corrupt the
+     *     negotiation of any other protocol, so for unknown peers this is empty and all protocols are proposed in turn
      */
     private record Attempt(long number, Multiaddr address, Optional<PeerId> expected, Optional<String> only) {}
 
     private void dial(Attempt attempt) {
         long number = attempt.number();
         if (!gate.permits(attempt.address(), attempt.expected(), true)) {
-            give(new SwarmInput.Gone(number, GATED, "the application does not want this address dialed"));
+            give(new SwarmInput.Gone(number, GATED, "the application's connection gate rejected this address"));
             return;
         }
         Optional<String> refusal = shares.take(number, false, attempt.address());
@@ -237,14 +239,14 @@ final class SwarmRun implements ConnectionFate {
         dials.put(number, dialing);
     }
 
-    /** On the link's loop. */
+    /** Handles a successfully dialed link. Runs on the link's event loop. */
     private LinkHandler arrived(Attempt attempt, Link link) {
         long number = attempt.number();
         HostedConnection connection = new HostedConnection(
                 host, number, link, host.setup(link.loop(), true, attempt.only(), attempt.expected()), this);
         home.execute(() -> {
             if (dials.remove(number) == null) {
-                on(connection, () -> connection.abort("cancelled", "nobody wants this connection any more"));
+                on(connection, () -> connection.abort("cancelled", "the dial was cancelled"));
                 return;
             }
             if (connection.isOver()) {
@@ -263,8 +265,9 @@ final class SwarmRun implements ConnectionFate {
     }
 
     /**
-     * Whoever does not speak any more what he spoke before is dialed once more, and proposed all. Where he closes at once, his
-     * refusal may be lost on the way, as some systems throw away what came before a reset: then the next dial proposes all.
+     * Dials once more with all security protocols if the peer has rejected the cached one, and returns whether it did.
+     * If the peer closes immediately, its rejection can be lost, because some systems discard data that precedes a
+     * reset. In that case only the cache entry is removed, so the next dial proposes all protocols.
      */
     private boolean dialedAgain(HostedConnection connection, String code) {
         Attempt attempt = attempts.remove(connection.number());
@@ -279,7 +282,7 @@ final class SwarmRun implements ConnectionFate {
         return true;
     }
 
-    /** Somebody has connected; on the link's loop. */
+    /** Handles an inbound link. Runs on the link's event loop. */
     LinkHandler incoming(Link link) {
         long number = 2 * inbound.incrementAndGet();
         boolean met = host.transports().meets(link.remoteAddress());
@@ -295,7 +298,7 @@ final class SwarmRun implements ConnectionFate {
         return connection;
     }
 
-    // ---- the fate of connections ----
+    // ---- connection lifecycle ----
 
     @Override
     public void secured(HostedConnection connection) {
@@ -305,7 +308,10 @@ final class SwarmRun implements ConnectionFate {
                 spoken.put(connection.remoteAddress(), connection.remote(), connection.security());
             }
             if (!gate.permits(connection.remoteAddress(), Optional.of(connection.remote()), connection.outbound())) {
-                refuse(connection, GATED, "the application does not want connections with " + connection.remote());
+                refuse(
+                        connection,
+                        GATED,
+                        "the application's connection gate rejected the connection with " + connection.remote());
                 return;
             }
             give(new SwarmInput.Secured(connection.number(), connection.remote()));
@@ -388,13 +394,13 @@ final class SwarmRun implements ConnectionFate {
         }
         Optional<ConnectionEvent> last = end;
         on(connection, () -> {
-            // Its streams are told to be over before it is.
+            // The events for the streams precede the event for the connection.
             connection.abort(code, reason);
             last.ifPresent(host::tell);
         });
     }
 
-    /** The other side of a connection has said what it is. */
+    /** Adds a remote peer's identify information to the peer store and notifies the protocols. */
     void identified(HostedConnection connection, Identified identified) {
         home.execute(() -> {
             long nowNs = home.nowNs();
@@ -413,58 +419,58 @@ final class SwarmRun implements ConnectionFate {
         });
     }
 
-    /** On the home loop. */
+    /** Passes the peer store to {@code use} and schedules it to be persisted. */
     void useBook(Consumer<? super PeerBook> use) {
         use.accept(book);
         keeping.changed();
     }
 
-    /** From now on the host may be found and may dial; on the home loop. */
+    /** Sets the listen addresses and starts bootstrapping. */
     void begin(List<Multiaddr> addresses) {
         listens(addresses);
         bootstrap.begin();
     }
 
-    /** Addresses of our own; on the home loop. */
+    /** Updates the swarm with this host's own addresses. */
     void listens(List<Multiaddr> addresses) {
         give(new SwarmInput.Listens(addresses));
     }
 
-    /** Whether a peer can be dialed at an address; on the home loop. */
+    /** Performs a dial-back, which tests whether a peer can be dialed at an address. */
     void tryOut(PeerId peer, Multiaddr address, Duration timeout, ProtocolHost.Answer answer) {
         new TrialConnection(host, shares, home, 2 * inbound.incrementAndGet(), peer, answer)
                 .begin(host.transports(), address, timeout);
     }
 
-    /** On the home loop. */
+    /** Starts a connection request. */
     void ask(Connecting.Question question) {
         searches.ask(tokens.incrementAndGet(), question);
     }
 
-    /** News of the local network; on the home loop. */
+    /** Handles an mDNS event. */
     void heard(MdnsEvent event) {
         local.heard(event);
         keeping.changed();
     }
 
-    /** On the home loop. */
+    /** Returns whether a peer is a bootstrap peer. */
     boolean beginsWith(PeerId peer) {
         return bootstrap.names(peer);
     }
 
-    /** All peers to begin with have answered, or not. */
+    /** Called when a round of bootstrap dials has finished. */
     private void dialed() {
         searches.look();
     }
 
-    /** There are more connections, or fewer. */
+    /** Called when the set of connections has changed. */
     private void changed() {
         host.connectionsChanged();
         bootstrap.look();
         keeping.changed();
     }
 
-    /** No new connections from now on. */
+    /** Stops bootstrapping and dialing mDNS peers. May be called from any thread. */
     void end() {
         home.execute(() -> {
             bootstrap.stop();
@@ -474,12 +480,12 @@ final class SwarmRun implements ConnectionFate {
 
     // ---- any thread ----
 
-    /** Begins with what the last life knew. */
+    /** Restores the peer store of the previous run. */
     void restore(Bytes snapshot) {
         home.execute(() -> keeping.restore(snapshot));
     }
 
-    /** Hands over to the store what is known now; returns once that is done. */
+    /** Passes a snapshot of the peer store to persistent storage, and blocks until that is done. */
     void keepBook() {
         Pending<Boolean> done = new Pending<>(host.waitPoint());
         home.execute(() -> {
@@ -501,18 +507,18 @@ final class SwarmRun implements ConnectionFate {
         return call.await(to, timeout, () -> home.execute(() -> searches.giveUp(token)));
     }
 
-    /** Whether all connections that counted are gone, with all that was written to them. */
+    /** Returns whether all established connections have closed and sent their last data. */
     boolean isEmpty() {
         return kept.isEmpty() && leaving.isEmpty();
     }
 
-    /** Whether something that was written to closing connections is still waited for. */
+    /** Returns whether a closing connection still has data that is worth waiting for. */
     boolean isAwaited() {
         return kept.values().stream()
                 .anyMatch(connection -> connection.departure().isAwaited());
     }
 
-    /** What closing connections have taken, all in all. */
+    /** Returns the total number of bytes that closing connections have sent. */
     long takenBytes() {
         return kept.values().stream()
                 .mapToLong(connection -> connection.departure().takenBytes())
@@ -533,7 +539,7 @@ final class SwarmRun implements ConnectionFate {
         return null;
     }
 
-    /** A connection with a peer that goes over no relay. */
+    /** Returns an open direct connection to a peer, or null. */
     @Nullable
     HostedConnection direct(PeerId peer) {
         for (HostedConnection connection : kept.values()) {
@@ -544,7 +550,7 @@ final class SwarmRun implements ConnectionFate {
         return null;
     }
 
-    /** The counters of all that lives on the home loop. */
+    /** Collects the counters of the components on the host's event loop, and blocks for the result. */
     SortedMap<String, Long> counters() {
         Pending<SortedMap<String, Long>> answer = new Pending<>(host.waitPoint());
         home.execute(() -> {
@@ -559,12 +565,12 @@ final class SwarmRun implements ConnectionFate {
         return answer.await(Duration.ofSeconds(5)).orElseGet(TreeMap::new);
     }
 
-    /** What connections and streams take, and how often there was no room. */
+    /** Returns the resource usage of connections and streams, and the number of refusals. */
     SortedMap<String, Long> resources() {
         return shares.use();
     }
 
-    /** The world has closed all links: whoever still waits learns so. */
+    /** Fails all pending requests after the world has closed the links. */
     void closed() {
         searches.closed(new PeerException(PeerException.Code.CLOSED, "the peer is closed"));
         connecting.closed();

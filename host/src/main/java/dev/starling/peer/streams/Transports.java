@@ -29,20 +29,22 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** All ways in which a host connects: those of its protocols first, then its world's. */
+/**
+ * Routes each address to its transport. The transports that protocols provide take precedence over those of the world.
+ */
 final class Transports implements LinkDriver, ProxyDialer {
-    /** From which port to dial. */
+    /** The choice of the local port for a dial. */
     sealed interface From {
         From LISTENING = new Listens();
         From ANY = new Any();
 
-        /** One on which we listen. */
+        /** A listening port. */
         record Listens() implements From {}
 
-        /** One on which we do not. */
+        /** Any port that is not listening. */
         record Any() implements From {}
 
-        /** Just this one. */
+        /** One specific port. */
         record Port(int number) implements From {}
     }
 
@@ -54,10 +56,10 @@ final class Transports implements LinkDriver, ProxyDialer {
     private final BiConsumer<String, RuntimeException> failed;
     private final Map<Multiaddr, From> ports = new ConcurrentHashMap<>();
 
-    /** To whom something may have gone from a port on which we listen. */
+    /** The public IP addresses to which a listening port may have sent packets. */
     private final Recent<IpAddress, Boolean> approached = new Recent<>(APPROACHED_MAX);
 
-    /** @param failed told of what transports of protocols throw */
+    /** @param failed receives the exceptions that the protocols' transports throw */
     Transports(LinkDriver world, BiConsumer<String, RuntimeException> failed) {
         this.world = world;
         this.failed = failed;
@@ -71,7 +73,10 @@ final class Transports implements LinkDriver, ProxyDialer {
         others.removeAll(transports);
     }
 
-    /** Who takes such an address; the world where nobody does, as it says best what it takes instead. */
+    /**
+     * Returns the transport for an address. The fallback is the world, whose error message lists the supported
+     * addresses.
+     */
     private Transport taking(Multiaddr address) {
         return other(address).orElse(world);
     }
@@ -84,7 +89,7 @@ final class Transports implements LinkDriver, ProxyDialer {
                 }
             } catch (RuntimeException e) {
                 failed.accept(
-                        "a transport that was asked whether it takes "
+                        "a transport's address check for "
                                 + address.components().getFirst(),
                         e);
             }
@@ -116,17 +121,18 @@ final class Transports implements LinkDriver, ProxyDialer {
     public Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         Optional<Transport> other = other(address);
         if (other.isPresent()) {
-            // Never inside this call, whatever the transport does.
+            // The failure callback must never run inside this call, whatever the transport does.
             Dialing.Failure later = (code, reason) -> home().execute(() -> failure.failed(code, reason));
             try {
                 return other.get().dial(address, connected, later);
             } catch (RuntimeException e) {
-                failed.accept("a transport that was to dial", e);
-                later.failed("transport-failed", "the transport for " + address + " failed here: " + e.getMessage());
+                failed.accept("a transport's dial", e);
+                later.failed(
+                        "transport-failed", "the transport for " + address + " threw an exception: " + e.getMessage());
                 return () -> {};
             }
         }
-        // The world wants a place; whom others are to lead to may stand behind it, as with a relay.
+        // The world's transports take an address without a peer id. Others, such as circuit relay, need the id.
         Multiaddr place = address.withoutPeerId().orElse(address);
         From from = ports.get(place);
         if (from == null || from instanceof From.Listens) {
@@ -149,13 +155,16 @@ final class Transports implements LinkDriver, ProxyDialer {
                 .ifPresent(ip -> approached.put(ip, true));
     }
 
-    /** Routers do not know that a host has begun anew: they let in whom it has sent to before, for as long as those keep coming. */
+    /**
+     * Marks the addresses in a restored peer store as contacted. NAT mappings survive a restart of the host for as long
+     * as those peers send traffic.
+     */
     void approachedBefore(PeerBook restored) {
         long nowNs = home().nowNs();
         restored.peers().forEach(peer -> restored.addresses(peer, nowNs).forEach(this::approach));
     }
 
-    /** Whether a router that lets in only those who were sent to may let this address in. */
+    /** Returns whether an address-restricted NAT might admit this IP address because it was contacted before. */
     boolean hasApproached(IpAddress ip) {
         return approached.get(ip) != null;
     }
@@ -166,17 +175,20 @@ final class Transports implements LinkDriver, ProxyDialer {
                 .toList();
     }
 
-    /** From now on these are dialed from such a port. */
+    /** Selects the local port for later dials to these addresses. */
     void dialFrom(From port, List<Multiaddr> to) {
         places(to).forEach(place -> ports.put(place, port));
     }
 
-    /** From now on they are dialed as all others. */
+    /** Removes the port selection for these addresses. */
     void forgetPorts(List<Multiaddr> to) {
         places(to).forEach(ports::remove);
     }
 
-    /** Whether somebody there dials us while we dial him: it is the same connection, whoever of us gets through. */
+    /**
+     * Returns whether a hole punch with this remote address is in progress. An inbound link from it then counts as this
+     * host's own dial.
+     */
     boolean meets(Multiaddr remote) {
         return !ports.isEmpty()
                 && remote.endpoint()
@@ -207,7 +219,7 @@ final class Transports implements LinkDriver, ProxyDialer {
         return world.meet(address.withoutPeerId().orElse(address), connected, failure);
     }
 
-    /** Only the world has ports. */
+    /** Always uses the world, because only its transports have ports. */
     @Override
     public Dialing dialFromAnyPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return world.dialFromAnyPort(address, connected, failure);

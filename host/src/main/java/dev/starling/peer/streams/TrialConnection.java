@@ -16,9 +16,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that is made to see whether it can be: dialed at one address, from a port on which nobody listens, since routers let
- * answers in. It ends with what it was made for: so that the other side gives it to nobody who wants a connection with this host, it is
- * made in no known name. On the home loop, except where it says otherwise.
+ * A dial-back connection, which tests whether a peer is reachable at one address. It is dialed from a non-listening
+ * port, because a NAT would admit a listening port as a response. It is short-lived and uses a throwaway identity, so
+ * the remote peer does not use it as a connection to this host. Runs on the host's event loop unless a method states
+ * otherwise.
  */
 final class TrialConnection implements ConnectionFate {
     private final StreamHost host;
@@ -65,7 +66,7 @@ final class TrialConnection implements ConnectionFate {
         if (made == null) {
             shares.giveBack(number);
         } else {
-            made.loop().execute(() -> made.abort("timeout", "the time for this trial is over"));
+            made.loop().execute(() -> made.abort("timeout", "the dial-back timed out"));
         }
         fail("no connection in time");
     }
@@ -77,7 +78,7 @@ final class TrialConnection implements ConnectionFate {
         }
     }
 
-    /** On the link's loop. */
+    /** Runs on the link's event loop. */
     private LinkHandler arrived(Link link) {
         HostedConnection made = new HostedConnection(host, number, link, host.unnamed(link.loop(), peer), this);
         home.execute(() -> {
@@ -85,7 +86,7 @@ final class TrialConnection implements ConnectionFate {
             ConnectionScope scope = shares.of(number);
             made.loop().execute(() -> {
                 if (scope == null) {
-                    made.abort("cancelled", "nobody waits for this trial any more");
+                    made.abort("cancelled", "the dial-back was cancelled");
                 } else {
                     made.begin(scope);
                 }
@@ -97,10 +98,10 @@ final class TrialConnection implements ConnectionFate {
     @Override
     public void secured(HostedConnection made) {
         home.execute(() -> {
-            // A transport that brings its own security has compared the peer with nobody.
+            // A transport with built-in security has not checked the peer id.
             if (!made.remote().equals(peer)) {
                 made.close();
-                fail("another peer answers there, " + made.remote());
+                fail("a different peer responded at that address: " + made.remote());
             } else if (!answered) {
                 answered = true;
                 answer.connected(made);
@@ -119,21 +120,21 @@ final class TrialConnection implements ConnectionFate {
 
     @Override
     public void used(HostedConnection made) {
-        // Nobody looks for connections to spare.
+        // The connection manager does not track this connection.
     }
 
     @Override
     public void closing(HostedConnection made) {
-        // Nobody is given it.
+        // This connection is never given to other callers.
     }
 
     @Override
     public void leaving(HostedConnection made) {
-        // Nothing of worth is written to it.
+        // No data on this connection is worth waiting for.
     }
 
     @Override
     public void gone(HostedConnection made) {
-        // Its end was told.
+        // The end has already been reported.
     }
 }

@@ -5,6 +5,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.streams.share.Shares;
 import dev.starling.resources.StreamScope;
+import dev.starling.text.Times;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -12,11 +13,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams that were asked for and are not open yet, by their tokens. On the connection's loop. A connection that opens
- * none keeps nothing for it.
+ * The outbound streams that have been requested but are not open yet, by token. It holds no map while there are no
+ * requests. Confined to the connection's event loop.
  */
 final class WantedStreams {
-    /** What a stream was opened for. */
+    /** The requester of a stream: an application or a host protocol. */
     sealed interface Wanted {
         record App(Pending<HostedStream> pending, StreamScope scope) implements Wanted {}
 
@@ -30,7 +31,7 @@ final class WantedStreams {
 
     WantedStreams() {}
 
-    /** Notes what a stream is for; the token to ask with. */
+    /** Registers a request and returns its token. */
     long add(Wanted wanted) {
         byToken = Sparse.with(byToken, ++tokens, wanted);
         return tokens;
@@ -43,7 +44,7 @@ final class WantedStreams {
         return wanted;
     }
 
-    /** There will be no such stream. */
+    /** Fails a request and releases its resources. */
     void refuse(long token, String code, String reason) {
         Wanted wanted = take(token);
         if (wanted != null) {
@@ -64,7 +65,7 @@ final class WantedStreams {
         }
     }
 
-    /** The stream that was asked for; should it come too late, nobody keeps it. */
+    /** Blocks until the requested stream is open. A stream that opens after the timeout is reset. */
     static HostedStream await(Pending<HostedStream> pending, List<String> protocols, Duration timeout) {
         try {
             Optional<HostedStream> stream = pending.await(timeout);
@@ -73,10 +74,10 @@ final class WantedStreams {
             }
             PeerException late = new PeerException(
                     PeerException.Code.TIMEOUT,
-                    "no stream for " + protocols + " within " + timeout
-                            + ": as many as one connection may have are open, or the other side does not answer");
+                    "no stream for " + protocols + " within " + Times.text(timeout)
+                            + ": the connection has reached its stream limit, or the other side does not respond");
             pending.fail(late);
-            // Unless it has come in this moment.
+            // The stream may have opened at this very moment.
             return pending.await(Duration.ZERO).orElseThrow(() -> late);
         } catch (PeerException e) {
             if (e.code() == PeerException.Code.INTERRUPTED && !pending.fail(e)) {

@@ -3,17 +3,18 @@ package dev.starling.peer.streams;
 import dev.starling.peer.PeerException;
 
 /**
- * Calls that write to a stream, while its peer is being closed: those that have begun go on, others are refused. Then the other
- * side must not take the part that it got for the whole. Under the stream's lock.
+ * Tracks the write calls on a stream during shutdown. Calls in progress continue and new ones are refused. If one was
+ * refused, the stream must be reset, so that the remote peer does not mistake partial data for the whole. Guarded by
+ * the stream's lock.
  */
 final class WriteCalls {
-    /** How the stream is to end. */
+    /** The way in which the stream must end. */
     enum End {
-        /** When the last call is over. */
+        /** Wait until the last write call has returned. */
         LATER,
-        /** Behind what was written. */
+        /** Close the stream after the written data. */
         WHOLE,
-        /** More was to be written. */
+        /** Reset the stream, because a write was refused. */
         PARTIAL
     }
 
@@ -26,12 +27,12 @@ final class WriteCalls {
         return closing;
     }
 
-    /** No calls from now on. */
+    /** Refuses further write calls. */
     void close() {
         closing = true;
     }
 
-    /** The stream is to end now, or as soon as possible. */
+    /** Requests the end of the stream and returns how it must end. */
     End end() {
         closing = true;
         endDue = underWay > 0;
@@ -46,7 +47,7 @@ final class WriteCalls {
         underWay++;
     }
 
-    /** One is over; whether it was the last that the end has waited for. */
+    /** Records that a call has returned. Returns whether the stream can now end. */
     boolean over() {
         return --underWay == 0 && endDue;
     }

@@ -1,17 +1,18 @@
 /**
- * The libp2p host of a peer: between the byte links of a world and the blocking streams of applications.
+ * Implements a peer's libp2p host, which connects the links of a world to the blocking streams of applications.
  *
  * <pre>
  *   application threads    HostedStream  ◄──────────────┐ bytes, credit
  *   ─────────────────────────────────────────────────── │ ──────────────────
- *   a link's loop          link.Link ◄─► HostedConnection ◄─► swarm.ConnectionMachine
- *                                          │   └─ LayerStream ◄─► identify, push, ping machines
+ *   a link's event loop    link.Link ◄─► HostedConnection ◄─► swarm.ConnectionMachine
+ *                                          │   └─ MachineStream ◄─► identify, push, ping machines
  *   ─────────────────────────────────────  │ ───────────────────────────────
- *   the home loop          StreamHost ◄────┘ ◄─► swarm.SwarmMachine (whom to dial, admit, keep)
+ *   the host's event loop  Libp2pHost ◄────┘ ◄─► swarm.SwarmMachine (dials, admits and trims connections)
  * </pre>
  *
- * A connection lives on its link's loop; what is decided about all of them lives on the home loop. Threads meet in two
- * places only: tasks handed to a loop, and the two buffers of a {@link dev.starling.peer.streams.HostedStream}.
+ * <p>A connection runs on its link's event loop. Decisions that affect all connections are made on the host's event
+ * loop. Threads interact in only two places: tasks that are submitted to an event loop, and the two buffers of a
+ * {@link dev.starling.peer.streams.HostedStream}.
  */
 @NullMarked
 package dev.starling.peer.streams;

@@ -94,7 +94,7 @@ class RegardTest {
         Eventually.holds(() -> asked.size() >= 2);
         assertThat(asked).containsExactly("in false", "in true");
         assertThatThrownBy(() -> connect(host, stranger))
-                .hasMessageContaining("the application does not want this address dialed");
+                .hasMessageContaining("the application's connection gate rejected this address");
         assertThatThrownBy(() -> connect(stranger, host).open("/x/1").read()).isInstanceOf(PeerException.class);
         Eventually.holds(() -> events.stream().anyMatch(RegardTest::isGated));
         // Who it is comes out only in the handshake when the address does not say so.
@@ -105,7 +105,7 @@ class RegardTest {
                                 .toList(),
                         false,
                         SOON))
-                .hasMessageContaining("the application does not want connections with " + strange);
+                .hasMessageContaining("the application's connection gate rejected the connection with " + strange);
         assertThat(asked).endsWith("out false", "out true");
     }
 

@@ -139,7 +139,7 @@ class StreamHostTest {
         }
         Stream lazy = connection.open("/a/1.0.0");
         assertThatThrownBy(lazy::read)
-                .hasMessageContaining(two.addresses().getFirst().peerId().orElseThrow() + " does not speak /a/1.0.0")
+                .hasMessageContaining(two.addresses().getFirst().peerId().orElseThrow() + " does not support /a/1.0.0")
                 .isInstanceOfSatisfying(
                         PeerException.class, e -> assertThat(e.code()).isEqualTo(PeerException.Code.PROTOCOL));
     }

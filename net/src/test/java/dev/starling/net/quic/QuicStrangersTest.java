@@ -115,6 +115,6 @@ class QuicStrangersTest {
         assertThat(tryOut(helper, neighbour.peerId()))
                 .failsWithin(Duration.ofSeconds(30))
                 .withThrowableThat()
-                .withMessageContaining("another peer answers there");
+                .withMessageContaining("a different peer responded at that address");
     }
 }

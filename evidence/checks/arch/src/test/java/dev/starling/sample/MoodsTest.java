@@ -61,6 +61,6 @@ final class MoodsTest {
         Moods.on(center, "calm");
         assertThatThrownBy(() -> Moods.on(center, "calm"))
                 .isInstanceOf(PeerException.class)
-                .hasMessageContaining("/moods/1.0.0 is handled already");
+                .hasMessageContaining("/moods/1.0.0 is already handled");
     }
 }

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** A queue that keeps nothing while it is empty: there are several for each connection. */
+/** A FIFO queue that holds no memory while it is empty, because each connection has several. */
 public final class Backlog<T> {
     private @Nullable Deque<T> waiting;
 
@@ -17,7 +17,7 @@ public final class Backlog<T> {
         queue.add(value);
     }
 
-    /** The oldest, or null. */
+    /** Removes and returns the oldest element, or returns null if the queue is empty. */
     @Nullable
     public T poll() {
         Deque<T> queue = waiting;

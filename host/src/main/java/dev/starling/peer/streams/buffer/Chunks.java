@@ -4,12 +4,12 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
 /**
- * Large pieces of memory for the buffers of streams, shared by all of the process: who writes takes one on its own thread,
- * and the connection's loop gives it back. Those that nobody needs just now are kept up to a limit, so that busy streams
- * make no garbage and quiet ones hold nothing. Safe to use from any thread.
+ * A process-wide, bounded pool of large byte arrays for stream buffers. A writer takes an array on its own thread, and
+ * the connection's event loop returns it. Busy streams therefore create no garbage, and idle streams hold no memory.
+ * This class is thread-safe.
  */
 public final class Chunks {
-    /** The length of each: with a frame's header before it, one such piece is a Noise message of the largest size. */
+    /** The length of a chunk. One chunk with a frame header fills a Noise message of the maximum size. */
     public static final int BYTES = 64 << 10;
 
     private static final int SPARE_MAX = 32;
@@ -17,13 +17,13 @@ public final class Chunks {
 
     private Chunks() {}
 
-    /** One with any content. */
+    /** Returns a chunk with arbitrary content. */
     public static byte[] take() {
         byte[] spare = SPARE.poll();
         return spare == null ? new byte[BYTES] : spare;
     }
 
-    /** Nobody uses this any more; ignored unless it is as long as those that are taken. */
+    /** Returns an unused chunk to the pool. Arrays of any other length are ignored. */
     public static void giveBack(byte[] chunk) {
         if (chunk.length == BYTES) {
             SPARE.offer(chunk);

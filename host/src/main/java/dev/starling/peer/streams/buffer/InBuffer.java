@@ -6,18 +6,21 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes that came and were not read, in chunks. How many is bounded from outside: the other side may send no more than its
- * window. Empty, it keeps one small chunk at most, so that idle streams cost little.
+ * The receive buffer of a stream, which stores unread bytes in chunks. The receive window bounds its size. When it is
+ * empty, it retains at most one small chunk, so idle streams use little memory.
  */
 public final class InBuffer {
     private static final int FIRST_BYTES = 1 << 10;
-    /** Who has so much to read gets a whole chunk; less does not hold more memory than a few times its bytes. */
+    /** The amount of data from which a pooled chunk is used. Less data occupies at most a few times its own size. */
     private static final int LARGE_BYTES = 8 << 10;
 
-    /** From here on bytes are copied by whoever has them, outside the stream's lock; half a chunk at least is used then. */
+    /**
+     * The amount of data from which bytes are copied outside the stream's lock. Such a piece fills at least half a
+     * chunk.
+     */
     private static final int WHOLE_BYTES = Chunks.BYTES / 2;
 
-    /** Part of what came. */
+    /** A contiguous part of the received data. */
     public static final class Piece {
         private final byte[] data;
         private int start;
@@ -38,7 +41,7 @@ public final class InBuffer {
             return end - start;
         }
 
-        /** All of it; to be called by whoever took it out, once. */
+        /** Copies the whole piece and releases its chunk. The caller that removed the piece calls this once. */
         public void moveTo(byte[] into, int offset) {
             System.arraycopy(data, start, into, offset, length());
             Chunks.giveBack(data);
@@ -46,7 +49,7 @@ public final class InBuffer {
     }
 
     private final Deque<Piece> pieces = new ArrayDeque<>(2);
-    /** The last that was emptied, where it is a small one: an idle stream keeps it. */
+    /** The last emptied small chunk, which an idle stream retains for reuse. */
     private byte @Nullable [] small;
 
     private int size;
@@ -56,9 +59,9 @@ public final class InBuffer {
     }
 
     /**
-     * Copies as much as makes a piece of its own, without touching any buffer.
+     * Copies data into a new piece without accessing any buffer, so no lock is needed.
      *
-     * @return null where what is left is better put together with what comes next
+     * @return the piece, or null if the remaining data is too small for a piece of its own
      */
     public static @Nullable Piece whole(ByteBuffer data) {
         if (data.remaining() < WHOLE_BYTES) {
@@ -69,7 +72,7 @@ public final class InBuffer {
         return piece;
     }
 
-    /** Puts in a piece that {@link #whole} made. */
+    /** Appends a piece that {@link #whole} has created. */
     public void add(Piece piece) {
         pieces.addLast(piece);
         size += piece.length();
@@ -98,7 +101,9 @@ public final class InBuffer {
         return new byte[Integer.highestOneBit(Math.max(FIRST_BYTES, wanted) * 2 - 1)];
     }
 
-    /** Takes the first piece out, where it is large and not longer than {@code length}; null where it is not. */
+    /**
+     * Removes and returns the first piece if it is large and has at most {@code length} bytes. Otherwise returns null.
+     */
     @Nullable
     public Piece takeWhole(int length) {
         Piece first = pieces.peekFirst();
@@ -110,7 +115,7 @@ public final class InBuffer {
         return first;
     }
 
-    /** Takes up to so many bytes; returns how many. */
+    /** Removes up to {@code length} bytes and returns their number. */
     public int take(byte[] into, int offset, int length) {
         int wanted = Math.min(length, size);
         int at = offset;

@@ -7,18 +7,18 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** Bytes that were written and not handed over, in chunks that are used again; small writes share one. */
+/** The send buffer of a stream, which stores written bytes in pooled chunks. Small writes share a chunk. */
 public final class OutBuffer {
     private static final int SMALL_BYTES = 1 << 10;
-    /** In front of a chunk's bytes: the header of a frame fits there. */
+    /** The space in front of a chunk's data for a frame header. */
     private static final int HEADROOM_BYTES = MuxInput.Write.HEADROOM_BYTES;
-    /** With the header and a tag of 16 bytes, a full chunk is one Noise message of 65,535 bytes. */
+    /** With the header and a 16-byte tag, a full chunk is one Noise message of 65,535 bytes. */
     private static final int END_MAX = Chunks.BYTES - 17;
 
-    /** From here on bytes are copied outside the stream's lock. */
+    /** The amount of data from which bytes are copied outside the stream's lock. */
     public static final int WHOLE_BYTES = 16 << 10;
 
-    /** Part of what was written. */
+    /** A contiguous part of the written data. */
     public static final class Chunk {
         private final byte[] data;
         private final int endMax;
@@ -48,12 +48,13 @@ public final class OutBuffer {
 
     private final Deque<Chunk> waiting = new ArrayDeque<>(2);
 
-    /** Puts all of it behind what waits. */
+    /** Appends all the bytes. */
     public void put(byte[] from, int offset, int length) {
         int at = offset + fill(from, offset, length);
         int end = offset + length;
         while (at < end) {
-            // Behind a full chunk more is likely to follow: the end of a write is no frame of its own then.
+            // More data is likely to follow a full chunk, so use a large chunk and avoid a small frame for the tail of
+            // a write.
             boolean small = end - at <= SMALL_BYTES && waiting.isEmpty();
             Chunk chunk = new Chunk(small ? new byte[HEADROOM_BYTES + SMALL_BYTES] : Chunks.take());
             at += chunk.fill(from, at, end - at);
@@ -61,21 +62,21 @@ public final class OutBuffer {
         }
     }
 
-    /** Puts as much of it into the last chunk as fits there; returns how much that was. */
+    /** Appends as many bytes as fit into the last chunk and returns their number. */
     public int fill(byte[] from, int offset, int length) {
         Chunk last = waiting.peekLast();
         return last == null ? 0 : last.fill(from, offset, length);
     }
 
-    /** Puts in a chunk that {@link #whole} made. */
+    /** Appends a chunk that {@link #whole} has created. */
     public void add(Chunk chunk) {
         waiting.addLast(chunk);
     }
 
     /**
-     * Copies as much as fits into a chunk of its own, without touching any buffer.
+     * Copies data into a new chunk without accessing any buffer, so no lock is needed.
      *
-     * @return null where there is not so much that this is worth while
+     * @return the chunk, or null if the data is too small for a chunk of its own
      */
     public static @Nullable Chunk whole(byte[] from, int offset, int length) {
         if (length < WHOLE_BYTES) {
@@ -91,7 +92,7 @@ public final class OutBuffer {
         return waiting.pollFirst();
     }
 
-    /** The chunk's bytes have been taken. */
+    /** Returns a consumed chunk's array to the pool. */
     public static void recycle(Chunk chunk) {
         Chunks.giveBack(chunk.data);
     }

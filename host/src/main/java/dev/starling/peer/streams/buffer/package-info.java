@@ -1,4 +1,4 @@
-/** The bytes between an application's threads and a connection's loop, and what waits for a slow link. */
+/** Contains the buffers between application threads and a connection's event loop, and a memory-saving queue. */
 @NullMarked
 package dev.starling.peer.streams.buffer;
 

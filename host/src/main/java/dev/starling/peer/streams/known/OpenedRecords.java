@@ -4,20 +4,20 @@ import dev.starling.identify.PeerRecord;
 import dev.starling.identity.SignedEnvelope;
 
 /**
- * Peer records whose signatures were found to hold, the last few hundred: who connects again, or pushes what has not
- * changed, shows the same bytes, and verifying them is a tenth of what a connection costs. Safe to use from any thread.
+ * A cache of the last few hundred verified peer records. A peer that reconnects or pushes unchanged addresses sends the
+ * same bytes, and verifying them is a tenth of the cost of a connection. This class is thread-safe.
  */
 public final class OpenedRecords {
     private static final int RECORDS_MAX = 256;
-    /** Longer ones are opened each time. */
+    /** Records with a longer payload are verified each time. */
     private static final int PAYLOAD_BYTES_MAX = 2048;
 
     private final Recent<SignedEnvelope, PeerRecord> opened = new Recent<>(RECORDS_MAX);
 
     /**
-     * The record in an envelope, as {@link PeerRecord#open} has it.
+     * Verifies an envelope and returns its record, like {@link PeerRecord#open}.
      *
-     * @throws IllegalArgumentException when it is not what it should be, or badly signed
+     * @throws IllegalArgumentException if the record is malformed or its signature is invalid
      */
     public PeerRecord open(SignedEnvelope envelope) {
         PeerRecord known = opened.get(envelope);

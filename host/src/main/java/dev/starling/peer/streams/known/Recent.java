@@ -5,16 +5,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A few hundred values by what they were made of, those used last: for work that the same input asks for again and again,
- * such as verifying the signature that a peer shows at each connection. Safe to use from any thread.
+ * A small, thread-safe LRU cache for results that are needed repeatedly, such as the verification of a signature that a
+ * peer presents on every connection.
  *
- * @param <K> immutable, with equality by content
- * @param <V> immutable
+ * @param <K> the key type, which is immutable and has value equality
+ * @param <V> the value type, which is immutable
  */
 public final class Recent<K, V> {
     private final Map<K, V> values;
 
-    /** @param max how many it keeps */
+    /** @param max the maximum number of entries */
     public Recent(int max) {
         values = new LinkedHashMap<>(16, 0.75f, true) {
             @Override
@@ -24,7 +24,7 @@ public final class Recent<K, V> {
         };
     }
 
-    /** The value of this key; null where it is not known any more. */
+    /** Returns the value for a key, or null if it is not cached. */
     @Nullable
     public V get(K key) {
         synchronized (values) {
@@ -38,7 +38,7 @@ public final class Recent<K, V> {
         }
     }
 
-    /** Keeps a value, at the cost of the one that was not used for longest. */
+    /** Stores a value, and evicts the least recently used entry if the cache is full. */
     public void put(K key, V value) {
         synchronized (values) {
             values.put(key, value);

@@ -6,14 +6,17 @@ import dev.starling.encoding.PeerId;
 import java.util.List;
 import java.util.Optional;
 
-/** Which of our security protocols others have spoken, by peer and by address: the last few hundred. Any thread. */
+/**
+ * A cache of the security protocol that remote peers last used, for a few hundred peer ids and addresses. This class is
+ * thread-safe.
+ */
 public final class SpokenSecurity {
     private static final int REMEMBERED = 512;
 
     private final List<String> ours;
     private final Recent<Object, String> known = new Recent<>(REMEMBERED);
 
-    /** @param ours the names of those that we speak, preferred first */
+    /** @param ours the names of the locally enabled protocols, most preferred first */
     public SpokenSecurity(List<String> ours) {
         this.ours = List.copyOf(ours);
     }
@@ -23,10 +26,11 @@ public final class SpokenSecurity {
     }
 
     /**
-     * What is most likely spoken there; empty where nothing is known. Who speaks one only has no choice; and over a relay, where a round
-     * trip is a long one, our first is worth an attempt, as it is with whom a relay has just introduced.
+     * Returns the protocol to propose optimistically, or empty to negotiate. With only one local protocol, there is no
+     * choice. For an unknown peer, the preferred protocol is still worth trying through a relay or in a hole punch,
+     * where a round trip is expensive.
      *
-     * @param meeting whether the other side dials us at this moment
+     * @param meeting whether the dial is part of a hole punch
      */
     public Optional<String> of(Multiaddr address, Optional<PeerId> peer, boolean meeting) {
         if (!several()) {
@@ -40,13 +44,17 @@ public final class SpokenSecurity {
                         : Optional.empty());
     }
 
-    /** What was known led to no secure connection: the next time all are proposed. */
+    /** Removes the entries after a failed handshake, so that the next dial proposes all protocols. */
     public void forget(Multiaddr address, Optional<PeerId> peer) {
         known.remove(address.withoutPeerId().orElse(address));
         peer.ifPresent(known::remove);
     }
 
-    /** @param id the protocol's id, such as {@code /tls/1.0.0} */
+    /**
+     * Records the protocol of a successful handshake.
+     *
+     * @param id the protocol id, such as {@code /tls/1.0.0}
+     */
     public void put(Multiaddr address, PeerId peer, String id) {
         ours.stream().filter(name -> id.startsWith("/" + name)).findFirst().ifPresent(name -> {
             known.put(address.withoutPeerId().orElse(address), name);

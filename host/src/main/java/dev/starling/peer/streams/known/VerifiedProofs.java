@@ -7,12 +7,12 @@ import dev.starling.identity.PublicKey;
 import dev.starling.identity.RemoteCertificate;
 
 /**
- * Remembers which signatures and certificates were good, the last few hundred of each: verifying them is up to a third of
- * what a handshake costs. Whether a certificate is valid by now is asked each time. Safe to use from any thread.
+ * A verifier that caches the last few hundred valid signatures and certificates, because verifying them is up to a
+ * third of the cost of a handshake. A certificate's validity period is checked each time. This class is thread-safe.
  */
 public final class VerifiedProofs implements ProofVerifier {
     private static final int PROOFS_MAX = 256;
-    /** What is longer, which is that of RSA keys, is verified each time. */
+    /** Longer proofs, which come from RSA keys, are verified each time. */
     private static final int BYTES_MAX = 1024;
 
     private record Proof(PublicKey key, Bytes message, Bytes signature) {
@@ -20,7 +20,7 @@ public final class VerifiedProofs implements ProofVerifier {
             return key.data().length() + message.length() + signature.length();
         }
 
-        /** That keeps no message alive in which it came. */
+        /** Returns a copy that does not retain the message buffer in which the proof arrived. */
         Proof copy() {
             return new Proof(key, Bytes.wrap(message.toArray()), Bytes.wrap(signature.toArray()));
         }

@@ -1,4 +1,7 @@
-/** What was verified or learned lately and need not be again: records, certificates, which security an address speaks. */
+/**
+ * Caches recent results to avoid repeated work: verified peer records and certificates, and the security protocols of
+ * remote peers.
+ */
 @NullMarked
 package dev.starling.peer.streams.known;
 

@@ -7,14 +7,15 @@ import dev.starling.encoding.MultiaddrProtocol;
 import java.util.Optional;
 
 /**
- * To whom an address is of use. A loopback address leads strangers to themselves, and one of a private network, a container's
- * bridge among them, to somebody else's printer.
+ * The network scope of a remote peer, which determines the addresses that it can use. For a distant peer, a loopback
+ * address points to its own machine. A private address, such as that of a container bridge, points to an unrelated
+ * device.
  *
- * @param reach how near it is
- * @param range of a neighbour: which private network it shares with us
+ * @param reach how close the peer is
+ * @param range the private address range that a local peer shares with this host
  */
 record Audience(Reach reach, int range) {
-    /** How near somebody is. */
+    /** The distance of a peer. */
     enum Reach {
         THIS_MACHINE,
         PRIVATE_NETWORK,
@@ -24,7 +25,7 @@ record Audience(Reach reach, int range) {
     private static final Audience HERE = new Audience(Reach.THIS_MACHINE, 0);
     private static final Audience ANYONE = new Audience(Reach.ANYWHERE, 0);
 
-    /** Whoever is seen at this address; over a relay nobody knows where the other side is. */
+    /** Returns the scope of a peer with this remote address. The location of a relayed peer is unknown. */
     static Audience at(Multiaddr observed) {
         return observed.has(MultiaddrProtocol.P2P_CIRCUIT)
                 ? ANYONE
@@ -39,12 +40,18 @@ record Audience(Reach reach, int range) {
         return address.endpoint().map(Endpoint::ip);
     }
 
-    /** Equal for addresses of one of the private ranges: 10/8, 172.16/12, 192.168/16, 100.64/10, 169.254/16, fc00::/7, fe80::/10. */
+    /**
+     * Returns a number that is equal for addresses in the same private range: 10/8, 172.16/12, 192.168/16, 100.64/10,
+     * 169.254/16, fc00::/7 or fe80::/10.
+     */
     private static int range(IpAddress ip) {
         return ip.v4() ? ip.ipv4() >>> 24 : (int) (ip.high() >>> 54) | 1 << 30;
     }
 
-    /** Whether such an address may lead them to us. A relayed one is judged by where the relay is, a name always may. */
+    /**
+     * Returns whether a peer in this scope can use the address. A relay address is judged by the relay's IP address,
+     * and a DNS name is always usable.
+     */
     boolean canUse(Multiaddr address) {
         Audience needed = ip(address).map(Audience::of).orElse(ANYONE);
         return switch (needed.reach) {

@@ -12,14 +12,17 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What this host says about itself: to each what they can use. On the home loop writes; read from any. */
+/**
+ * This host's identify information. Each remote peer receives only the addresses that it can use. It is written on the
+ * host's event loop and read from any thread.
+ */
 public final class SelfDescription {
     static final String PROTOCOL_VERSION = "ipfs/0.1.0";
 
-    /** What one audience is told. */
+    /** The addresses and the signed record for one network scope. */
     private record Told(List<Multiaddr> addresses, SignedEnvelope record) {}
 
-    /** A state of the addresses; each audience's part of it is signed when somebody first asks. */
+    /** One version of the addresses. The subset for each network scope is signed on first use. */
     private final class Addresses {
         final List<Multiaddr> all;
         final long sequence;
@@ -49,7 +52,7 @@ public final class SelfDescription {
         this.agent = agent;
     }
 
-    /** Another number after each change; to be asked for before the message. */
+    /** Returns a number that increases with each change. Read it before building a message. */
     public int version() {
         return version.get();
     }
@@ -62,17 +65,17 @@ public final class SelfDescription {
         return protocols;
     }
 
-    /** All, whoever can use them. */
+    /** Returns all addresses, regardless of scope. */
     public List<Multiaddr> addresses() {
         return addresses.all;
     }
 
-    /** What whoever is seen at this address is told. */
+    /** Returns the addresses to advertise to a peer with this remote address. */
     public List<Multiaddr> addressesFor(Multiaddr observed) {
         return addresses.to(Audience.at(observed)).addresses();
     }
 
-    /** Other addresses need another record; its number is later than every one before (RFC 0003). */
+    /** Sets new addresses. Their record gets a higher sequence number than all earlier ones (RFC 0003). */
     public void addresses(List<Multiaddr> now, long epochMs) {
         addresses = new Addresses(now, Math.max(addresses.sequence + 1, epochMs));
         version.incrementAndGet();
@@ -83,7 +86,7 @@ public final class SelfDescription {
         version.incrementAndGet();
     }
 
-    /** The message for one connection. */
+    /** Returns the identify message for a connection with this remote address. */
     public IdentifyMessage message(Multiaddr observed) {
         Told told = addresses.to(Audience.at(observed));
         return new IdentifyMessage(

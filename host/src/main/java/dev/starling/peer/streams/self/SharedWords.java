@@ -7,13 +7,18 @@ import dev.starling.identity.SignedEnvelope;
 import java.util.List;
 
 /**
- * What a peer says of itself in the words in which we say it: whoever runs our program has our protocols, names our version,
- * and sees us where we listen. Kept once for all of them; what others say is kept as it came, so that strangers fill nothing.
+ * Saves memory by sharing the parts of a received identify message that equal this host's own values. Other Starling
+ * peers have the same protocols and version, and observe this host's listen address. Other values are not interned, so
+ * untrusted peers cannot fill any table.
  */
 public final class SharedWords {
     private SharedWords() {}
 
-    /** @param proven the key that the other side has proven, which it names once or twice more */
+    /**
+     * Returns an equal message that reuses existing objects.
+     *
+     * @param proven the remote peer's authenticated key, which the message repeats once or twice
+     */
     public static IdentifyMessage of(IdentifyMessage message, PublicKey proven, SelfDescription self) {
         return new IdentifyMessage(
                 message.key().map(key -> same(key, proven)),

@@ -1,4 +1,4 @@
-/** What a host says of itself, and to whom. */
+/** Builds the host's own identify information and selects the addresses that each remote peer receives. */
 @NullMarked
 package dev.starling.peer.streams.self;
 

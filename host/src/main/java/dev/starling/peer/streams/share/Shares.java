@@ -15,9 +15,12 @@ import java.util.Optional;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** What links take of the host's resources, from their admission or the beginning of their dial on. On the home loop. */
+/**
+ * Holds the resource reservation of each connection, from its admission or the start of its dial. Runs on the host's
+ * event loop.
+ */
 public final class Shares {
-    /** The code of everything that is refused for want of resources. */
+    /** The code for everything that is refused because of a resource limit. */
     public static final String CODE = SwarmInput.RESOURCE_LIMIT;
 
     private final Resources resources;
@@ -27,7 +30,11 @@ public final class Shares {
         resources = new Resources(limits);
     }
 
-    /** @return why there is no room; empty when the link has its share */
+    /**
+     * Reserves resources for a link.
+     *
+     * @return the reason for a refusal, or empty on success
+     */
     public Optional<String> take(long link, boolean inbound, Multiaddr remote) {
         return switch (resources.openConnection(inbound, address(remote))) {
             case Reserved.Granted<ConnectionScope>(ConnectionScope scope) -> {
@@ -50,7 +57,7 @@ public final class Shares {
         return scopes.get(link);
     }
 
-    /** The link is over. */
+    /** Releases the reservation of a link that has ended. */
     public void giveBack(long link) {
         ConnectionScope scope = scopes.remove(link);
         if (scope != null) {
@@ -58,7 +65,7 @@ public final class Shares {
         }
     }
 
-    /** From any thread. */
+    /** Returns the current resource usage. May be called from any thread. */
     public SortedMap<String, Long> use() {
         return resources.use();
     }

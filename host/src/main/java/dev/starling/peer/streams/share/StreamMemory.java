@@ -7,13 +7,13 @@ import dev.starling.resources.StreamScope;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory that waits to be read on one stream, counted in steps, as far as it fits the window that every stream begins
- * with: what a window has grown by is taken when it grows ({@link StreamShares}). Streams without data cost nothing. Guarded
- * by the stream's lock.
+ * Accounts in steps for the unread data of one stream, up to the initial window size. Window growth is reserved
+ * separately when it happens ({@link StreamShares}). A stream without data reserves nothing. Guarded by the stream's
+ * lock.
  */
 public final class StreamMemory {
     private static final int STEP_BYTES = 64 << 10;
-    /** Not worth counting: a stream has as much anyway. */
+    /** Amounts up to this size are not counted, because every stream uses that much anyway. */
     private static final int FREE_BYTES = 4 << 10;
 
     private final StreamScope scope;
@@ -24,7 +24,11 @@ public final class StreamMemory {
         this.scope = scope;
     }
 
-    /** @return false when there is no memory for so much */
+    /**
+     * Reserves memory for this many buffered bytes.
+     *
+     * @return false if the memory limit is reached
+     */
     public boolean holds(int bytes) {
         int counted = Math.min(bytes, YamuxConfig.Windows.FIRST_BYTES);
         return counted <= FREE_BYTES || counted <= reserved || grow(counted);
@@ -47,7 +51,7 @@ public final class StreamMemory {
         return granted;
     }
 
-    /** Nothing waits any more, or nobody will read it. */
+    /** Releases the reservation because the buffer is empty or will not be read. */
     public void empty() {
         Reservation present = reservation;
         if (present != null) {

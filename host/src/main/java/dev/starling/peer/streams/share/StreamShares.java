@@ -14,21 +14,25 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the streams of one connection take: those of ours from the moment they are asked for, those of the other side once
- * their protocol is known, before which the muxer's own limit holds; and the memory that their windows promise beyond what
- * every stream begins with. On the connection's loop.
+ * Holds the resource reservations of one connection's streams. Outbound streams count from the open request. Inbound
+ * streams count once their protocol is known, and only the multiplexer's limit applies before that. It also reserves
+ * memory when a window grows beyond its initial size. Runs on the connection's event loop.
  */
 public final class StreamShares implements YamuxMachine.Growth {
     private Map<Long, StreamScope> scopes = Map.of();
     private @Nullable ConnectionScope connection;
-    /** What the windows of streams have grown by. */
+    /** The memory reservations for the growth of each stream's window. */
     private Map<Long, Reservation> grown = Map.of();
 
     public void begin(ConnectionScope scope) {
         connection = scope;
     }
 
-    /** @return why the connection cannot be one with this peer */
+    /**
+     * Attributes the connection to its authenticated peer.
+     *
+     * @return the refusal if that peer's limit is reached
+     */
     public Optional<Refusal> proven(PeerId peer) {
         ConnectionScope scope = connection;
         return scope == null ? Optional.empty() : scope.attribute(peer);
@@ -37,17 +41,17 @@ public final class StreamShares implements YamuxMachine.Growth {
     private ConnectionScope connection() {
         ConnectionScope scope = connection;
         if (scope == null) {
-            throw new IllegalStateException("a connection has its share before it has streams");
+            throw new IllegalStateException("the connection has no resource scope yet");
         }
         return scope;
     }
 
-    /** A stream of ours that is asked for. */
+    /** Reserves an outbound stream. */
     public Reserved<StreamScope> ask() {
         return connection().openStream(false);
     }
 
-    /** A stream of the other side. */
+    /** Reserves an inbound stream and attributes it to its protocol. */
     public Optional<Refusal> accept(long stream, String protocol) {
         return switch (connection().openStream(true)) {
             case Reserved.Refused<StreamScope>(Refusal refusal) -> Optional.of(refusal);
@@ -55,7 +59,7 @@ public final class StreamShares implements YamuxMachine.Growth {
         };
     }
 
-    /** The protocol of a stream is known. */
+    /** Attributes a stream to its negotiated protocol. */
     public Optional<Refusal> agreed(long stream, String protocol, StreamScope scope) {
         Optional<Refusal> refusal = scope.attribute(protocol);
         if (refusal.isPresent()) {
@@ -69,7 +73,7 @@ public final class StreamShares implements YamuxMachine.Growth {
     public StreamMemory memory(long stream) {
         StreamScope scope = scopes.get(stream);
         if (scope == null) {
-            throw new IllegalStateException("stream " + stream + " has no share");
+            throw new IllegalStateException("stream " + stream + " has no resource scope");
         }
         return new StreamMemory(scope);
     }
@@ -82,12 +86,12 @@ public final class StreamShares implements YamuxMachine.Growth {
         }
     }
 
-    /** A window grows while there is plenty: what streams may hold from the beginning comes first. */
+    /** Lets a window grow only while memory is plentiful, because initial windows have priority. */
     @Override
     public boolean take(long stream, int bytes) {
         StreamScope scope = scopes.get(stream);
         if (scope == null) {
-            // Nothing is promised to a stream whose protocol is not known.
+            // The window of a stream does not grow until its protocol is known.
             return false;
         }
         Reservation present = grown.get(stream);
@@ -100,7 +104,7 @@ public final class StreamShares implements YamuxMachine.Growth {
         return first.isPresent();
     }
 
-    /** The muxer keeps no stream of this number any more. */
+    /** Releases a window's growth after the multiplexer has released the stream. */
     @Override
     public void giveBack(long stream) {
         Reservation present = grown.get(stream);

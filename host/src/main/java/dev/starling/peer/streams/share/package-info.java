@@ -1,4 +1,4 @@
-/** What connections and streams take of a host's limits, and give back. */
+/** Reserves and releases the resources of connections and streams within the host's limits. */
 @NullMarked
 package dev.starling.peer.streams.share;
 
