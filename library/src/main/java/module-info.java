@@ -1,5 +1,6 @@
 /**
- * Starling as an application uses it: {@code requires dev.starling;} brings the peers, the real and the simulated world.
+ * The single module that an application needs. {@code requires dev.starling;} provides the peer API, the real world and
+ * the simulated world.
  *
  * <pre>{@code
  * try (World world = RealWorld.open()) {

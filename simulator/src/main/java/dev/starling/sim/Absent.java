@@ -4,7 +4,11 @@ import dev.starling.identity.Identity;
 import dev.starling.peer.PeerOptions;
 import java.util.function.Consumer;
 
-/** A peer that has left or crashed and may come back to the same host, behind the same boxes. */
+/**
+ * A handle to a simulated peer that has left or crashed. Pass it to {@link SimulatedWorld#restart} to bring the peer
+ * back on the same host, behind the same NATs. Instances are immutable; use them only on the threads of their
+ * simulation.
+ */
 public final class Absent {
     private final Identity identity;
     private final Consumer<PeerOptions> options;
@@ -16,7 +20,7 @@ public final class Absent {
         this.host = host;
     }
 
-    /** Whom it is about. */
+    /** Returns the identity of the absent peer. */
     public Identity identity() {
         return identity;
     }

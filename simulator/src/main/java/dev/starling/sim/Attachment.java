@@ -1,4 +1,4 @@
 package dev.starling.sim;
 
-/** What answers at an address of a network: a host, or the box of a further network behind it. */
+/** An occupant of a network address: a host, or the NAT of a nested network. */
 sealed interface Attachment permits Host, Site {}

@@ -1,6 +1,9 @@
 package dev.starling.sim;
 
-/** A carrier's network with one box for many homes, as made by {@link Simulator#carrier}. */
+/**
+ * A handle to a carrier-grade NAT that many home networks share, created by {@link Simulator#carrier}. Instances are
+ * immutable; use them only on the threads of their simulation.
+ */
 public final class Carrier {
     private final Site site;
 

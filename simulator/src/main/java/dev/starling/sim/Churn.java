@@ -3,21 +3,31 @@ package dev.starling.sim;
 import java.time.Duration;
 
 /**
- * How peers come and go.
+ * A churn model, which describes how peers leave and rejoin. Pass it to {@link SimulatedWorld#churn}. Instances are
+ * immutable and thread-safe.
  *
- * @param session how long a peer stays
- * @param absence how long it is away before it comes back
- * @param crashes share of sessions that end without farewell, 0…1
- * @param forgets share of returns without the state of the life before, 0…1; means something only for peers with a store
+ * @param session the distribution of the time for which a peer stays online
+ * @param absence the distribution of the time for which it stays offline
+ * @param crashes the fraction of sessions that end with a crash instead of a graceful close, from 0 to 1
+ * @param forgets the fraction of restarts that lose the stored state, from 0 to 1; relevant only for peers with a store
  */
 public record Churn(Lasting session, Lasting absence, double crashes, double forgets) {
+    /**
+     * Creates a churn model.
+     *
+     * @throws IllegalArgumentException if a fraction is not between 0 and 1
+     */
     public Churn {
         if (!(crashes >= 0 && crashes <= 1 && forgets >= 0 && forgets <= 1)) {
-            throw new IllegalArgumentException("shares lie in 0…1: " + crashes + ", " + forgets);
+            throw new IllegalArgumentException(
+                    "crashes and forgets must be between 0 and 1, not " + crashes + " and " + forgets);
         }
     }
 
-    /** Exponential sessions and absences, every end a crash, state kept. */
+    /**
+     * Returns a model with exponentially distributed sessions and absences, in which every session ends with a crash
+     * and the stored state survives.
+     */
     public static Churn exponential(Duration meanSession, Duration meanAbsence) {
         return new Churn(new Lasting.Exponential(meanSession), new Lasting.Exponential(meanAbsence), 1, 0);
     }

@@ -7,8 +7,9 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * Churn that goes on: each of its peers alternates between a life and an absence, each with a random stream of its own,
- * so that one peer's fate does not depend on how many others there are. Made by {@link SimulatedWorld#churn}.
+ * A running churn process, created by {@link SimulatedWorld#churn}. Each of its peers alternates between being online
+ * and offline. Each has its own random stream, so its schedule does not depend on the number of other peers. This class
+ * is not thread-safe; use it only on the threads of its simulation.
  */
 public final class ChurnRun {
     private final SimulatedWorld world;
@@ -34,7 +35,7 @@ public final class ChurnRun {
         after(churn.session().draw(random), () -> goes(peer, random));
     }
 
-    /** In a handler of its own, because a farewell may wait. */
+    /** Runs a step after a delay, in its own handler because a graceful close may block. */
     private void after(long delayNs, Runnable step) {
         Simulator simulator = world.simulator();
         simulator.at(simulator.nowNs() + delayNs, () -> {
@@ -67,27 +68,27 @@ public final class ChurnRun {
         joined.accept(peer);
     }
 
-    /** The peers of this run that are there now, in the order in which they came. */
+    /** Returns the peers of this process that are online, in the order in which they came online. */
     public List<Peer> present() {
         return List.copyOf(present);
     }
 
-    /** Returns so far. */
+    /** Returns the number of restarts so far. */
     public long joins() {
         return joins;
     }
 
-    /** Departures with a farewell so far. */
+    /** Returns the number of graceful departures so far. */
     public long leaves() {
         return leaves;
     }
 
-    /** Departures without so far. */
+    /** Returns the number of crashes so far. */
     public long crashes() {
         return crashes;
     }
 
-    /** Who is there stays, who is away stays away. */
+    /** Stops the churn. Online peers stay online, and offline peers stay offline. */
     public void stop() {
         stopped = true;
     }

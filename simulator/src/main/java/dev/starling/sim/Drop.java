@@ -3,49 +3,53 @@ package dev.starling.sim;
 import dev.starling.core.Endpoint;
 import java.util.Locale;
 
-/** Why a datagram did not arrive. */
+/** The reason why a simulated datagram or TCP segment was lost. The constants are immutable and thread-safe. */
 public enum Drop {
     /** The machine sent from a socket that is not open. */
     NO_SOCKET,
-    /** A box on the way out refused the flow, or had no port for it. */
+    /** A NAT or firewall on the sender's side refused the flow or had no free port. */
     NAT_OUT,
-    /** A box on the way in has no mapping, or its filter says no. */
+    /** A NAT on the receiver's side had no mapping, or its filter rejected the sender. */
     NAT_IN,
-    /** It was meant for the box's own external address, and the box does not turn it round. */
+    /** The packet was addressed to the external address of the sender's own NAT, which does not support hairpinning. */
     HAIRPIN,
-    /** Nobody has the address. */
+    /** No running host has the destination address. */
     UNREACHABLE,
-    /** The host has no such port. */
+    /** The destination port is not open. */
     PORT_CLOSED,
-    /** Independent loss. */
+    /** Independent random loss. */
     LOSS,
-    /** Loss in a burst. */
+    /** Loss during a burst. */
     BURST,
-    /** A full queue, up or down. */
+    /** The queue of an uplink or downlink was full. */
     QUEUE,
-    /** Larger than the path takes. */
+    /** The datagram exceeded the MTU. */
     MTU,
-    /** Between the parts of a partition. */
+    /** The hosts are on different sides of a partition. */
     PARTITION,
-    /** By a rule. */
+    /** A {@link Rule} dropped the packet. */
     RULE;
 
-    /** Told of each datagram that does not arrive, when that is decided; must not change anything. */
+    /**
+     * A listener for lost datagrams. It is called on the simulation's event loop when the loss is decided, and must
+     * neither block nor modify the simulation.
+     */
     @FunctionalInterface
     public interface Listener {
         /**
-         * A datagram is lost.
+         * Called for each lost datagram.
          *
-         * @param fromSite the sender's
-         * @param to the address that it was sent to
+         * @param nowNs the virtual time in nanoseconds
+         * @param fromSite the number of the sender's site
+         * @param to the destination address
          */
         void lost(long nowNs, int fromSite, Endpoint to, byte[] data, Drop reason);
 
-        /** Hears nothing. */
+        /** A listener that does nothing. */
         Listener NONE = (nowNs, fromSite, to, data, reason) -> {};
     }
 
-    /** The name in counters. */
+    /** Returns the name used in counters, in lower case with dashes. */
     public String code() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -6,12 +6,15 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pending events in exact order of (time, insertion): a wheel of slots, each sorted when its turn comes, over a second
- * wheel of coarse slots and a heap for what lies beyond.
+ * The simulator's event queue, ordered exactly by time and then by insertion. It is a hierarchical timing wheel: fine
+ * slots that are sorted when they become current, a wheel of coarse slots, and a heap for later events.
  *
- * <p>Events enter a slot in the order of insertion and are sorted stably by time, so no sequence number is kept: a coarse
- * slot is poured into fine ones before anything can be inserted there directly. What is inserted into the slot that is
- * being drained goes to a small heap; at equal times the slot's own events were inserted first and go first.
+ * <p>Events enter a slot in insertion order and are sorted stably by time, so they need no sequence number. A coarse
+ * slot is distributed to the fine slots before anything can be inserted there directly. Events for the slot that is
+ * being drained go to a small heap. At equal times, the slot's own events come first, because they were inserted
+ * earlier.
+ *
+ * <p>This class is not thread-safe.
  */
 public final class EventQueue {
     /** A fine slot spans 2^17 ns, about 131 µs. */
@@ -25,7 +28,7 @@ public final class EventQueue {
 
     private static final int SMALL = 48;
 
-    /** Events of one slot in order of insertion. */
+    /** The events of one slot in insertion order. */
     private static final class Slot {
         long[] times = new long[16];
 
@@ -49,11 +52,14 @@ public final class EventQueue {
     private final TimeHeap far = new TimeHeap();
     private final TimeHeap late = new TimeHeap();
     private final ArrayDeque<Slot> free = new ArrayDeque<>();
-    /** Apart, since they are thousands of times as large: by and by every fine slot would be one of them. */
+    /**
+     * Coarse slots have their own pool because they are thousands of times larger. With a shared pool, every fine slot
+     * would eventually be that large.
+     */
     private final ArrayDeque<Slot> freeCoarse = new ArrayDeque<>();
-    /** Number of the fine slot that is being drained, counted from time 0. */
+    /** The number of the fine slot that is being drained, counted from time 0. */
     private long fineAt = -1;
-    /** Number of the coarse slot whose events are in fine slots. */
+    /** The number of the coarse slot whose events are in the fine slots. */
     private long coarseAt;
 
     private @Nullable Slot current;
@@ -65,14 +71,15 @@ public final class EventQueue {
     private int size;
     private long lastTime;
 
-    /** An empty queue at time 0. */
+    /** Creates an empty queue at time 0. */
     public EventQueue() {}
 
+    /** Returns the number of queued events. */
     public int size() {
         return size;
     }
 
-    /** The time of the event that was polled last, in nanoseconds. */
+    /** Returns the time of the last polled event, in nanoseconds. */
     public long timeNs() {
         return lastTime;
     }
@@ -80,12 +87,13 @@ public final class EventQueue {
     /**
      * Adds an event.
      *
-     * @param timeNs not before {@link #timeNs()}
-     * @throws IllegalArgumentException for a time that has passed
+     * @param timeNs the time in nanoseconds, not before {@link #timeNs()}
+     * @throws IllegalArgumentException if the time is in the past
      */
     public void add(long timeNs, Object event) {
         if (timeNs < lastTime) {
-            throw new IllegalArgumentException("an event at " + timeNs + " ns lies before now, " + lastTime + " ns");
+            throw new IllegalArgumentException(
+                    "an event at " + timeNs + " ns is before the current time of " + lastTime + " ns");
         }
         size++;
         long slot = timeNs >>> FINE_BITS;
@@ -111,7 +119,7 @@ public final class EventQueue {
         slot.add(timeNs, event);
     }
 
-    /** The time of the next event, or {@link Long#MAX_VALUE} when there is none. */
+    /** Returns the time of the next event in nanoseconds, or {@link Long#MAX_VALUE} if the queue is empty. */
     public long nextTimeNs() {
         if (!advance()) {
             return Long.MAX_VALUE;
@@ -121,7 +129,10 @@ public final class EventQueue {
         return Math.min(inSlot, late.firstTime());
     }
 
-    /** Removes the next event, or null when there is none; {@link #timeNs()} is its time. */
+    /**
+     * Removes and returns the next event, or returns null if the queue is empty. {@link #timeNs()} then returns its
+     * time.
+     */
     public @Nullable Object poll() {
         if (!advance()) {
             return null;
@@ -143,7 +154,7 @@ public final class EventQueue {
         return late.removeFirst();
     }
 
-    /** Makes the next event available in the current slot or the late heap; false when there is none. */
+    /** Makes the next event available in the current slot or the late heap. Returns false if the queue is empty. */
     private boolean advance() {
         while (true) {
             Slot slot = current;
@@ -184,7 +195,7 @@ public final class EventQueue {
         current = slot;
     }
 
-    /** Pours the next coarse slot that holds anything into the fine ones. */
+    /** Distributes the next non-empty coarse slot to the fine slots. */
     private void nextCoarse() {
         long next = coarseAt + 1;
         if (coarseCount > 0) {
@@ -194,8 +205,8 @@ public final class EventQueue {
         } else {
             next = far.firstTime() >>> COARSE_BITS;
         }
-        // What lay beyond the wheel may come into its reach; it was inserted before anything that is added from now on,
-        // but not before what the wheel holds for the same time: the heap keeps the order among its own.
+        // Events in the far heap may now be within the wheel's range. They move before any later insertion, and the
+        // heap preserves their own order.
         coarseAt = next;
         fineAt = (next << SLOTS_BITS) - 1;
         Slot slot = coarse[(int) next & MASK];
@@ -226,12 +237,15 @@ public final class EventQueue {
         }
     }
 
-    /** A far event enters a coarse slot that was out of reach when it was added, so the slot holds only such events. */
+    /** Moves a far event to a coarse slot. That slot was out of range until now, so it holds only such events. */
     private void putFirst(int index, long time, Object event) {
         put(coarse, freeCoarse, index, time, event);
     }
 
-    /** Fills {@link #order} with the indices of the slot's events, stably by time: two passes of radix sort. */
+    /**
+     * Fills {@link #order} with the indices of the slot's events, sorted stably by time. Large slots use two passes of
+     * radix sort.
+     */
     private void sort(Slot slot) {
         int n = slot.count;
         if (order.length < n) {

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/** The rules that are switched on, and what they make of a datagram together. */
+/** Applies the active fault injection rules to each packet and combines their verdicts. */
 final class Faults {
     /**
-     * The sum of all verdicts.
+     * The combined verdict of all rules.
      *
-     * @param data the payload, a changed copy where a rule corrupts
+     * @param data the payload, which is a modified copy if a rule has corrupted it
      */
     record Fate(boolean dropped, boolean reset, long delayNs, int copies, byte[] data) {}
 
@@ -33,7 +33,7 @@ final class Faults {
         return rules.isEmpty();
     }
 
-    /** The stream for what rules draw. */
+    /** Returns the random stream for rules. */
     RandomGenerator random() {
         return random;
     }

@@ -7,7 +7,10 @@ import dev.starling.sim.tcp.TcpPlace;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A machine's place: an address and its open ports. Most hosts have one or two, so the table is a small array. */
+/**
+ * A simulated host with an IP address and its open ports. Most hosts have one or two sockets, so the table is a small
+ * array.
+ */
 final class Host implements Attachment, TcpPlace {
     private static final int FIRST_EPHEMERAL = 32_768;
     private static final int EPHEMERAL = 28_232;
@@ -17,10 +20,10 @@ final class Host implements Attachment, TcpPlace {
     private @Nullable SimSocket[] sockets = new SimSocket[1];
     private int count;
     private int next;
-    /** Nodes that live here: none or one, two while a peer comes back. */
+    /** The number of running nodes on this host. */
     private int nodes;
 
-    /** Where its connections over UDP begin and end. */
+    /** The endpoint of this host's simulated QUIC connections. */
     record Quic(Host host) implements TcpPlace {
         @Override
         public IpAddress ip() {
@@ -35,7 +38,7 @@ final class Host implements Attachment, TcpPlace {
 
     private @Nullable TcpHost tcp;
     private @Nullable TcpHost quic;
-    /** For datagrams only. */
+    /** An optional second address, used only for datagrams. */
     private @Nullable IpAddress second;
 
     Host(Site site, IpAddress ip) {
@@ -48,12 +51,12 @@ final class Host implements Attachment, TcpPlace {
         return ip;
     }
 
-    /** A node has come to live here. */
+    /** Registers a node that has started on this host. */
     void settle() {
         nodes++;
     }
 
-    /** A node has ended without farewell; with the last one the host is down and its connections are forgotten. */
+    /** Unregisters a node. After the last one, the host is down and its connections are dropped silently. */
     void desert() {
         nodes--;
         for (TcpHost left : new TcpHost[] {tcp, quic}) {
@@ -63,12 +66,12 @@ final class Host implements Attachment, TcpPlace {
         }
     }
 
-    /** Whether anybody lives here; a host that is down answers nothing. */
+    /** Returns whether a node is running on this host. A host that is down does not respond. */
     boolean up() {
         return nodes > 0;
     }
 
-    /** The connections of this host, made when the first one comes. */
+    /** Returns this host's TCP stack, which is created on first use. */
     TcpHost tcp(Wire wire) {
         TcpHost made = tcp;
         if (made == null) {
@@ -78,7 +81,7 @@ final class Host implements Attachment, TcpPlace {
         return made;
     }
 
-    /** Those over UDP. */
+    /** Returns this host's simulated QUIC stack, which is created on first use. */
     TcpHost quic(Wire wire) {
         TcpHost made = quic;
         if (made == null) {
@@ -106,7 +109,7 @@ final class Host implements Attachment, TcpPlace {
         return index < 0 ? null : sockets[index];
     }
 
-    /** Whether an address is this host's. */
+    /** Returns whether this host has the given address. */
     boolean has(IpAddress address) {
         return address.equals(ip) || address.equals(second);
     }
@@ -116,7 +119,7 @@ final class Host implements Attachment, TcpPlace {
         second = address;
     }
 
-    /** Binds a socket; port 0 takes any free one. Returns null when the port is taken, or all are. */
+    /** Binds a socket to a port, or to any free port for 0. Returns null if the port is in use or no port is free. */
     @Nullable
     SimSocket bind(SimNode<?, ?> node, int number, IpAddress at, int wanted) {
         int port = wanted == 0 ? ephemeral(at) : find(at, wanted) >= 0 ? -1 : wanted;
@@ -147,7 +150,7 @@ final class Host implements Attachment, TcpPlace {
             count--;
             sockets[index] = sockets[count];
             sockets[count] = null;
-            // A peer behind a hard NAT has hundreds for a moment.
+            // Shrink the array, because a peer behind a symmetric NAT briefly opens hundreds of sockets.
             if (count < sockets.length / 4) {
                 sockets = Arrays.copyOf(sockets, sockets.length / 2);
             }

@@ -5,29 +5,29 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who has which public address of 11.0.0.0/8. By default each has a /24 to itself for the first 65,536, so that limits per
- * network do not meet by accident; otherwise as many as asked for share one, as in an office, a rack or a town. A table, not
- * a map: the address says the place.
+ * Allocates the public addresses of 11.0.0.0/8 and maps them to their owners. By default, each of the first 65,536
+ * owners gets its own /24, so per-network limits are not hit by accident. A configurable number can share a /24, as in
+ * an office or a data centre. Lookups index arrays by the address.
  */
 final class Internet {
     private static final int FIRST = 0x0b000000;
     private static final int NETWORKS = 65_536;
     private static final int HOSTS = 254;
 
-    /** In the order in which the addresses were given away. */
+    /** The owners in allocation order. */
     private @Nullable Attachment[] attached = new Attachment[16];
 
     private int count;
-    /** Where an address stands in that order, from 1 on: by network and last byte. */
+    /** The 1-based position of each address in that order, indexed by network and last octet. */
     private int[][] places = new int[16][];
-    /** How many addresses of each network were given away. */
+    /** The number of allocated addresses in each network. */
     private short[] given = new short[16];
 
     private int perNetwork = 1;
     private int network;
     private int here;
 
-    /** From now on so many addresses, 1…254, are given away in one /24 before the next one has its turn. */
+    /** Sets the number of addresses, from 1 to 254, that are allocated in one /24 before the next is used. */
     void perNetwork(int count) {
         if (count < 1 || count > HOSTS) {
             throw new IllegalArgumentException("a /24 has 1 to " + HOSTS + " addresses for hosts, not " + count);
@@ -43,7 +43,7 @@ final class Internet {
         }
     }
 
-    /** An address that nobody has had. */
+    /** Allocates an address that has never been used. */
     IpAddress newAddress() {
         if (here >= perNetwork) {
             nextNetwork();
@@ -61,7 +61,7 @@ final class Internet {
             here = 1;
             nextNetwork();
         }
-        throw new IllegalStateException("no public addresses are left: " + HOSTS * NETWORKS + " were given away");
+        throw new IllegalStateException("no public addresses are left: " + HOSTS * NETWORKS + " are allocated");
     }
 
     private void place(int prefix, int last) {
@@ -76,7 +76,7 @@ final class Internet {
         hosts[last] = ++count;
     }
 
-    /** From 0 on; negative for an address that was not given away. */
+    /** Returns the 0-based position of an address, or a negative number if it has not been allocated. */
     private int placeOf(IpAddress ip) {
         int offset = ip.ipv4() - FIRST;
         int prefix = offset >>> 8;

@@ -4,12 +4,15 @@ import dev.starling.sim.chance.Draws;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** How long something lasts: sessions, absences. */
+/**
+ * A probability distribution of durations, such as the sessions and absences of {@link Churn}. All implementations are
+ * immutable and thread-safe.
+ */
 public sealed interface Lasting {
-    /** A draw, in nanoseconds, not negative. */
+    /** Draws a non-negative duration in nanoseconds. */
     long draw(RandomGenerator random);
 
-    /** Always the same. */
+    /** A constant duration. */
     record Fixed(Duration time) implements Lasting {
         @Override
         public long draw(RandomGenerator random) {
@@ -17,7 +20,7 @@ public sealed interface Lasting {
         }
     }
 
-    /** Without memory: how long it has lasted says nothing about how long it will. */
+    /** The exponential distribution, which is memoryless: the time elapsed says nothing about the time remaining. */
     record Exponential(Duration mean) implements Lasting {
         @Override
         public long draw(RandomGenerator random) {
@@ -26,10 +29,11 @@ public sealed interface Lasting {
     }
 
     /**
-     * As measured sessions of file sharing are: with a shape below 1, who has been there long stays long.
+     * The Weibull distribution, which fits measured file sharing sessions. With a shape below 1, a peer that has been
+     * online for a long time tends to stay longer.
      *
-     * @param scale 63 % of the draws lie below
-     * @param shape e.g. 0.5
+     * @param scale the duration below which 63 % of the draws fall
+     * @param shape the shape parameter, such as 0.5
      */
     record Weibull(Duration scale, double shape) implements Lasting {
         @Override
@@ -39,10 +43,10 @@ public sealed interface Lasting {
     }
 
     /**
-     * The logarithm is normal.
+     * The log-normal distribution.
      *
-     * @param median half of the draws lie below
-     * @param sigma standard deviation of the logarithm
+     * @param median the duration below which half of the draws fall
+     * @param sigma the standard deviation of the logarithm
      */
     record LogNormal(Duration median, double sigma) implements Lasting {
         @Override

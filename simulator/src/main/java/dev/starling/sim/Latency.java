@@ -4,12 +4,15 @@ import dev.starling.sim.chance.Draws;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** How long a path takes one way. Drawn once for each pair of sites; jitter comes on top. */
+/**
+ * A probability distribution of one-way latency. The latency is drawn once for each pair of sites, and jitter is added
+ * for each packet. All implementations are immutable and thread-safe.
+ */
 public sealed interface Latency {
-    /** A draw, in nanoseconds. */
+    /** Draws a latency in nanoseconds. */
     long draw(RandomGenerator random);
 
-    /** Always the same. */
+    /** A constant latency. */
     record Fixed(Duration latency) implements Latency {
         @Override
         public long draw(RandomGenerator random) {
@@ -17,11 +20,17 @@ public sealed interface Latency {
         }
     }
 
-    /** Uniform between two values. */
+    /** A uniform distribution between two latencies. */
     record Uniform(Duration min, Duration max) implements Latency {
+        /**
+         * Creates a uniform distribution.
+         *
+         * @throws IllegalArgumentException if {@code min} is negative or greater than {@code max}
+         */
         public Uniform {
             if (min.isNegative() || max.compareTo(min) < 0) {
-                throw new IllegalArgumentException("a latency range goes upwards from 0, not " + min + " to " + max);
+                throw new IllegalArgumentException(
+                        "a latency range must satisfy 0 <= min <= max, not " + min + " to " + max);
             }
         }
 
@@ -32,10 +41,10 @@ public sealed interface Latency {
     }
 
     /**
-     * Log-normal, cut at both ends.
+     * A log-normal distribution, clamped to {@code min} and {@code max}.
      *
-     * @param median half of the draws lie below
-     * @param sigma standard deviation of the logarithm, e.g. 0.6
+     * @param median the latency below which half of the draws fall
+     * @param sigma the standard deviation of the logarithm, such as 0.6
      */
     record LogNormal(Duration median, double sigma, Duration min, Duration max) implements Latency {
         @Override
@@ -45,7 +54,7 @@ public sealed interface Latency {
         }
     }
 
-    /** One of the measured values, each as likely as the others. */
+    /** An empirical distribution, in which each of the given values is equally likely. */
     record Measured(java.util.List<Duration> values) implements Latency {
         public Measured {
             values = java.util.List.copyOf(values);

@@ -3,17 +3,19 @@ package dev.starling.sim;
 import java.time.Duration;
 
 /**
- * What paths do to datagrams.
+ * The latency, loss and bandwidth of simulated network paths. Start from {@link #DEFAULT} or {@link #WILD} and pass the
+ * result to {@link SimulatedWorld#links(LinkModel)}. Instances are immutable and thread-safe.
  *
- * @param latency one way, drawn once a pair of sites; equal in both directions
- * @param jitter added to each datagram, uniform from 0: reorders what is sent closer together
- * @param loss share of datagrams lost independently, 0…1
- * @param burst loss in bursts on top, after Gilbert and Elliott
- * @param duplication share of datagrams that arrive twice
- * @param bitsPerSecond of each site's uplink, 0 for unlimited
- * @param downBitsPerSecond of each site's downlink, 0 for unlimited
- * @param queueBytes before each limited link: what does not fit is dropped
- * @param mtuBytes largest datagram that passes
+ * @param latency the one-way latency, drawn once for each pair of sites and equal in both directions
+ * @param jitter the maximum extra delay of a datagram, drawn uniformly; it reorders datagrams that are sent close
+ *     together
+ * @param loss the fraction of datagrams that are lost independently, from 0 to 1
+ * @param burst the additional bursty loss
+ * @param duplication the fraction of datagrams that arrive twice, from 0 to 1
+ * @param bitsPerSecond the bandwidth of each site's uplink, or 0 for unlimited
+ * @param downBitsPerSecond the bandwidth of each site's downlink, or 0 for unlimited
+ * @param queueBytes the size of the drop-tail queue in front of each limited link
+ * @param mtuBytes the largest datagram payload that is delivered
  */
 public record LinkModel(
         Latency latency,
@@ -26,18 +28,19 @@ public record LinkModel(
         int queueBytes,
         int mtuBytes) {
     /**
-     * A site's link is good or bad; both states last exponentially long.
+     * A Gilbert-Elliott model of bursty loss. A site's link alternates between a good and a bad state, both with
+     * exponentially distributed durations. Instances are immutable and thread-safe.
      *
-     * @param good mean time in the good state; zero for never a burst
-     * @param bad mean time in the bad state
-     * @param lossWhenBad share lost while bad
+     * @param good the mean duration of the good state, or zero to disable bursts
+     * @param bad the mean duration of the bad state
+     * @param lossWhenBad the fraction of packets lost in the bad state, from 0 to 1
      */
     public record Burst(Duration good, Duration bad, double lossWhenBad) {
-        /** No bursts. */
+        /** The model without bursts. */
         public static final Burst NONE = new Burst(Duration.ZERO, Duration.ZERO, 0);
     }
 
-    /** 20 to 120 ms, nothing lost. */
+    /** A one-way latency of 20 to 120 ms, with no loss and unlimited bandwidth. */
     public static final LinkModel DEFAULT = new LinkModel(
             new Latency.Uniform(Duration.ofMillis(20), Duration.ofMillis(120)),
             Duration.ZERO,
@@ -49,63 +52,84 @@ public record LinkModel(
             262_144,
             65_507);
 
-    /** As between homes of the internet: 10 to 300 ms there and back, log-normal, 1.5 % lost, Ethernet's size. */
+    /**
+     * Typical paths between home networks: a log-normal round-trip time of 10 to 300 ms, 4 ms of jitter, 1.5 % loss and
+     * the Ethernet MTU.
+     */
     public static final LinkModel WILD = DEFAULT.latency(
                     new Latency.LogNormal(Duration.ofMillis(35), 0.6, Duration.ofMillis(5), Duration.ofMillis(150)))
             .jitter(Duration.ofMillis(4))
             .loss(0.015)
             .mtu(1472);
 
+    /**
+     * Creates a model.
+     *
+     * @throws IllegalArgumentException if a fraction is not between 0 and 1, the MTU is not positive, or another value
+     *     is negative
+     */
     public LinkModel {
         share("loss", loss);
         share("duplication", duplication);
         share("loss when bad", burst.lossWhenBad());
         if (bitsPerSecond < 0 || downBitsPerSecond < 0 || queueBytes < 0 || mtuBytes < 1 || jitter.isNegative()) {
-            throw new IllegalArgumentException("bandwidth, queue, MTU and jitter are not negative: " + this);
+            throw new IllegalArgumentException(
+                    "bandwidth, queue and jitter must not be negative, and the MTU must be positive: " + this);
         }
     }
 
     private static void share(String name, double value) {
         if (!(value >= 0 && value <= 1)) {
-            throw new IllegalArgumentException(name + " is a share from 0 to 1, not " + value);
+            throw new IllegalArgumentException(name + " must be between 0 and 1, not " + value);
         }
     }
 
+    /** Returns a copy with another distribution of the one-way latency. */
     public LinkModel latency(Latency value) {
         return new LinkModel(
                 value, jitter, loss, burst, duplication, bitsPerSecond, downBitsPerSecond, queueBytes, mtuBytes);
     }
 
+    /** Returns a copy with another maximum jitter. */
     public LinkModel jitter(Duration value) {
         return new LinkModel(
                 latency, value, loss, burst, duplication, bitsPerSecond, downBitsPerSecond, queueBytes, mtuBytes);
     }
 
+    /** Returns a copy with another fraction of independent loss, from 0 to 1. */
     public LinkModel loss(double value) {
         return new LinkModel(
                 latency, jitter, value, burst, duplication, bitsPerSecond, downBitsPerSecond, queueBytes, mtuBytes);
     }
 
+    /** Returns a copy with another model of bursty loss. */
     public LinkModel burst(Burst value) {
         return new LinkModel(
                 latency, jitter, loss, value, duplication, bitsPerSecond, downBitsPerSecond, queueBytes, mtuBytes);
     }
 
+    /** Returns a copy with another fraction of duplicated datagrams, from 0 to 1. */
     public LinkModel duplication(double value) {
         return new LinkModel(
                 latency, jitter, loss, burst, value, bitsPerSecond, downBitsPerSecond, queueBytes, mtuBytes);
     }
 
-    /** The same with another uplink and another queue. */
+    /**
+     * Returns a copy with another uplink bandwidth and queue size.
+     *
+     * @param bits the bandwidth in bits per second, or 0 for unlimited
+     * @param queue the queue size in bytes
+     */
     public LinkModel bandwidth(long bits, int queue) {
         return new LinkModel(latency, jitter, loss, burst, duplication, bits, downBitsPerSecond, queue, mtuBytes);
     }
 
-    /** The same with another downlink. */
+    /** Returns a copy with another downlink bandwidth in bits per second, or 0 for unlimited. */
     public LinkModel downlink(long bits) {
         return new LinkModel(latency, jitter, loss, burst, duplication, bitsPerSecond, bits, queueBytes, mtuBytes);
     }
 
+    /** Returns a copy with another maximum datagram payload, in bytes. */
     public LinkModel mtu(int value) {
         return new LinkModel(
                 latency, jitter, loss, burst, duplication, bitsPerSecond, downBitsPerSecond, queueBytes, value);

@@ -5,7 +5,7 @@ import dev.starling.sim.chance.Streams;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** What a site's link remembers: when its queues are empty, and whether it is in a burst of loss. */
+/** The state of a site's access link: the times at which its queues drain, and its burst loss state. */
 final class LinkState {
     private final int number;
 
@@ -22,27 +22,32 @@ final class LinkState {
         this.number = number;
     }
 
-    /** When the last bit of a datagram has left on the uplink; −1 when it finds the queue full. */
+    /** Queues a datagram on the uplink. Returns the time at which its last bit is sent, or −1 if the queue is full. */
     long upNs(long nowNs, int bytes, LinkModel model) {
         long done = queued(nowNs, upFreeNs, bytes, model.bitsPerSecond(), model.queueBytes());
         upFreeNs = done < 0 ? upFreeNs : done;
         return done;
     }
 
-    /** When the last bit of a flight has left whose stream waits for its turn instead of overflowing the queue. */
+    /**
+     * Queues a TCP flight on the uplink and returns the time at which its last bit is sent. A stream waits for its turn
+     * and never overflows this queue.
+     */
     long upTakes(long nowNs, int bytes, LinkModel model) {
         upFreeNs = Math.max(nowNs, upFreeNs) + (long) (bytes * (8e9 / model.bitsPerSecond()));
         return upFreeNs;
     }
 
-    /** When the last bit of a datagram has come down; −1 when it finds the queue full. */
+    /**
+     * Queues a datagram on the downlink. Returns the time at which its last bit arrives, or −1 if the queue is full.
+     */
     long downNs(long nowNs, int bytes, LinkModel model) {
         long done = queued(nowNs, downFreeNs, bytes, model.downBitsPerSecond(), model.queueBytes());
         downFreeNs = done < 0 ? downFreeNs : done;
         return done;
     }
 
-    /** How many bytes the queue before the downlink still takes. */
+    /** Returns the free space in the downlink's queue, in bytes. */
     long downRoom(long nowNs, LinkModel model) {
         double waiting = Math.max(0, downFreeNs - nowNs) * (model.downBitsPerSecond() / 8e9);
         return (long) Math.max(0, model.queueBytes() - waiting);
@@ -54,7 +59,7 @@ final class LinkState {
         return waiting + bytes > queueBytes ? -1 : Math.max(nowNs, freeNs) + (long) (bytes * nsPerByte);
     }
 
-    /** Whether the link is in its bad state now. */
+    /** Returns whether the link is in its bad state. */
     boolean inBurst(long nowNs, LinkModel.Burst burst, Streams streams) {
         SplittableRandom drawn = random;
         if (drawn == null) {

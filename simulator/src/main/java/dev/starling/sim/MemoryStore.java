@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * A simulated disk: keeps a peer's state over crash and restart, everything durable at once. One store serves one peer
- * after the other; bounded by the peer's own limits on what it keeps.
+ * A simulated disk that preserves a peer's state across {@link SimulatedWorld#crash} and
+ * {@link SimulatedWorld#restart}. Every write is durable immediately. Only one peer may use a store at a time, and that
+ * peer's own limits bound its size. This class is not thread-safe; use it only on the threads of its simulation.
  */
 public final class MemoryStore implements PeerStore {
     private final Map<Bytes, SrpPacket> packets = new LinkedHashMap<>();
@@ -22,7 +23,7 @@ public final class MemoryStore implements PeerStore {
     private String bookProblem = "";
     private final Map<String, Shelf> shelves = new LinkedHashMap<>();
 
-    /** An empty disk. */
+    /** Creates an empty store. */
     public MemoryStore() {}
 
     @Override
@@ -62,7 +63,9 @@ public final class MemoryStore implements PeerStore {
         book = Bytes.EMPTY;
     }
 
-    /** Why the book that was kept here could not be used; empty as long as it could. */
+    /**
+     * Returns the reason why the stored snapshot of known libp2p peers was rejected, or an empty string if it was not.
+     */
     public String bookProblem() {
         return bookProblem;
     }
@@ -83,7 +86,7 @@ public final class MemoryStore implements PeerStore {
         callback.accept(true);
     }
 
-    /** Nothing to close: the next life loads what is there. */
+    /** Does nothing, so that the next run can load the stored state. */
     @Override
     public void close() {}
 }

@@ -17,26 +17,27 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One NAT box: pure data, virtual time, a random stream of its own. Transit takes no time. Where Linux has flows only,
- * this has mappings with filters: two inner hosts with the same source port share an external port only where ports are
- * overloaded.
+ * A simulated NAT device. It uses virtual time and its own random stream, and adds no delay. Linux tracks only flows,
+ * whereas this model has mappings with filters. Two internal hosts with the same source port therefore share an
+ * external port only with port overloading.
  */
-@SuppressWarnings({"BadImport", "ReferenceEquality"}) // NatFlows holds what a box remembers; its tables have identity
+@SuppressWarnings({"BadImport", "ReferenceEquality"
+}) // NatFlows holds this NAT's table entries, which are compared by identity.
 final class NatBox {
     private static final long SWEEP_NS = 1_000_000_000;
-    /** How long Linux remembers connections that are over: TIME_WAIT and CLOSE. */
+    /** The times for which Linux conntrack retains closed connections, in the states TIME_WAIT and CLOSE. */
     private static final long FINISHED_NS = 120_000_000_000L;
 
     private static final long RESET_NS = 10_000_000_000L;
 
     /**
-     * A port mapping that somebody asked for.
+     * An explicit port mapping.
      *
-     * @param kept whether it outlives a restart, as what is set by hand does
+     * @param kept whether it survives a reboot, as manually configured mappings do
      */
     private record Static(Endpoint inner, long untilNs, boolean kept) {}
 
-    /** Who had a port that is free again. */
+    /** The previous user of a released port. */
     private record Freed(IpAddress inner, long untilNs) {}
 
     private final NatConfig config;
@@ -45,7 +46,7 @@ final class NatBox {
     private List<IpAddress> externals;
     private Map<MappingKey, Mapping> byKey = new LinkedHashMap<>(2);
     private Map<Slot, Mapping> bySlot = new LinkedHashMap<>(2);
-    /** Flows that an inbound collision has moved to a port of their own. */
+    /** The flows that an inbound collision has moved to a port of their own. */
     private final Map<MappingKey, Mapping> moved = new LinkedHashMap<>(2);
 
     private final Map<Reservation, Long> reserved = new LinkedHashMap<>(2);
@@ -54,7 +55,7 @@ final class NatBox {
     private final Map<IpAddress, Integer> counts = new HashMap<>(2);
     private int flows;
     private long sweptNs;
-    /** No mapping or flow ends before, so that a sweep would find none. */
+    /** The earliest expiry of any mapping or flow. An earlier sweep would find nothing. */
     private long firstEndNs;
 
     NatBox(NatConfig config, IpAddress external, SplittableRandom random) {
@@ -68,12 +69,12 @@ final class NatBox {
         ports = new NatPorts(config.allocation(), random);
     }
 
-    /** The table that the same box, with the same addresses, keeps for TCP. */
+    /** Returns a separate table for TCP with the same external addresses. */
     NatBox forTcp(SplittableRandom draws) {
         return new NatBox(config.forTcp(), externals, draws);
     }
 
-    /** The first external address. */
+    /** Returns the first external address. */
     IpAddress external() {
         return externals.getFirst();
     }
@@ -82,7 +83,9 @@ final class NatBox {
         return externals;
     }
 
-    /** Whether a packet from inside to this address is for the box itself: hairpin. */
+    /**
+     * Returns whether this NAT has the given external address, so that a packet to it from inside needs hairpinning.
+     */
     boolean owns(IpAddress ip) {
         return config.translate() && externals.contains(ip);
     }
@@ -99,7 +102,7 @@ final class NatBox {
         return config.hairpin();
     }
 
-    /** Forgets everything but the port mappings that were made by hand, and gets other addresses where they are given. */
+    /** Clears all state except the manual port mappings, and changes the external addresses if new ones are given. */
     void reboot(@Nullable List<IpAddress> newExternals) {
         byKey = new LinkedHashMap<>(2);
         bySlot = new LinkedHashMap<>(2);
@@ -118,14 +121,17 @@ final class NatBox {
         return byKey.size() + moved.size();
     }
 
-    /** Lets everything that comes for an external port in to an inner endpoint, as a user does by hand. */
+    /** Adds a manual port forwarding from an external port to an internal endpoint. */
     Endpoint mapPort(Endpoint inner, int externalPort, long untilNs) {
         Endpoint at = new Endpoint(external(), externalPort);
         statics.put(at, new Static(inner, untilNs, true));
         return at;
     }
 
-    /** The same at the wish of the inner host, until the box restarts: at this port, or the next one that nobody else has. */
+    /**
+     * Adds a port mapping at an internal host's request, which lasts until a reboot at most. It uses the requested port
+     * or the next free one.
+     */
     Endpoint openDoor(Endpoint inner, int wishedPort, long untilNs) {
         int port = wishedPort;
         for (Map.Entry<Endpoint, Static> one : statics.entrySet()) {
@@ -172,7 +178,10 @@ final class NatBox {
         };
     }
 
-    /** Overloaded ports are told apart by as much of the remote as the mapping depends on. */
+    /**
+     * Returns the key for an external port. An overloaded port is distinguished by the parts of the remote endpoint on
+     * which the mapping depends.
+     */
     private Slot slotOf(Endpoint at, Endpoint remote) {
         if (!config.overload()) {
             return new Slot(at, null, 0);
@@ -184,7 +193,7 @@ final class NatBox {
         };
     }
 
-    /** The source that a packet has after the box, or null when it is dropped. */
+    /** Translates an outbound packet. Returns its external source, or null if it is dropped. */
     @Nullable
     Endpoint outbound(long nowNs, Endpoint inner, Endpoint to) {
         if (config.blockUdp()) {
@@ -221,7 +230,7 @@ final class NatBox {
         if (shared == null) {
             return open(nowNs, inner, to, key, false);
         }
-        // An early packet from there has taken the tuple: this flow only is moved to another port.
+        // An earlier inbound packet has reserved this tuple, so only this flow moves to another port.
         return flow != null && isReserved(shared.external, to, nowNs) ? open(nowNs, inner, to, flow, true) : shared;
     }
 
@@ -288,7 +297,7 @@ final class NatBox {
         return before == null || nowNs >= before.untilNs() || before.inner().equals(inner);
     }
 
-    /** Whether one more flow fits; where the box evicts, it makes room. */
+    /** Returns whether another flow fits, after evicting one if the configuration allows that. */
     private boolean room(long nowNs) {
         if (flows < config.limits().flows()) {
             return true;
@@ -321,7 +330,7 @@ final class NatBox {
         return true;
     }
 
-    /** Lets go of what is dead, at most once a virtual second. */
+    /** Removes expired state, at most once per virtual second. */
     private void sweep(long nowNs) {
         if (nowNs - sweptNs < SWEEP_NS) {
             return;
@@ -353,7 +362,10 @@ final class NatBox {
         bySlot = shrunk(bySlot, all.size());
     }
 
-    /** A traversal opens a thousand flows that end together, and a map would keep their room. */
+    /**
+     * Copies a map that has shrunk. A traversal opens a thousand flows that expire together, and the map would retain
+     * their capacity.
+     */
     private static <K, V> Map<K, V> shrunk(Map<K, V> map, int before) {
         return map.size() < before / 2 ? new LinkedHashMap<>(map) : map;
     }
@@ -376,7 +388,7 @@ final class NatBox {
         return (stream ? lives.replied() : lives.unreplied()).toNanos();
     }
 
-    /** A TCP segment has passed that may begin or end a connection between an inner and a remote endpoint. */
+    /** Tracks a TCP segment that may open or close a connection between an internal and a remote endpoint. */
     void note(long nowNs, Endpoint inner, Endpoint remote, Passage passage, boolean outward) {
         Mapping mapping = moved.get(new MappingKey(inner, remote.ip(), remote.port()));
         mapping = mapping == null ? byKey.get(keyOf(inner, remote)) : mapping;
@@ -411,7 +423,7 @@ final class NatBox {
         return until != null && until > nowNs;
     }
 
-    /** The inner endpoint that a packet from {@code from} to {@code to} reaches, or null when it is dropped. */
+    /** Translates an inbound packet. Returns its internal destination, or null if it is dropped. */
     @Nullable
     Endpoint inbound(long nowNs, Endpoint from, Endpoint to) {
         Static asked = statics.isEmpty() ? null : statics.get(to);
@@ -437,7 +449,10 @@ final class NatBox {
         return null;
     }
 
-    /** What came in through a port that was asked for is answered from there, whatever port the inner host has else. */
+    /**
+     * Makes responses to a packet that arrived through a port mapping leave from that port, regardless of the host's
+     * other mappings.
+     */
     private void answerFrom(long nowNs, Endpoint inner, Endpoint remote, Endpoint external) {
         MappingKey flow = new MappingKey(inner, remote.ip(), remote.port());
         Mapping mapping = lookup(moved, flow, nowNs);
@@ -461,7 +476,7 @@ final class NatBox {
         mapping.expiresNs = filter.expiresNs;
     }
 
-    /** The inner endpoint that a packet from inside reaches at an external one, or null when it is dropped. */
+    /** Translates a hairpinned packet. Returns its internal destination, or null if it is dropped. */
     @Nullable
     Endpoint turned(long nowNs, Endpoint from, Endpoint to) {
         if (config.hairpinFilters()) {

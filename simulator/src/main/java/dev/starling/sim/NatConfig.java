@@ -4,23 +4,24 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A NAT box in the words of RFC 4787. Built from {@link #LINUX} by the methods that change one thing.
+ * The behaviour of a simulated NAT, in the terms of RFC 4787. Start from {@link #LINUX}; each method returns a modified
+ * copy. {@link NatKind} has presets for common NATs. Instances and all nested types are immutable and thread-safe.
  *
- * @param translate false for a stateful firewall that keeps addresses
- * @param mapping which flows share an external port
- * @param filtering who may send in
- * @param allocation how external ports are chosen
- * @param overload whether one external port may serve several inner endpoints towards different remotes; means nothing
+ * @param translate false for a stateful firewall that does not translate addresses
+ * @param mapping the mapping behaviour, which determines the flows that share an external port
+ * @param filtering the filtering behaviour, which determines the remote endpoints that may send to a mapping
+ * @param allocation the strategy for choosing external ports
+ * @param overload whether one external port may serve several internal endpoints with different destinations; ignored
  *     for endpoint-independent mapping
- * @param pool external addresses
- * @param lives how long flows last
- * @param limits how much the box holds
- * @param hairpin whether and how the box lets inner hosts meet at its external address
- * @param hairpinFilters whether the filter holds for hairpinned packets too
+ * @param pool the external addresses
+ * @param lives the flow timeouts
+ * @param limits the table limits
+ * @param hairpin whether and how internal hosts can reach each other at the external address
+ * @param hairpinFilters whether filtering also applies to hairpinned packets
  * @param inboundCollision whether an early unsolicited packet reserves its tuple, as on a Linux router without an input
- *     drop: the flow that comes from inside then gets another port
- * @param blockUdp whether new flows are refused altogether
- * @param doors how it answers those who ask for port mappings by NAT-PMP and PCP; null for not at all
+ *     drop rule, so that the outbound flow gets another port
+ * @param blockUdp whether all outbound UDP is dropped
+ * @param doors the support for NAT-PMP and PCP port mapping requests, or null for no support
  */
 public record NatConfig(
         boolean translate,
@@ -36,7 +37,7 @@ public record NatConfig(
         boolean inboundCollision,
         boolean blockUdp,
         @Nullable Doors doors) {
-    /** One that answers nobody who asks for port mappings. */
+    /** Creates a configuration without support for port mapping requests. */
     public NatConfig(
             boolean translate,
             Mapping mapping,
@@ -67,125 +68,148 @@ public record NatConfig(
     }
 
     /**
-     * What a home router does with wishes for port mappings.
+     * A home router's support for port mapping requests.
      *
-     * @param pcp whether it speaks PCP beside NAT-PMP
-     * @param leaseMost the longest lease that it gives
+     * @param manner how the router responds
+     * @param pcp whether it supports PCP in addition to NAT-PMP
+     * @param leaseMost the longest lease that it grants
      */
     public record Doors(Manner manner, boolean pcp, Duration leaseMost) {
-        /** How it takes them. */
+        /** The way in which a router responds to port mapping requests. */
         public enum Manner {
+            /** The router grants the mapping. */
             GRANTS,
+            /** The router refuses the request. */
             REFUSES,
-            /** Says yes and lets nobody in. */
+            /** The router reports success but forwards nothing. */
             LIES,
-            /** Says yes, and that its outer address is a private one, as behind another router. */
+            /**
+             * The router grants the mapping but reports a private external address, as if it were behind another NAT.
+             */
             PRIVATE
         }
 
-        /** As most do: both protocols, a day at most. */
+        /** A typical router, which supports both protocols and grants leases of up to one day. */
         public static final Doors GRANTED = new Doors(Manner.GRANTS, true, Duration.ofDays(1));
 
-        /** The same with another manner. */
+        /** Returns a copy with another way of responding. */
         public Doors manner(Manner value) {
             return new Doors(value, pcp, leaseMost);
         }
 
-        /** The same with NAT-PMP only. */
+        /** Returns a copy that supports only NAT-PMP. */
         public Doors withoutPcp() {
             return new Doors(manner, false, leaseMost);
         }
 
+        /** Returns a copy with another maximum lease. */
         public Doors leaseMost(Duration value) {
             return new Doors(manner, pcp, value);
         }
     }
 
-    /** Which flows of an inner endpoint share a mapping. */
+    /** The mapping behaviour, which determines the flows of an internal endpoint that share an external port. */
     public enum Mapping {
-        /** All. */
+        /** All flows share one mapping. */
         ENDPOINT_INDEPENDENT,
-        /** Those to one address. */
+        /** Flows to the same IP address share a mapping. */
         ADDRESS_DEPENDENT,
-        /** Those to one address and port. */
+        /** Only flows to the same IP address and port share a mapping, as in a symmetric NAT. */
         ADDRESS_AND_PORT_DEPENDENT
     }
 
-    /** Who may send to a mapping. */
+    /** The filtering behaviour, which determines the remote endpoints that may send to a mapping. */
     public enum Filtering {
-        /** Anybody. */
+        /** Any endpoint may send. */
         ENDPOINT_INDEPENDENT,
-        /** Addresses that were sent to. */
+        /** Only IP addresses that the internal host has sent to may send. */
         ADDRESS_DEPENDENT,
-        /** Endpoints that were sent to. */
+        /** Only IP addresses and ports that the internal host has sent to may send. */
         ADDRESS_AND_PORT_DEPENDENT
     }
 
-    /** What a packet to the box's own external address meets from inside. */
+    /** The handling of a packet from inside to the NAT's own external address. */
     public enum Hairpin {
-        /** Nothing: it is dropped. */
+        /** The packet is dropped. */
         NONE,
-        /** The inner host; it sees the sender's external endpoint (RFC 4787 REQ-9a). */
+        /** The packet is delivered with the sender's external endpoint as its source (RFC 4787 REQ-9a). */
         EXTERNAL,
-        /** The inner host; it sees the sender's inner endpoint. */
+        /** The packet is delivered with the sender's internal endpoint as its source. */
         INTERNAL
     }
 
-    /** How external ports are chosen. */
+    /** A strategy for choosing external ports. */
     public sealed interface Allocation {
-        /** The inner port where it is free, else a random one. */
+        /** Uses the internal port if it is free, and otherwise a random port. */
         record Preserve() implements Allocation {}
 
-        /** The inner port where it is free, else the next free one above. */
+        /** Uses the internal port if it is free, and otherwise the next higher free port. */
         record PreserveElseNext() implements Allocation {}
 
-        /** Random in a range, both ends included. */
+        /** Uses a random port from {@code low} to {@code high}, inclusive. */
         record Random(int low, int high) implements Allocation {}
 
-        /** One after another, stepping over the flows of the rest of the household. */
+        /**
+         * Uses ports from {@code low} to {@code high} in sequence.
+         *
+         * @param delta the step between consecutive ports
+         * @param foreignFlowsPerSecond the rate at which other devices behind the NAT consume ports
+         */
         record Sequential(int delta, int low, int high, double foreignFlowsPerSecond) implements Allocation {}
 
-        /** Random in a block of its own for each inner address. */
+        /**
+         * Uses a random port in a block that is reserved for each internal address.
+         *
+         * @param low the first port of the first block
+         * @param size the number of ports in a block
+         */
         record Block(int low, int size) implements Allocation {}
     }
 
     /**
-     * External addresses.
+     * The pool of external addresses.
      *
-     * @param addresses how many, at least 1
-     * @param paired whether an inner address always gets the same one
+     * @param addresses the number of addresses, at least 1
+     * @param paired whether an internal address always gets the same external address
      */
     public record Pool(int addresses, boolean paired) {
+        /**
+         * Creates a pool.
+         *
+         * @throws IllegalArgumentException if it has no address
+         */
         public Pool {
             if (addresses < 1) {
-                throw new IllegalArgumentException("a box has an external address");
+                throw new IllegalArgumentException("a NAT needs at least one external address, not " + addresses);
             }
         }
     }
 
     /**
-     * How long flows last.
+     * The flow timeouts.
      *
-     * @param unreplied a flow that was never answered, or for less than {@code streamAfter}
-     * @param replied an answered flow
-     * @param streamAfter age at which an answered flow gets the long life
-     * @param refreshInbound whether inbound packets prolong a flow, as on Linux
-     * @param absolute a mapping dies this long after it was made whatever the traffic; zero for never
+     * @param unreplied the idle timeout of a flow that has no reply or is younger than {@code streamAfter}
+     * @param replied the idle timeout of an established flow
+     * @param streamAfter the age from which a flow with a reply counts as established
+     * @param refreshInbound whether inbound packets refresh a flow, as on Linux
+     * @param absolute the maximum lifetime of a mapping regardless of traffic, or zero for no limit
      */
     public record Lives(
             Duration unreplied, Duration replied, Duration streamAfter, boolean refreshInbound, Duration absolute) {}
 
     /**
-     * How much the box holds.
+     * The table limits.
      *
-     * @param mappingsPerHost mappings of one inner address; 0 for any number. What is beyond is dropped
-     * @param flows in all, and as many reservations
-     * @param evict whether a full table lets the oldest unanswered flow go, instead of refusing the new one
-     * @param portReuseDelay how long a freed port serves no other inner host (RFC 6888: 120 s); zero for at once
+     * @param mappingsPerHost the maximum number of mappings of one internal address, or 0 for no limit; packets that
+     *     need more are dropped
+     * @param flows the maximum total number of flows, and also of tuples reserved by inbound collisions
+     * @param evict whether a full table evicts the oldest unreplied flow instead of refusing the new one
+     * @param portReuseDelay the time before another internal host may use a released port (RFC 6888: 120 s), or zero
+     *     for no delay
      */
     public record Limits(int mappingsPerHost, int flows, boolean evict, Duration portReuseDelay) {}
 
-    /** A Linux home router: port-restricted, ports kept. */
+    /** A Linux home router: a port-restricted cone NAT that preserves ports. */
     public static final NatConfig LINUX = new NatConfig(
             true,
             Mapping.ENDPOINT_INDEPENDENT,
@@ -200,7 +224,7 @@ public record NatConfig(
             false,
             false);
 
-    /** For TCP on Linux: a connection that is not answered, and one that is (RFC 5382 asks for 4 min and 2 h 4 min). */
+    /** The Linux timeouts for unanswered and established TCP connections (RFC 5382 requires 4 min and 2 h 4 min). */
     private static final Lives TCP_LIVES =
             new Lives(Duration.ofMinutes(2), Duration.ofDays(5), Duration.ZERO, true, Duration.ZERO);
 
@@ -245,7 +269,7 @@ public record NatConfig(
                 doors);
     }
 
-    /** The same that answers wishes for port mappings; null for one that does not. */
+    /** Returns a copy with the given support for port mapping requests, or with no support for null. */
     public NatConfig doors(@Nullable Doors value) {
         return new NatConfig(
                 translate,
@@ -263,69 +287,85 @@ public record NatConfig(
                 value);
     }
 
-    /** The same with another mapping; ports are overloaded unless it is endpoint-independent. */
+    /**
+     * Returns a copy with another mapping behaviour. Port overloading is enabled unless the mapping is
+     * endpoint-independent.
+     */
     public NatConfig mapping(Mapping value) {
         return with(translate, value, value != Mapping.ENDPOINT_INDEPENDENT, filtering, allocation, blockUdp);
     }
 
+    /** Returns a copy with another filtering behaviour. */
     public NatConfig filtering(Filtering value) {
         return with(translate, mapping, overload, value, allocation, blockUdp);
     }
 
+    /** Returns a copy with another strategy for choosing external ports. */
     public NatConfig allocation(Allocation value) {
         return with(translate, mapping, overload, filtering, value, blockUdp);
     }
 
+    /** Returns a copy with or without port overloading. */
     public NatConfig overload(boolean value) {
         return with(translate, mapping, value, filtering, allocation, blockUdp);
     }
 
+    /** Returns a copy with another pool of external addresses. */
     public NatConfig pool(Pool value) {
         return with(value, lives, limits, hairpin, hairpinFilters, inboundCollision);
     }
 
+    /** Returns a copy with other flow timeouts. */
     public NatConfig lives(Lives value) {
         return with(pool, value, limits, hairpin, hairpinFilters, inboundCollision);
     }
 
-    /** The same with other lives of flows. */
+    /** Returns a copy with other flow timeouts. See {@link Lives} for their meaning. */
     public NatConfig timeouts(Duration unreplied, Duration replied, Duration absolute) {
         return lives(new Lives(unreplied, replied, lives.streamAfter(), lives.refreshInbound(), absolute));
     }
 
+    /** Returns a copy with other table limits. */
     public NatConfig limits(Limits value) {
         return with(pool, lives, value, hairpin, hairpinFilters, inboundCollision);
     }
 
-    /** The same with limits on mappings of a host and flows in all. */
+    /**
+     * Returns a copy with other limits for the mappings of one host (0 for no limit) and for the total number of flows.
+     */
     public NatConfig quota(int perHost, int flows) {
         return limits(new Limits(perHost, flows, limits.evict(), limits.portReuseDelay()));
     }
 
+    /** Returns a copy with another hairpinning behaviour. */
     public NatConfig hairpin(Hairpin value) {
         return with(pool, lives, limits, value, hairpinFilters, inboundCollision);
     }
 
+    /** Returns a copy in which filtering does or does not apply to hairpinned packets. */
     public NatConfig hairpinFilters(boolean value) {
         return with(pool, lives, limits, hairpin, value, inboundCollision);
     }
 
-    /** The same with or without reservations by early inbound packets. */
+    /** Returns a copy in which early inbound packets do or do not reserve their tuple. */
     public NatConfig inboundCollision(boolean value) {
         return with(pool, lives, limits, hairpin, hairpinFilters, value);
     }
 
-    /** The same filter without translation. */
+    /** Returns a copy that filters in the same way but does not translate addresses. */
     public NatConfig firewall() {
         return with(false, mapping, overload, filtering, allocation, blockUdp);
     }
 
-    /** The same for everything but UDP. */
+    /** Returns a copy that blocks all UDP. */
     public NatConfig withoutUdp() {
         return with(translate, mapping, overload, filtering, allocation, true);
     }
 
-    /** How the same box treats TCP: the same rules, longer lives, and free passage where only UDP is refused. */
+    /**
+     * Returns the configuration for this NAT's TCP table, which has longer timeouts and is not affected by UDP
+     * blocking.
+     */
     NatConfig forTcp() {
         return with(translate, mapping, overload, filtering, allocation, false)
                 .with(pool, TCP_LIVES, limits, hairpin, hairpinFilters, inboundCollision);

@@ -6,28 +6,28 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The entries of a box's table: mappings, and under each the remotes it was used towards. */
+/** The entry types of a NAT's table: mappings, and the flows under each mapping. */
 final class NatFlows {
     private NatFlows() {}
 
-    /** What names a mapping, and what names a remote in a filter: parts that do not count are absent. */
+    /** The key of a mapping. The parts of the remote endpoint that the mapping behaviour ignores are null or 0. */
     record MappingKey(Endpoint inner, @Nullable IpAddress address, int port) {}
 
-    /** Who may send in. */
+    /** The key of a flow, with the parts of the remote endpoint on which the filtering depends. */
     record FilterKey(@Nullable IpAddress address, int port) {}
 
-    /** What occupies an external port: the remote only as far as ports are overloaded. */
+    /** The key of an external port. It includes the remote endpoint only as far as ports are overloaded. */
     record Slot(Endpoint external, @Nullable IpAddress address, int port) {}
 
-    /** A tuple that an early inbound packet has taken. */
+    /** A tuple that an early inbound packet has reserved. */
     record Reservation(Endpoint external, Endpoint remote) {}
 
-    /** A flow. */
+    /** The state of one flow. */
     static final class Filter {
         final long firstOutNs;
         boolean replied;
         long expiresNs;
-        /** Of a TCP connection: who has said that it ends. */
+        /** For TCP, the directions in which a FIN has been seen. */
         boolean finishedOut;
 
         boolean finishedIn;
@@ -38,7 +38,7 @@ final class NatFlows {
         }
     }
 
-    /** An external port in use. */
+    /** A mapping from an internal endpoint to an external port. */
     static final class Mapping {
         final Endpoint inner;
         final Endpoint external;

@@ -4,37 +4,40 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The kinds of boxes that are met, by the names of the NAT notes (docs/protocol/srp.md §5 for SRP's view of them). */
+/**
+ * Presets for common NAT and firewall types. See docs/protocol/srp.md §5 for how the Stream Relay Protocol classifies
+ * them. The constants are immutable and thread-safe.
+ */
 public enum NatKind {
-    /** A public host. */
+    /** A public host without a NAT or firewall. */
     OPEN,
-    /** Full cone. */
+    /** A full cone NAT. */
     FULL,
-    /** Address-restricted cone. */
+    /** An address-restricted cone NAT. */
     ARC,
-    /** Port-restricted cone, the default Linux router. */
+    /** A port-restricted cone NAT that preserves ports, like a default Linux router. */
     PRC,
-    /** The same with hairpin. */
+    /** A port-restricted cone NAT with hairpinning. */
     PRCH,
-    /** Port-restricted, random ports. */
+    /** A port-restricted cone NAT with random ports. */
     PRCR,
-    /** A carrier's box as RFC 6888 wants it. */
+    /** A carrier-grade NAT with endpoint-independent mapping, as RFC 6888 requires. */
     CGNEIM,
-    /** Symmetric, random ports. */
+    /** A symmetric NAT with random ports. */
     SYM,
-    /** Symmetric, a block of ports for each subscriber. */
+    /** A symmetric NAT with a block of ports for each subscriber. */
     SYMBLK,
-    /** Symmetric, ports one after another. */
+    /** A symmetric NAT with sequential ports. */
     SYMSEQ,
-    /** A mapping for each remote address. */
+    /** A NAT with address-dependent mapping. */
     ADM,
-    /** A firewall without translation. */
+    /** A stateful firewall without address translation. */
     FW,
-    /** A home router behind a carrier's port-restricted one. */
+    /** A port-restricted home router behind a port-restricted carrier NAT. */
     PRC_PRC,
-    /** A home router behind a carrier's symmetric one. */
+    /** A port-restricted home router behind a symmetric carrier NAT. */
     PRC_SYM,
-    /** No UDP at all. */
+    /** A NAT that blocks all UDP. */
     BLOCKED;
 
     private static final int LOW = 1024;
@@ -42,8 +45,10 @@ public enum NatKind {
     private static final int BLOCK = 2048;
 
     /**
-     * Parses a name as written in the NAT notes and in options, e.g. {@code prc}, {@code cgn(prc+sym)} or {@code fw6}. Of {@code tcp443}
-     * this is the box; its firewall is {@link SimulatedWorld#nextLetsOutTcp}.
+     * Parses a name as used in command line options, such as {@code prc}, {@code cgn(prc+sym)} or {@code fw6}. For
+     * {@code tcp443}, this returns only the NAT; set its port filter with {@link SimulatedWorld#nextLetsOutTcp}.
+     *
+     * @return empty if the name is unknown
      */
     public static Optional<NatKind> parse(String name) {
         String plain = name.startsWith("cgn(") && name.endsWith(")") ? name.substring(4, name.length() - 1) : name;
@@ -54,7 +59,7 @@ public enum NatKind {
         };
     }
 
-    /** The name that {@link #parse} takes. */
+    /** Returns the name that {@link #parse} accepts for this kind. */
     public String word() {
         return switch (this) {
             case FW -> "fw6";
@@ -72,7 +77,7 @@ public enum NatKind {
         return Optional.empty();
     }
 
-    /** The boxes between a host and the internet, innermost first. */
+    /** Returns the NATs between a host and the internet, innermost first. */
     List<NatConfig> boxes() {
         NatConfig prc = NatConfig.LINUX;
         NatConfig sym = prc.mapping(NatConfig.Mapping.ADDRESS_AND_PORT_DEPENDENT)
@@ -99,7 +104,7 @@ public enum NatKind {
         };
     }
 
-    /** Whether it maps by destination: "hard" to traverse. */
+    /** Returns whether the mapping depends on the destination, which makes the NAT hard to traverse. */
     public boolean hard() {
         return switch (this) {
             case SYM, SYMBLK, SYMSEQ, ADM, PRC_SYM -> true;

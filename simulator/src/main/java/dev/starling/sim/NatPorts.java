@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
 
-/** How a box chooses external ports. Draws are bounded, so that the random stream stays reproducible. */
+/**
+ * Allocates a NAT's external ports. The number of random draws is bounded, which keeps the random stream reproducible.
+ */
 final class NatPorts {
     private static final int DRAWS = 200;
     private static final int LOWEST = 1024;
@@ -27,7 +29,7 @@ final class NatPorts {
         }
     }
 
-    /** A free port for a new mapping, or −1 when all are taken. */
+    /** Returns a free port for a new mapping, or −1 if all are in use. */
     int allocate(long nowNs, IpAddress inner, int innerPort, IntPredicate free) {
         return switch (allocation) {
             case NatConfig.Allocation.Preserve() -> free.test(innerPort) ? innerPort : draw(LOWEST, HIGHEST, free);
@@ -43,7 +45,7 @@ final class NatPorts {
         };
     }
 
-    /** A random free port for a flow that has to leave its mapping's. */
+    /** Returns a random free port for a flow that cannot use its mapping's port. */
     int another(IntPredicate free) {
         return draw(LOWEST, HIGHEST, free);
     }
@@ -70,7 +72,7 @@ final class NatPorts {
         return -1;
     }
 
-    /** The household's other flows have taken some ports since the last time; then the next free one. */
+    /** Skips the ports that other devices have consumed since the last allocation, and returns the next free one. */
     private int step(NatConfig.Allocation.Sequential sequential, long nowNs, IntPredicate free) {
         double expected = sequential.foreignFlowsPerSecond() * (nowNs - lastNs) / 1e9;
         lastNs = nowNs;

@@ -4,22 +4,29 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Which boxes a population of peers lives behind.
+ * A distribution of NAT types over a population of peers, for {@link SimulatedWorld#nat(NatProfile)}. "Hard" NATs are
+ * those for which {@link NatKind#hard()} is true. Instances are immutable and thread-safe.
  *
- * @param shares weights, in any unit
+ * @param name the name of the profile
+ * @param shares the NAT types with their relative weights, in any unit
  */
 public record NatProfile(String name, List<Share> shares) {
-    /** So many of a kind. */
+    /** The relative weight of one NAT type. Instances are immutable and thread-safe. */
     public record Share(NatKind kind, double weight) {}
 
+    /**
+     * Creates a profile.
+     *
+     * @throws IllegalArgumentException if the sum of the weights is not positive
+     */
     public NatProfile {
         shares = List.copyOf(shares);
         if (shares.stream().mapToDouble(Share::weight).sum() <= 0) {
-            throw new IllegalArgumentException("profile " + name + " has no weight");
+            throw new IllegalArgumentException("the weights of the NAT profile " + name + " must have a positive sum");
         }
     }
 
-    /** Everybody has a public address. */
+    /** The profile {@code none}, in which every peer has a public address. */
     public static final NatProfile NONE = new NatProfile("none", List.of(new Share(NatKind.OPEN, 1)));
 
     private static final NatKind[] COLUMNS = {
@@ -38,16 +45,19 @@ public record NatProfile(String name, List<Share> shares) {
         NatKind.BLOCKED
     };
 
-    /** 16 % hard: agrees with the success of hole punching measured in the wild in 2025. */
+    /**
+     * The profile {@code wild-2026}, with 16 % hard NATs. It matches the hole punching success rate measured on the
+     * internet in 2025.
+     */
     public static final NatProfile WILD_2026 = of("wild-2026", 9, 8, 5, 38, 8, 6, 4, 6, 2, 1, 7, 3, 3);
 
-    /** 30 % hard, as the claim about SRP assumes. */
+    /** The profile {@code srp-30}, with 30 % hard NATs, as the claim about the Stream Relay Protocol assumes. */
     public static final NatProfile SRP_30 = of("srp-30", 9, 7, 5, 31, 6, 4, 10, 9, 4, 1, 5, 6, 3);
 
-    /** 50 % hard. */
+    /** The profile {@code mobile}, with 50 % hard NATs. */
     public static final NatProfile MOBILE = of("mobile", 2, 2, 2, 22, 8, 4, 14, 22, 6, 2, 6, 6, 4);
 
-    /** 68 % hard. */
+    /** The profile {@code paranoid}, with 68 % hard NATs. */
     public static final NatProfile PARANOID = of("paranoid", 2, 0, 0, 20, 0, 0, 40, 0, 0, 0, 0, 28, 10);
 
     private static NatProfile of(String name, double... weights) {
@@ -59,14 +69,15 @@ public record NatProfile(String name, List<Share> shares) {
     }
 
     /**
-     * One hard kind among easy ones.
+     * Returns a profile with a given fraction of symmetric NATs. Of the other peers, half are port-restricted, a
+     * quarter are address-restricted and a quarter are public.
      *
-     * @param hardShare share of symmetric boxes, 0…1; the rest is half port-restricted, a quarter each address-restricted
-     *     and open
+     * @param hardShare the fraction of symmetric NATs, from 0 to 1
+     * @throws IllegalArgumentException if the fraction is out of range
      */
     public static NatProfile hardShare(double hardShare) {
         if (!(hardShare >= 0 && hardShare <= 1)) {
-            throw new IllegalArgumentException("a share lies in 0…1, not " + hardShare);
+            throw new IllegalArgumentException("a fraction must be between 0 and 1, not " + hardShare);
         }
         double easy = 1 - hardShare;
         return new NatProfile(
@@ -78,15 +89,19 @@ public record NatProfile(String name, List<Share> shares) {
                         new Share(NatKind.OPEN, easy / 4)));
     }
 
-    /** A share of one kind, everybody else with a public address. */
+    /**
+     * Returns a profile in which a fraction of the peers has one NAT type and all others have public addresses.
+     *
+     * @throws IllegalArgumentException if {@code share} is not between 0 and 1
+     */
     public static NatProfile share(double share, NatKind kind) {
         if (!(share >= 0 && share <= 1)) {
-            throw new IllegalArgumentException("a share lies in 0…1, not " + share);
+            throw new IllegalArgumentException("a fraction must be between 0 and 1, not " + share);
         }
         return new NatProfile(kind + "-" + share, List.of(new Share(kind, share), new Share(NatKind.OPEN, 1 - share)));
     }
 
-    /** A profile by its name. */
+    /** Returns the predefined profile with the given name, or empty if the name is unknown. */
     public static java.util.Optional<NatProfile> named(String name) {
         return List.of(NONE, WILD_2026, SRP_30, MOBILE, PARANOID).stream()
                 .filter(profile -> profile.name.equals(name))

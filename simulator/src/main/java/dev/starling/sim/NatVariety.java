@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Boxes of one kind differ in the wild: how long they remember, whether a carrier's turns packets round or drops mappings
- * by the clock. The shares are modelling choices; measurements give only their range.
+ * Randomises the details in which real NATs of one type differ: flow timeouts, and whether a carrier NAT supports
+ * hairpinning or expires mappings after a fixed time. The fractions are modelling choices, because measurements give
+ * only their range.
  */
 final class NatVariety {
     private static final double CARRIER_HAIRPINS = 1.0 / 3;
@@ -17,7 +18,10 @@ final class NatVariety {
 
     private NatVariety() {}
 
-    /** The boxes of a kind with drawn lives; the outer box of two and those with port blocks are carriers'. */
+    /**
+     * Returns the NATs of a type with randomised details. The outer of two NATs, and any NAT with port blocks, counts
+     * as a carrier NAT.
+     */
     static List<NatConfig> vary(NatKind kind, RandomGenerator random) {
         List<NatConfig> plain = kind.boxes();
         List<NatConfig> varied = new ArrayList<>();
@@ -39,7 +43,7 @@ final class NatVariety {
         return carriers && hairpin ? varied.hairpin(NatConfig.Hairpin.EXTERNAL) : varied;
     }
 
-    /** 30 s, 1, 2 and 5 min for 30, 20, 40 and 10 % of boxes. */
+    /** Returns a timeout of 30 s, 1 min, 2 min or 5 min for 30, 20, 40 and 10 % of NATs. */
     private static Duration replied(double draw) {
         if (draw < 0.3) {
             return Duration.ofSeconds(30);

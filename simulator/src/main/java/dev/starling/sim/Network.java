@@ -8,14 +8,14 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries datagrams from socket to socket: outwards through the boxes of the sender's sites, over a path of the
- * internet, and inwards through the receiver's boxes.
+ * Delivers datagrams from socket to socket: outwards through the sender's NATs, across an internet path, and inwards
+ * through the receiver's NATs.
  */
 final class Network {
-    /** A datagram on the way to an address of the internet. */
+    /** A datagram in flight to a public address. */
     record InFlight(SimNode<?, ?> sender, Endpoint from, Endpoint to, byte[] data, boolean queued) {}
 
-    /** A datagram that stays within a site, or has been turned round by its box. */
+    /** A datagram that stays within a site or has been hairpinned by its NAT. */
     record Arrival(SimNode<?, ?> sender, Host host, Endpoint from, Endpoint to, byte[] data) {}
 
     private static final long LATENCY = 1;
@@ -60,7 +60,7 @@ final class Network {
         partitioned = value;
     }
 
-    /** Whether two places lie in separated parts. */
+    /** Returns whether a partition separates two sites. */
     boolean cut(Site one, Site other) {
         return partitioned && one.partition != other.partition;
     }
@@ -96,7 +96,7 @@ final class Network {
         losses.lost(simulator.nowNs(), node.site(), to, data, reason);
     }
 
-    /** A node sends: out of the networks it is in, until the address is found. */
+    /** Sends a datagram outwards through the sender's nested networks until one contains the destination. */
     void send(SimNode<?, ?> node, SimSocket socket, Endpoint to, byte[] data) {
         sent++;
         bytes += data.length;
@@ -113,7 +113,7 @@ final class Network {
         }
     }
 
-    /** To the box itself, which answers at once. */
+    /** Delivers a port mapping request to the router, which responds immediately. */
     private void wish(SimNode<?, ?> node, SimSocket socket, Endpoint router, byte[] data) {
         Optional<byte[]> answer = routes.ports(node.host.site).answer(node.host.ip, data, simulator.nowNs());
         if (answer.isPresent()) {
@@ -123,7 +123,7 @@ final class Network {
         }
     }
 
-    /** From the sender's outermost site to the site that has the address. */
+    /** Sends a datagram from the sender's outermost site to the destination's site. */
     private void onPath(SimNode<?, ?> node, Site place, Endpoint from, Endpoint to, byte[] data) {
         long nowNs = simulator.nowNs();
         Attachment target = routes.internet(to);
@@ -162,7 +162,7 @@ final class Network {
         return link.loss() > 0 && fates.nextDouble() < link.loss() ? Drop.LOSS : null;
     }
 
-    /** Whether a site's link is in its bad state now. */
+    /** Returns whether a site's link is in its bad state. */
     boolean inBurst(Site home, LinkModel link) {
         LinkModel.Burst burst = link.burst();
         return !burst.good().isZero() && home.link().inBurst(simulator.nowNs(), burst, streams);
@@ -194,14 +194,17 @@ final class Network {
         simulator.schedule(arrivesNs, new InFlight(node, from, to, data, false));
     }
 
-    /** The pair's own latency, from a hash of both, so that no table of pairs is needed; then the jitter. */
+    /**
+     * Returns the latency of a pair of sites plus jitter. The latency is derived from a hash of the pair, so no table
+     * of pairs is needed.
+     */
     long pathNs(LinkModel link, Site one, Site other, SplittableRandom draws) {
         long base = baseNs(link, one, other);
         long jitter = one == other ? 0 : link.jitter().toNanos();
         return jitter == 0 ? base : base + (long) (draws.nextDouble() * jitter);
     }
 
-    /** One way between two places, without jitter. */
+    /** Returns the one-way latency between two sites, without jitter. */
     long baseNs(LinkModel link, Site one, Site other) {
         if (one == other) {
             return LOCAL_NS;
@@ -211,7 +214,7 @@ final class Network {
         return link.latency().draw(new SplittableRandom(streams.hash(LATENCY, low, high)));
     }
 
-    /** A datagram has come to the far end of its path; a slow link there is one more queue. */
+    /** Handles a datagram at the end of its path, where a limited downlink adds another queue. */
     void arrive(InFlight flight) {
         Attachment target = routes.internet(flight.to());
         if (target == null) {
@@ -233,7 +236,7 @@ final class Network {
         inwards(flight.sender(), target, flight.from(), flight.to(), flight.data(), false);
     }
 
-    /** Through the boxes of the sites, outermost first, to the host. */
+    /** Passes a datagram through the receiver's NATs, outermost first, to the host. */
     private void inwards(
             SimNode<?, ?> sender, Attachment target, Endpoint from, Endpoint to, byte[] data, boolean local) {
         Routes.Landing landing = routes.in(simulator.nowNs(), Passage.DATAGRAM, target, from, to);

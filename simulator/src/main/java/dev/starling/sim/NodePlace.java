@@ -14,7 +14,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A node's host as its byte streams know it. */
+/** Gives a node's link driver access to its host and to the simulator. */
 record NodePlace(Simulator simulator, SimNode<?, ?> node) implements LinkPlace {
     @Override
     public VirtualTime time() {

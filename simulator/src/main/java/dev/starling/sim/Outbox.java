@@ -5,8 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What machines put out until it is performed, as a stack: performing an output may make another machine handle
- * something, whose outputs lie above and are gone before the rest is performed.
+ * A stack of machine outputs that wait to be performed. Performing an output may cause another machine to handle an
+ * input. That machine's outputs go on top and are performed first.
  */
 final class Outbox {
     private @Nullable DatagramOutput<?>[] outputs = new DatagramOutput<?>[16];

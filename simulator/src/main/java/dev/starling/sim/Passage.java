@@ -1,16 +1,16 @@
 package dev.starling.sim;
 
-/** What boxes tell apart about a packet that passes them. */
+/** The packet types that a NAT distinguishes. */
 enum Passage {
-    /** UDP. */
+    /** A UDP datagram. */
     DATAGRAM,
-    /** TCP: the first segment of a connection, in either direction. */
+    /** The first TCP segment of a connection in either direction. */
     SYN,
-    /** TCP: anything in between. */
+    /** Any other TCP segment. */
     SEGMENT,
-    /** TCP: the sender has finished. */
+    /** A TCP segment with the FIN flag. */
     FIN,
-    /** TCP: the connection is over at once. */
+    /** A TCP segment with the RST flag. */
     RESET;
 
     boolean tcp() {

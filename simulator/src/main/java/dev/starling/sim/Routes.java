@@ -11,26 +11,26 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which way packets go through sites and boxes: outwards until the address is found, and inwards to the host that has it.
- * Transit takes no time. TCP has tables of its own in each box.
+ * Routes packets through sites and NATs: outwards until a network contains the destination, and inwards to the host.
+ * NATs add no delay, and each has a separate table for TCP.
  */
 final class Routes {
-    /** Where a packet is after the boxes on its way out. */
+    /** The result of routing a packet outwards. */
     sealed interface Way {
-        /** Nowhere. */
+        /** The packet was dropped. */
         record Lost(Drop reason) implements Way {}
 
-        /** On the sender's own host. */
+        /** The destination is the sender's own host. */
         record Own(Host host, Endpoint from) implements Way {}
 
-        /** In a network that it has not left, or into which a box has turned it back. */
+        /** The destination is in one of the sender's networks, reached directly or by hairpinning. */
         record Near(Attachment target, Endpoint from, Endpoint to) implements Way {}
 
-        /** On the internet, leaving this place. */
+        /** The packet enters the internet from this site. */
         record Far(Site place, Endpoint from) implements Way {}
     }
 
-    /** The host that a packet has reached, and the address there. */
+    /** The host that a packet has reached, and its destination address there. */
     record Landing(Host host, Endpoint to) {}
 
     private static final Way HAIRPIN = new Way.Lost(Drop.HAIRPIN);
@@ -45,13 +45,13 @@ final class Routes {
         this.internet = internet;
     }
 
-    /** What has an address of the internet. */
+    /** Returns the owner of a public address, or null. */
     @Nullable
     Attachment internet(Endpoint to) {
         return internet.at(to.ip());
     }
 
-    /** The outermost network of what has an address. */
+    /** Returns the outermost site of an address owner. */
     static Site place(Attachment target) {
         return switch (target) {
             case Host host -> host.site.place();
@@ -59,7 +59,7 @@ final class Routes {
         };
     }
 
-    /** Out of the networks a host is in, until the address is found. */
+    /** Routes a packet outwards through the sender's nested networks until one contains the destination. */
     Way out(long nowNs, Passage passage, Host host, Endpoint local, Endpoint to) {
         if (to.ip().equals(host.ip) || (passage.tcp() && to.ip().isLoopback())) {
             return new Way.Own(host, local);
@@ -106,7 +106,7 @@ final class Routes {
         return inner == null || target == null ? NAT_IN : new Way.Near(target, seen, inner);
     }
 
-    /** Through the boxes of the sites, outermost first, to the host; null when a box drops the packet. */
+    /** Routes a packet inwards through the NATs, outermost first, to the host. Returns null if a NAT drops it. */
     @Nullable
     Landing in(long nowNs, Passage passage, Attachment target, Endpoint from, Endpoint to) {
         Attachment at = target;
@@ -138,7 +138,7 @@ final class Routes {
         return tcp;
     }
 
-    /** Who answers wishes for port mappings in a home whose box does so. */
+    /** Returns the NAT-PMP and PCP server of a site whose router supports port mapping. */
     PortService ports(Site site) {
         PortService made = site.ports;
         if (made == null) {
@@ -151,7 +151,7 @@ final class Routes {
         return made;
     }
 
-    /** The port mappings of one box. */
+    /** The port mapping table of one NAT. */
     private record Ports(NatConfig.Doors.Manner manner, NatBox udp, NatBox tcp) implements PortTable {
         private static final IpAddress BEHIND_ANOTHER = IpAddress.parse("192.168.0.2");
 
@@ -181,7 +181,7 @@ final class Routes {
         }
     }
 
-    /** The table for TCP of a site's box, or null where there is no box. */
+    /** Returns the TCP table of a site's NAT, or null if the site has no NAT. */
     @Nullable
     NatBox tcp(Site site) {
         return box(site, Passage.SEGMENT);

@@ -5,60 +5,72 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * A fault that is switched on: looks at each datagram, and at each flight of a byte stream, on its way and says what
- * becomes of it. All rules are asked, in the order in which they were added, until one drops it; delays add up, and damage
- * done by one rule stays. Byte streams repeat what is dropped, so that it only comes later, and are never doubled; what is
- * corrupted reaches the reader, as no checksum of TCP finds it.
+ * A fault injection rule, which decides what happens to each datagram and each TCP flight between sites. Activate it
+ * with {@link Simulator#add(Rule)}.
+ *
+ * <p>Rules are applied in the order in which they were added, until one drops the packet. Delays add up, and corruption
+ * is passed on to later rules. TCP retransmits dropped data, so it arrives late, and never delivers duplicates.
+ * Corrupted data reaches the reader, because the TCP checksum is not modelled.
+ *
+ * <p>A rule runs on the simulation's event loop, so it need not be thread-safe and must not block.
  */
 @FunctionalInterface
 public interface Rule {
-    /** What becomes of a datagram or a flight. */
+    /** The decision for a datagram or a flight. All verdicts are immutable and thread-safe. */
     sealed interface Verdict {
-        /** Nothing special. */
+        /** The packet is not affected. */
         record Pass() implements Verdict {}
 
-        /** It comes later by this much. */
+        /** The packet is delayed by the given duration. */
         record Delay(Duration by) implements Verdict {
+            /**
+             * Creates a delay.
+             *
+             * @throws IllegalArgumentException if the duration is negative
+             */
             public Delay {
                 if (by.isNegative()) {
-                    throw new IllegalArgumentException("a delay is not negative: " + by);
+                    throw new IllegalArgumentException("a delay must not be negative: " + by);
                 }
             }
         }
 
-        /** It is lost. */
+        /** The packet is lost. */
         record Drop() implements Verdict {}
 
-        /** It comes with one byte changed, chosen by the fault stream. */
+        /** One randomly chosen byte of the packet is changed. */
         record Corrupt() implements Verdict {}
 
-        /** It comes twice. */
+        /** The datagram arrives twice. */
         record Duplicate() implements Verdict {}
 
-        /** The byte stream is over at once, at both ends; a datagram is lost. */
+        /** The TCP connection is reset at both ends. A datagram is lost. */
         record Reset() implements Verdict {}
 
-        /** Nothing special. */
+        /** The verdict that does not affect the packet. */
         Verdict PASS = new Pass();
-        /** It is lost. */
+        /** The verdict that drops the packet. */
         Verdict DROP = new Drop();
-        /** It comes with one byte changed. */
+        /** The verdict that changes one byte. */
         Verdict CORRUPT = new Corrupt();
-        /** It comes twice. */
+        /** The verdict that duplicates a datagram. */
         Verdict DUPLICATE = new Duplicate();
-        /** The byte stream is over. */
+        /** The verdict that resets a TCP connection. */
         Verdict RESET = new Reset();
     }
 
     /**
-     * A datagram, or a flight of a byte stream, between two sites, as the internet sees it.
+     * A datagram or a TCP flight between two sites, as seen on the internet. Use it only during {@link Rule#judge}.
      *
-     * @param fromSite number of the sending site, {@link SimNode#site()}
-     * @param toSite number of the site that the address belongs to
-     * @param from source after the sender's NAT
-     * @param data the payload; not to be changed. Of a byte stream: up to 64 KiB of it, empty where it begins or ends
-     * @param stream whether it belongs to a byte stream
-     * @param faults the fault stream, for rules that draw
+     * @param nowNs the virtual time in nanoseconds
+     * @param fromSite the number of the sending site, as returned by {@link SimNode#site()}
+     * @param toSite the number of the site that owns the destination address
+     * @param from the source address after the sender's NAT
+     * @param to the destination address
+     * @param data the payload, which must not be modified. For TCP, it is up to 64 KiB of the stream, and is empty for
+     *     control segments
+     * @param stream whether the packet belongs to a byte stream
+     * @param faults the random stream that rules must use to stay deterministic
      */
     record Passing(
             long nowNs,
@@ -74,41 +86,48 @@ public interface Rule {
         }
     }
 
-    /** The verdict; must not change the data. */
+    /** Returns the verdict for a packet. Must not modify its data. */
     Verdict judge(Passing datagram);
 
-    /** This rule between two moments of virtual time, the second excluded. */
+    /**
+     * Returns this rule restricted to a period of virtual time since the start of the simulation. {@code from} is
+     * inclusive and {@code until} is exclusive.
+     */
     default Rule during(Duration from, Duration until) {
         return datagram -> datagram.nowNs() >= from.toNanos() && datagram.nowNs() < until.toNanos()
                 ? judge(datagram)
                 : Verdict.PASS;
     }
 
-    /** This rule for a share of the datagrams, drawn one by one. */
+    /**
+     * Returns this rule restricted to a random fraction of the packets.
+     *
+     * @throws IllegalArgumentException if {@code share} is not between 0 and 1
+     */
     default Rule forShare(double share) {
         if (!(share >= 0 && share <= 1)) {
-            throw new IllegalArgumentException("a share lies in 0…1, not " + share);
+            throw new IllegalArgumentException("a fraction must be between 0 and 1, not " + share);
         }
         return datagram -> datagram.faults().nextDouble() < share ? judge(datagram) : Verdict.PASS;
     }
 
-    /** This rule for what one site sends to another. */
+    /** Returns this rule restricted to the packets from one site to another. See {@link SimNode#site()}. */
     default Rule onPath(int fromSite, int toSite) {
         return datagram ->
                 datagram.fromSite() == fromSite && datagram.toSite() == toSite ? judge(datagram) : Verdict.PASS;
     }
 
-    /** This rule for byte streams only. */
+    /** Returns this rule restricted to byte streams. */
     default Rule onStreams() {
         return passing -> passing.stream() ? judge(passing) : Verdict.PASS;
     }
 
-    /** The same verdict for every datagram and flight. */
+    /** Returns a rule that gives the same verdict for every packet. */
     static Rule always(Verdict verdict) {
         return datagram -> verdict;
     }
 
-    /** Drops everything from one site to another, and nothing back. */
+    /** Returns a rule that drops everything from one site to another, but not in the opposite direction. */
     static Rule oneWay(int fromSite, int toSite) {
         return always(Verdict.DROP).onPath(fromSite, toSite);
     }

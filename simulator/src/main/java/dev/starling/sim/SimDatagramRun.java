@@ -12,7 +12,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.SortedMap;
 
-/** One machine of a peer on its node. Commands are events at the present virtual moment. */
+/** Runs one datagram machine of a peer on a simulated node. Each command is an event at the current virtual time. */
 final class SimDatagramRun<C, E> implements DatagramRun<C> {
     private static final int COMMANDS_MAX = 4096;
 
@@ -24,7 +24,9 @@ final class SimDatagramRun<C, E> implements DatagramRun<C> {
     private final List<Endpoint> first = new ArrayList<>(2);
     private boolean over;
 
-    /** Binds the first sockets at once, as a real world does; the machine learns of them when it begins. */
+    /**
+     * Binds the initial sockets immediately, as the real world does. The machine is notified of them when it starts.
+     */
     SimDatagramRun(Simulator simulator, SimNode<C, E> node, DatagramJob<C, E> job, Traffic traffic) {
         this.simulator = simulator;
         this.node = node;
@@ -65,7 +67,10 @@ final class SimDatagramRun<C, E> implements DatagramRun<C> {
         }
     }
 
-    /** Whoever looks while nothing happens leaves no trace, so that a run is the same whether somebody looks or not. */
+    /**
+     * Runs the task directly if the simulation is idle. It then leaves no trace, so inspecting a peer does not change
+     * the run.
+     */
     @Override
     public void onLoop(Runnable task) {
         if (!simulator.time().happening() && commands.isEmpty()) {

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The datagrams of one peer: a node for each of its machines, all on one host. The first one is the peer's place in the
- * simulator; where it has no machine of datagrams, that node does nothing.
+ * The datagram driver of one simulated peer, with one node for each machine, all on the same host. The first node
+ * represents the peer in the simulator. If the peer has no datagram machine, that node does nothing.
  */
 final class SimDatagrams implements LinkPlace.Datagrams {
     private static final int PREFIX_BITS = 24;
@@ -64,7 +64,7 @@ final class SimDatagrams implements LinkPlace.Datagrams {
         return run;
     }
 
-    /** A host is in one network, which never changes. */
+    /** Reports the host's single network once, because it never changes. */
     @Override
     public Watch networks(Consumer<? super List<LocalNetwork>> watcher) {
         simulator.soon(() -> {
@@ -86,7 +86,7 @@ final class SimDatagrams implements LinkPlace.Datagrams {
         return traffic.counters(node());
     }
 
-    /** Lets the machines handle the commands that wait. */
+    /** Lets the machines handle their queued commands. */
     void finish() {
         runs.forEach(SimDatagramRun::finish);
     }

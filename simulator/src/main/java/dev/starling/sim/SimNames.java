@@ -13,7 +13,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The domain name system of a simulated world: a table that every host asks. Names not in it do not exist. */
+/**
+ * The DNS of a simulated world: a table of records that all hosts query. Names that are not in the table do not exist.
+ * Get it from {@link SimulatedWorld#names()}. Each setter returns this object. This class is not thread-safe; use it
+ * only on the threads of its simulation.
+ */
 public final class SimNames {
     private final Map<String, List<IpAddress>> addresses = new TreeMap<>();
     private final Map<String, List<String>> texts = new TreeMap<>();
@@ -23,31 +27,34 @@ public final class SimNames {
 
     SimNames() {}
 
-    /** The addresses of a name, in place of those before. */
+    /** Sets the A and AAAA records of a name, replacing earlier ones. */
     public SimNames address(String name, IpAddress... ips) {
         addresses.put(key(name), List.copyOf(Arrays.asList(ips)));
         return this;
     }
 
-    /** The text records of a name, such as {@code dnsaddr=/ip4/…} of {@code _dnsaddr.example}, in place of those before. */
+    /**
+     * Sets the TXT records of a name, replacing earlier ones. For example, {@code _dnsaddr.example} can have the record
+     * {@code dnsaddr=/ip4/…}.
+     */
     public SimNames text(String name, String... records) {
         texts.put(key(name), List.copyOf(Arrays.asList(records)));
         return this;
     }
 
-    /** Questions about this name are not answered. */
+    /** Makes queries for a name go unanswered, so that they time out. */
     public SimNames silent(String name) {
         silent.add(key(name));
         return this;
     }
 
-    /** From a question to its answer. */
+    /** Sets the time from a query to its response. The default is 20 ms. */
     public SimNames latency(Duration value) {
         latencyNs = value.toNanos();
         return this;
     }
 
-    /** Questions so far. */
+    /** Returns the number of queries so far. */
     public long asked() {
         return asked;
     }
@@ -64,7 +71,7 @@ public final class SimNames {
         return !silent.contains(key(name));
     }
 
-    /** What the table says. */
+    /** Returns the response to a query. */
     DnsaddrInput answer(DnsaddrOutput.Lookup lookup) {
         String name = key(lookup.name());
         if (lookup.kind() == DnsaddrOutput.Kind.TXT) {

@@ -17,26 +17,31 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A machine in the simulation: its sockets, its random stream and its one pending tick.
+ * A datagram state machine in a {@link Simulator}, with its sockets, its random stream and its timer. It also
+ * identifies a peer's host and site in the simulator's methods; see {@link SimulatedWorld#node}. This class is not
+ * thread-safe; use it only on the threads of its simulation.
  *
- * @param <C> the machine's commands
- * @param <E> the machine's events
+ * @param <C> the machine's command type
+ * @param <E> the machine's event type
  */
 public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
     private static final int[] NO_DROPS = {};
-    /** How long a datagram takes in a home. */
+    /** The latency of a multicast datagram in a local network. */
     private static final long MULTICAST_NS = 1_000_000;
 
     private final Simulator simulator;
     final int number;
     final Host host;
-    /** Null once it is dead: ticks and datagrams on their way keep the node for long, and need not keep these. */
+    /**
+     * Null once the node is dead. Queued ticks and datagrams retain the node for a long time, but should not retain
+     * these objects.
+     */
     private @Nullable Machine<DatagramInput<C>, DatagramOutput<E>> machine;
 
     private @Nullable Consumer<? super E> events;
     private final SplittableRandom random;
     private @Nullable SimSocket[] sockets = new SimSocket[1];
-    /** When the pending tick comes; {@link Env#NEVER} for none. Ticks at another time are out of date. */
+    /** The time of the pending tick, or {@link Env#NEVER}. Queued ticks with another time are stale. */
     private long tickNs = NEVER;
 
     private @Nullable Traffic traffic;
@@ -61,12 +66,12 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         host.settle();
     }
 
-    /** The number of this node, counted from 0 in the order of creation. */
+    /** Returns the number of this node. Nodes are numbered from 0 in order of creation. */
     public int number() {
         return number;
     }
 
-    /** Where a socket is bound, inside its NAT; null when it is not open. */
+    /** Returns the local address of a socket behind its NAT, or null if the socket is not open. */
     public @Nullable Endpoint local(int socket) {
         SimSocket open = at(socket);
         return open == null ? null : open.local;
@@ -76,12 +81,15 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         return socket < sockets.length ? sockets[socket] : null;
     }
 
-    /** The number of the place from which this node's paths begin: its site, or the carrier's before it. */
+    /**
+     * Returns the number of this node's outermost site, which is the carrier's site if it has a carrier NAT.
+     * {@link Rule}s identify paths by these numbers.
+     */
     public int site() {
         return host.site.place().number;
     }
 
-    /** Datagrams of this node that were dropped on their way, for whatever reason. */
+    /** Returns the number of datagrams from this node that were lost for any reason. */
     public long drops() {
         long sum = 0;
         for (int count : drops) {
@@ -90,7 +98,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         return sum;
     }
 
-    /** Datagrams of this node that were dropped on their way for one reason. */
+    /** Returns the number of datagrams from this node that were lost for the given reason. */
     public long drops(Drop reason) {
         return drops.length == 0 ? 0 : drops[reason.ordinal()];
     }
@@ -103,19 +111,22 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
     }
 
     /**
-     * Opens a socket and tells the machine.
+     * Opens a socket and notifies the machine.
      *
-     * @param port 0 for any
-     * @throws IllegalArgumentException when the port is taken or the socket open
+     * @param socket the number by which the machine refers to the socket
+     * @param port the port, or 0 for any free port
+     * @throws IllegalArgumentException if the port is in use or the socket is already open
      */
     public void open(int socket, int port) {
         give(new DatagramInput.SocketOpened<>(socket, bind(socket, new Endpoint(host.ip, port))));
     }
 
     /**
-     * The same at one of the host's two addresses.
+     * Opens a socket like {@link #open(int, int)}, on a specific address of the host. See
+     * {@link Simulator#secondAddress}.
      *
-     * @throws IllegalArgumentException also when the host does not have the address
+     * @throws IllegalArgumentException if the host does not have the address, the port is in use or the socket is
+     *     already open
      */
     public void open(int socket, Endpoint at) {
         if (!host.has(at.ip())) {
@@ -124,7 +135,10 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         give(new DatagramInput.SocketOpened<>(socket, bind(socket, at)));
     }
 
-    /** Without telling the machine yet; at the host's first address where the wanted one is not its own, such as a wildcard. */
+    /**
+     * Binds a socket without notifying the machine. A wildcard or foreign address is replaced with the host's first
+     * address.
+     */
     Endpoint bind(int socket, Endpoint wanted) {
         IpAddress ip = host.has(wanted.ip()) ? wanted.ip() : host.ip;
         int port = wanted.port();
@@ -137,7 +151,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         return open.local;
     }
 
-    /** Opens a socket in a multicast group of this node's network, and tells the machine in a moment. */
+    /** Opens a socket in a multicast group of this node's network, and notifies the machine in a separate event. */
     void join(int socket, Endpoint group) {
         simulator.schedule(simulator.nowNs(), (Runnable) () -> {
             if (!dead) {
@@ -168,12 +182,12 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         }
     }
 
-    /** Hands a command to the machine now. */
+    /** Passes a command to the machine, which handles it before this method returns. */
     public void command(C command) {
         give(new DatagramInput.Command<>(command));
     }
 
-    /** Ends the node without farewell: its sockets are gone, what comes for it is lost. */
+    /** Crashes the node. Its sockets close without notice, and packets for it are lost. */
     public void kill() {
         if (dead) {
             return;
@@ -195,13 +209,14 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         tickNs = NEVER;
     }
 
+    /** Returns whether this node has been killed or closed. */
     public boolean dead() {
         return dead;
     }
 
-    @SuppressWarnings("unchecked") // the outbox holds what this node's machine has just put out
+    @SuppressWarnings("unchecked") // The stack holds only the outputs of this node's machine at these positions.
     void give(DatagramInput<C> input) {
-        // What it has put out is told to the end, also where that kills it.
+        // Hold on to the listener, so that all outputs are delivered even if one of them kills the node.
         Consumer<? super E> told = events;
         if (dead || machine == null || told == null) {
             return;
@@ -224,9 +239,9 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
     }
 
     /**
-     * Byte streams from and to this node's host; made at the first call.
+     * Returns the driver for byte streams from and to this node's host, which is created on the first call.
      *
-     * @throws IllegalStateException when the node is dead
+     * @throws IllegalStateException if the node is dead
      */
     public LinkDriver links() {
         if (dead) {
@@ -240,7 +255,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         return driver;
     }
 
-    /** Ends its byte streams as a process does that ends: the other sides are told. */
+    /** Closes the node's byte streams as an exiting process does, so that the remote sides are notified. */
     void leave() {
         SimLinkDriver driver = links;
         if (driver != null) {
@@ -248,7 +263,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         }
     }
 
-    /** Counts this node's own datagrams from now on. */
+    /** Starts counting this node's datagrams. */
     void traffic(Traffic counts) {
         traffic = counts;
     }
@@ -276,7 +291,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         }
     }
 
-    /** The queue has come to a tick of this node. */
+    /** Handles a tick event from the queue. */
     void tick() {
         if (dead || tickNs != simulator.nowNs()) {
             return;
@@ -342,14 +357,14 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         }
     }
 
-    /** Sends a datagram that nobody understands from a port that need not be a socket's. */
+    /** Sends a dummy datagram from any port, even one without a socket. */
     void noise(int port, Endpoint to) {
         if (!dead) {
             simulator.network().send(this, new SimSocket(this, 0, new Endpoint(host.ip, port), null), to, new byte[64]);
         }
     }
 
-    /** To the others of the group behind the same box; it never leaves their network. */
+    /** Delivers a datagram to the other group members behind the same NAT. It never leaves their network. */
     private void multicast(SimSocket from, byte[] data) {
         for (SimSocket other : host.site.listeners()) {
             if (other != from && from.local.port() == other.local.port()) {

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** An address being resolved: drives its machine with what the world's table of names says. */
+/** A simulated DNS lookup, which drives the resolver machine with responses from the world's DNS table. */
 final class SimResolving implements Resolving {
     private final SimNames names;
     private final LinkLoop loop;

@@ -8,7 +8,7 @@ final class SimSocket {
     final SimNode<?, ?> node;
     final int number;
     final Endpoint local;
-    /** The multicast group that it has joined; null for none. */
+    /** The multicast group that the socket has joined, or null. */
     final @Nullable Endpoint group;
 
     SimSocket(SimNode<?, ?> node, int number, Endpoint local, @Nullable Endpoint group) {

@@ -9,7 +9,10 @@ import dev.starling.sim.handler.HandlerScheduler;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** What the simulated world does for one peer; the world's one thread at a time stands in for all of its loops. */
+/**
+ * The simulated world's driver for one peer. The simulation runs one thread at a time, which stands in for all of the
+ * peer's event loops.
+ */
 final class SimulatedPeerDriver implements WorldDriver {
     private final HandlerScheduler handlers;
     private final Runnable onClose;
@@ -58,7 +61,7 @@ final class SimulatedPeerDriver implements WorldDriver {
         return datagrams.counters();
     }
 
-    /** What was commanded before is still done: a farewell is sent. */
+    /** Closes the peer after its queued commands, so that its goodbye messages are sent. */
     @Override
     public void close() {
         if (!closed) {
@@ -78,7 +81,7 @@ final class SimulatedPeerDriver implements WorldDriver {
         }
     }
 
-    /** Ends the peer without farewell. */
+    /** Stops the peer without notifying other peers. */
     void crash() {
         end(true);
         PeerHost crashed = host;

@@ -29,21 +29,31 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Peers in virtual time. Settings come first, then peers; the thread that made the world drives it: {@link #run}, {@link
- * #runUntil}, {@link #sleep} and every {@code await} let virtual time pass. Not safe for several threads. Where handlers
- * are alive the events happen on a virtual thread while the driving thread waits.
+ * A {@link World} that runs peers on a deterministic simulated network in virtual time. Create it with {@link #seeded},
+ * configure it, and then open peers. The configuration methods return this world. Each peer has its own host and
+ * loopback interface, so it must listen on {@code 0.0.0.0} to be reachable.
+ *
+ * <p>The thread that created the world drives it. Virtual time passes only while that thread is in {@link #run},
+ * {@link #runUntil}, {@link #sleep} or another blocking method of Starling.
+ *
+ * <p>Handlers and {@linkplain #spawn spawned tasks} run one at a time, and must wait only through Starling's methods.
+ * If one throws, or blocks elsewhere for about 10 seconds of real time, the call that drives the simulation throws an
+ * {@link IllegalStateException}.
+ *
+ * <p>This class is not thread-safe. Use it only from the driving thread and from its handlers and tasks. While handlers
+ * exist, events may run on an internal thread while the driving thread waits.
  */
 public final class SimulatedWorld implements World {
     private static final Duration WATCHDOG = Duration.ofSeconds(10);
 
-    /** A peer that is there. */
+    /** The state of an open peer. */
     private record Life(SimulatedPeerDriver driver, Identity identity, Consumer<PeerOptions> options) {}
 
     private static final Duration FOR_EVER = Duration.ofSeconds(Long.MAX_VALUE);
 
     private final Simulator simulator;
     private final HandlerScheduler handlers;
-    /** Whether the driving thread is in {@link #awaitClose}, and whether a handler has closed the world meanwhile. */
+    /** Whether the driving thread is in {@link #awaitClose}, and whether a handler has since closed the world. */
     private boolean endAwaited;
 
     private boolean endAsked;
@@ -70,43 +80,51 @@ public final class SimulatedWorld implements World {
         boxes = peer -> NatKind.OPEN;
     }
 
-    /** A world whose every draw follows from {@code seed}: 20 to 120 ms, no loss, public addresses. */
+    /**
+     * Creates a world whose randomness is derived entirely from {@code seed}. Initially, paths have a one-way latency
+     * of 20 to 120 ms and no loss, and all peers have public addresses.
+     */
     public static SimulatedWorld seeded(long seed) {
         return new SimulatedWorld(seed);
     }
 
-    /** The machine room: rules, links, drops, trace. */
+    /**
+     * Returns the underlying simulator, which offers fault injection rules, per-site links, NAT reboots, loss counters
+     * and the trace.
+     */
     public Simulator simulator() {
         return simulator;
     }
 
-    /** The domain name system: what the names in addresses stand for. */
+    /** Returns the simulated DNS, which resolves the host names in addresses. */
     public SimNames names() {
         return simulator.names();
     }
 
-    /** Peers reach this server from now on, in texts as by WebSocket. */
+    /** Registers a server at a {@code ws://} or {@code wss://} URL, which peers can then reach as if by WebSocket. */
     public SimulatedWorld serve(URI address, TextServer server) {
         simulator.texts().serve(address, server);
         return this;
     }
 
-    /** What paths do. */
+    /** Sets the latency, loss and bandwidth model for all paths from now on. */
     public SimulatedWorld links(LinkModel model) {
         simulator.links(model);
         return this;
     }
 
-    /** How hosts carry byte streams over those paths. */
+    /** Sets the TCP parameters for all hosts. The default is {@link TcpModel#LINUX}. */
     public SimulatedWorld tcp(TcpModel model) {
         simulator.tcp(model);
         return this;
     }
 
     /**
-     * Peers opened from now on have three event loops, as in the real world, over which their byte streams are spread. What
-     * one hands to another is late by chance, mostly by little and at worst by {@code most} (the 8th power of a uniform draw), in
-     * order, so that what lies between may happen in any.
+     * Gives each peer that is opened from now on three event loops, over which its connections are spread as in the
+     * real world. A task that one loop submits to another gets a random delay, which exposes race conditions. Tasks
+     * remain in order.
+     *
+     * @param most the maximum delay; it is multiplied by the eighth power of a uniform draw, so most delays are small
      */
     public SimulatedWorld loopLag(Duration most) {
         simulator.loopLagNs(most.toNanos());
@@ -114,65 +132,92 @@ public final class SimulatedWorld implements World {
     }
 
     /**
-     * Peers opened from now on have {@code /udp/…/quic-v1}, too. It is a model: NATs and paths see datagrams, the connection itself is made,
-     * secured and multiplexed as over TCP, which takes it two round trips longer than QUIC.
+     * Enables {@code /udp/…/quic-v1} addresses for peers that are opened from now on. QUIC is only modelled: NATs and
+     * paths see datagrams, but the connection is established, secured and multiplexed as over TCP. This takes two more
+     * round trips than real QUIC.
      */
     public SimulatedWorld quic() {
         simulator.quic(true);
         return this;
     }
 
-    /** Latency one way, uniform, drawn once a pair. */
+    /**
+     * Sets the range of the one-way latency, which is drawn uniformly once for each pair of sites.
+     *
+     * @throws IllegalArgumentException if {@code min} is negative or greater than {@code max}
+     */
     public SimulatedWorld latency(Duration min, Duration max) {
         return links(simulator.links().latency(new Latency.Uniform(min, max)));
     }
 
-    /** Share of datagrams lost, 0…1. */
+    /**
+     * Sets the fraction of datagrams and TCP segments that are lost.
+     *
+     * @throws IllegalArgumentException if the fraction is not between 0 and 1
+     */
     public SimulatedWorld loss(double share) {
         return links(simulator.links().loss(share));
     }
 
-    /** Added to each datagram, uniform from 0: reorders. */
+    /** Sets the maximum jitter. Each packet gets a uniformly distributed extra delay, which can reorder datagrams. */
     public SimulatedWorld jitter(Duration most) {
         return links(simulator.links().jitter(most));
     }
 
-    /** The speed of each site's uplink and the queue before it; what does not fit is dropped. */
+    /**
+     * Sets the bandwidth of each site's uplink and the size of its queue. Datagrams that do not fit into the queue are
+     * dropped.
+     *
+     * @param bitsPerSecond the bandwidth, or 0 for unlimited
+     */
     public SimulatedWorld bandwidth(long bitsPerSecond, int queueBytes) {
         return links(simulator.links().bandwidth(bitsPerSecond, queueBytes));
     }
 
-    /** The boxes that peers opened from now on live behind; indexed peers have public addresses. */
+    /**
+     * Draws the NAT type of each peer that is opened from now on from a profile.
+     * {@linkplain PeerOptions#indexed Bootstrap nodes} get public addresses.
+     */
     public SimulatedWorld nat(NatProfile profile) {
         boxes = peer -> profile.draw(kinds);
         return this;
     }
 
-    /** Of the peers opened from now on so large a share, 0…1, behind one kind of box, the others public. */
+    /**
+     * Puts a random fraction of the peers that are opened from now on behind one type of NAT. The others get public
+     * addresses.
+     *
+     * @throws IllegalArgumentException if the fraction is not between 0 and 1
+     */
     public SimulatedWorld nat(double share, NatKind kind) {
         return nat(NatProfile.share(share, kind));
     }
 
     /**
-     * A population by name: {@code none}, {@code wild-2026}, {@code srp-30}, {@code mobile} or {@code paranoid}.
+     * Selects a predefined {@link NatProfile}: {@code none}, {@code wild-2026}, {@code srp-30}, {@code mobile} or
+     * {@code paranoid}.
      *
-     * @throws IllegalArgumentException for another name
+     * @throws IllegalArgumentException if the name is unknown
      */
     public SimulatedWorld natProfile(String name) {
         return nat(NatProfile.named(name)
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "no NAT profile \"" + name + "\": there are none, wild-2026, srp-30, mobile and paranoid")));
+                .orElseThrow(() -> new IllegalArgumentException("unknown NAT profile \"" + name
+                        + "\"; use one of: none, wild-2026, srp-30, mobile, paranoid")));
     }
 
-    /** The box of each peer opened from now on, by the peer's number, counted from 0 over all peers not indexed. */
+    /**
+     * Sets a function that chooses the NAT type of each peer that is opened from now on. Its argument is the peer's
+     * number, counted from 0 over all peers that are not {@linkplain PeerOptions#indexed bootstrap nodes}.
+     */
     public SimulatedWorld natFor(IntFunction<NatKind> kindOfPeer) {
         boxes = kindOfPeer;
         return this;
     }
 
     /**
-     * Whether boxes of one kind differ as they do in the wild, from now on: answered flows live for 30 to 300 s, a third
-     * of carriers' boxes turn packets round, one in twenty drops its mappings by the clock.
+     * Sets whether NATs created from now on vary as real ones do. Established flows then time out after 30 to 300 s, a
+     * third of carrier NATs support hairpinning, and one in twenty expires mappings after a fixed time. The default is
+     * false.
      */
     public SimulatedWorld natVariety(boolean on) {
         variety = on;
@@ -180,7 +225,8 @@ public final class SimulatedWorld implements World {
     }
 
     /**
-     * How the home routers of peers opened from now on answer those who ask for port mappings; null, as at first, for not at all.
+     * Sets how the home routers of peers that are opened from now on respond to port mapping requests. The default is
+     * null, for no support.
      */
     public SimulatedWorld natDoors(NatConfig.@Nullable Doors value) {
         doors = value;
@@ -188,8 +234,9 @@ public final class SimulatedWorld implements World {
     }
 
     /**
-     * So many homes (and public hosts) share a /24 from now on, 1 to 254, as in a town, a rack or behind a carrier's boxes; by
-     * default each has one to itself.
+     * Sets the number of home networks and public hosts that share a /24 from now on. The default is 1.
+     *
+     * @throws IllegalArgumentException if {@code count} is not between 1 and 254
      */
     public SimulatedWorld homesPerNetwork(int count) {
         simulator.topology().internet().perNetwork(count);
@@ -197,40 +244,47 @@ public final class SimulatedWorld implements World {
     }
 
     /**
-     * So many of the peers opened from now on share each home, as in an office or a school: one router, whose kind is that of
-     * the first of them. Peers that are indexed or placed by name do not count.
+     * Sets the number of peers opened from now on that share each local network, as in an office. They share one
+     * router, whose type is chosen for the first of them. Bootstrap nodes, and peers placed with {@link #nextNat},
+     * {@link #nextBehind} or {@link #nextBeside}, do not count. The default is 1.
+     *
+     * @throws IllegalArgumentException if {@code count} is less than 1
      */
     public SimulatedWorld peersPerHome(int count) {
         if (count < 1) {
-            throw new IllegalArgumentException("a home has at least one peer, not " + count);
+            throw new IllegalArgumentException("the number of peers per home must be at least 1, not " + count);
         }
         perHome = count;
         home = null;
         return this;
     }
 
-    /** The box of the next peer only. */
+    /** Puts the next peer that is opened behind the given type of NAT. Later peers are not affected. */
     public SimulatedWorld nextNat(NatKind kind) {
         next = kind;
         return this;
     }
 
     /**
-     * The network of the next peer only: TCP is begun from there to these ports alone, as in hotels and offices. With {@link
-     * NatKind#BLOCKED}, 80 and 443 that is {@code tcp443} of the NAT notes.
+     * Restricts the outbound TCP connections of the next peer's network to the given ports, as hotel and office
+     * firewalls do. With {@link NatKind#BLOCKED} and the ports 80 and 443, this is the NAT type {@code tcp443}.
      */
     public SimulatedWorld nextLetsOutTcp(Set<Integer> ports) {
         nextTcpOut = Set.copyOf(ports);
         return this;
     }
 
-    /** The home of the next peer only: behind this carrier, with a box of the kind that is its turn. */
+    /** Puts the next peer's home network behind a shared carrier NAT. The type of its own router is chosen as usual. */
     public SimulatedWorld nextBehind(Carrier shared) {
         carrier = shared;
         return this;
     }
 
-    /** The home of the next peer only: beside this one, in the same network behind the same box. */
+    /**
+     * Puts the next peer in the same local network as the given peer, behind the same NAT.
+     *
+     * @throws PeerException with {@code UNKNOWN_PEER} if the peer is not open in this world
+     */
     public SimulatedWorld nextBeside(Peer peer) {
         beside = node(peer).host;
         return this;
@@ -275,7 +329,7 @@ public final class SimulatedWorld implements World {
     }
 
     private Host newPlace(PeerOptions set, @Nullable NatKind given, @Nullable Carrier shared) {
-        // Seeds are publicly reachable by definition.
+        // Bootstrap nodes are publicly reachable by definition.
         NatKind kind = given != null ? given : set.isIndexed() ? NatKind.OPEN : boxes.apply(number);
         number += set.isIndexed() ? 0 : 1;
         List<NatConfig> homes = new ArrayList<>(variety ? NatVariety.vary(kind, kinds) : kind.boxes());
@@ -295,13 +349,13 @@ public final class SimulatedWorld implements World {
         opened[0] = host.peer();
         driver.attach(host);
         host.open();
-        // Its place in the simulator, also where it has neither datagrams nor byte streams yet.
+        // Create the peer's node now, even if it has no sockets yet.
         driver.node();
         peers.put(host.peer(), new Life(driver, identity, options));
         return host.peer();
     }
 
-    /** Several peers with the same options. */
+    /** Opens {@code count} peers with new identities. The callback configures each of them. */
     public List<Peer> peers(int count, Consumer<PeerOptions> options) {
         List<Peer> opened = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -310,14 +364,14 @@ public final class SimulatedWorld implements World {
         return opened;
     }
 
-    /** On a host of its own with a public address. */
+    /** Returns a driver for raw byte streams on a new host with a public address. */
     @Override
     public LinkDriver links() {
         Machine<DatagramInput<Object>, DatagramOutput<Object>> nobody = (input, env) -> {};
         return simulator.add(nobody, NatKind.OPEN, event -> {}).links();
     }
 
-    /** Likewise. */
+    /** Returns a driver for datagram machines on a new host with a public address. */
     @Override
     public DatagramDriver datagrams() {
         return new SimDatagrams(simulator, simulator.topology().newHost(List.of()));
@@ -328,12 +382,16 @@ public final class SimulatedWorld implements World {
         return Identity.generate(identities);
     }
 
-    /** Whether a peer was opened in this world and has not left, crashed or been closed. */
+    /** Returns whether a peer was opened in this world and has not left, crashed or been closed. */
     public boolean contains(Peer peer) {
         return peers.containsKey(peer);
     }
 
-    /** The peer's place in the simulator. */
+    /**
+     * Returns the node that represents a peer in the methods of {@link Simulator}.
+     *
+     * @throws PeerException with {@code UNKNOWN_PEER} if the peer is not open in this world
+     */
     public SimNode<?, ?> node(Peer peer) {
         return life(peer).driver().node();
     }
@@ -350,14 +408,25 @@ public final class SimulatedWorld implements World {
         return new Absent(life.identity(), life.options(), life.driver().place);
     }
 
-    /** Ends a peer without farewell. */
+    /**
+     * Stops a peer immediately, without notifying other peers.
+     *
+     * @return the handle for {@link #restart}
+     * @throws PeerException with {@code UNKNOWN_PEER} if the peer is not open in this world
+     */
     public Absent crash(Peer peer) {
         Life life = life(peer);
         life.driver().crash();
         return absent(life);
     }
 
-    /** Closes a peer as its user would; from a handler or the driving thread. */
+    /**
+     * Closes a peer gracefully with {@link Peer#close}, during which virtual time may pass. Call this from a handler or
+     * from the driving thread.
+     *
+     * @return the handle for {@link #restart}
+     * @throws PeerException with {@code UNKNOWN_PEER} if the peer is not open in this world
+     */
     public Absent leave(Peer peer) {
         Life life = life(peer);
         peer.close();
@@ -365,14 +434,15 @@ public final class SimulatedWorld implements World {
     }
 
     /**
-     * Brings a peer back to its host with its identity and options; with the state of its life before, if its options name
-     * a store that outlives it, such as {@link MemoryStore}.
+     * Reopens a peer on its former host with the same identity, and calls its options callback again. The peer recovers
+     * its state if that callback sets the same store, such as a {@link MemoryStore}. The application must register its
+     * handlers again.
      */
     public Peer restart(Absent absent) {
         return reopen(absent, absent.options());
     }
 
-    /** The same after the loss of all state but the identity: an empty store stands in for the one in the options. */
+    /** Reopens a peer like {@link #restart}, but with an empty store, so that only its identity survives. */
     public Peer restartWithoutState(Absent absent) {
         MemoryStore empty = new MemoryStore();
         return reopen(absent, options -> {
@@ -390,15 +460,21 @@ public final class SimulatedWorld implements World {
     }
 
     /**
-     * Lets these peers come and go from now on.
+     * Starts a churn process in which the given peers repeatedly leave and rejoin. This method does not block.
      *
-     * @param joined is called with each peer that has come back, in a handler of its own, so that it may subscribe and wait
+     * @param joined called with each restarted peer in its own handler, so it may subscribe and block
      */
     public ChurnRun churn(List<Peer> churning, Churn churn, Consumer<Peer> joined) {
         return new ChurnRun(this, churn, churning, joined);
     }
 
-    /** Separates the network: only peers of the same list still reach each other; all others form one more group. */
+    /**
+     * Partitions the network, replacing any earlier partition. Afterwards, peers can reach only those in the same list.
+     * All peers that are not listed form one more group. Peers behind the same NAT cannot be separated, and packets
+     * already in flight still arrive.
+     *
+     * @throws PeerException with {@code UNKNOWN_PEER} if a peer is not open in this world
+     */
     public void partition(List<List<Peer>> groups) {
         for (Life life : peers.values()) {
             simulator.group(life.driver().node(), 0);
@@ -413,32 +489,52 @@ public final class SimulatedWorld implements World {
         simulator.partitioned(true);
     }
 
-    /** Ends the separation. */
+    /** Ends the partition. */
     public void heal() {
         simulator.partitioned(false);
     }
 
-    /** Runs a task at a moment of virtual time that is not past; it must not wait. */
+    /**
+     * Schedules a task on the simulation's event loop. The task must not block; use {@link #spawn} inside it for
+     * blocking work.
+     *
+     * @param moment the virtual time since the start of the simulation
+     * @throws IllegalArgumentException if that time is in the past
+     */
     public void at(Duration moment, Runnable task) {
         simulator.at(moment.toNanos(), task);
     }
 
-    /** Lets virtual time pass. */
+    /**
+     * Runs the simulation for the given virtual time. Call this only from the driving thread; handlers use
+     * {@link #sleep}.
+     *
+     * @throws IllegalStateException if the simulation is already running, or a handler fails
+     */
     public void run(Duration duration) {
         runUntil(() -> false, duration);
     }
 
-    /** Lets virtual time pass until a condition holds, at most so long; returns the condition. */
+    /**
+     * Runs the simulation until a condition is true, for at most the given virtual time. The condition is checked after
+     * every event. Call this only from the driving thread.
+     *
+     * @return the final value of the condition
+     * @throws IllegalStateException if the simulation is already running, or a handler fails
+     */
     public boolean runUntil(BooleanSupplier done, Duration atMost) {
         return handlers.drive(() -> simulator.runUntil(done, atMost));
     }
 
-    /** The same for the same seed and the same calls, in every JVM. */
+    /**
+     * Returns a hash of all events so far, as 16 hexadecimal digits. The same seed and the same calls give the same
+     * hash in every JVM.
+     */
     public String traceHash() {
         return simulator.trace().hex();
     }
 
-    /** How many events the trace holds. */
+    /** Returns the number of events in the trace. */
     public long events() {
         return simulator.trace().events();
     }
@@ -454,8 +550,8 @@ public final class SimulatedWorld implements World {
     }
 
     /**
-     * Waits until the world has been closed. While the thread that drives the simulation waits here virtual time passes, and a
-     * handler may close the world; it returns as well when nothing is left to happen.
+     * Blocks until this world has been closed. If the driving thread calls this, virtual time passes until a handler
+     * closes the world or no events are left.
      */
     @Override
     public void awaitClose() {

@@ -18,11 +18,17 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Machines under virtual time, one thread. The same seed, machines and calls give the same {@link #trace()} in every JVM.
- * Ties in time are ordered by insertion.
+ * A deterministic discrete-event simulator that runs datagram state machines on a modelled network in virtual time.
+ * Events with the same time run in insertion order. The same seed, machines and calls give the same {@link #trace()} in
+ * every JVM.
+ *
+ * <p>To run whole peers, use {@link SimulatedWorld}, whose {@link SimulatedWorld#simulator()} returns this object for
+ * fault injection and statistics.
+ *
+ * <p>This class is not thread-safe. Machines, tasks and listeners run on its event loop and must not block.
  */
 public final class Simulator {
-    /** The calendar time at which every simulation begins: 2026-01-01T00:00:00Z. */
+    /** The wall-clock time at which every simulation starts, 2026-01-01T00:00:00Z, in milliseconds since 1970. */
     public static final long EPOCH_MS = 1_767_225_600_000L;
 
     private static final Duration FOREVER = Duration.ofDays(36_500);
@@ -56,7 +62,7 @@ public final class Simulator {
     private int sameMoment;
     private int sameMomentMax = 50_000_000;
 
-    /** An empty network at time 0. */
+    /** Creates an empty network at time 0, with the given model for its paths. */
     public Simulator(long seed, LinkModel links) {
         streams = new Streams(seed);
         topology = new Topology(streams);
@@ -65,7 +71,7 @@ public final class Simulator {
         wire = new Wire(this, network, routes, streams);
     }
 
-    /** This clock, for the parts of the simulated world. */
+    /** The view of this simulator's clock and queue for the internal packages. */
     private final VirtualTime time = new VirtualTime() {
         @Override
         public long nowNs() {
@@ -122,32 +128,32 @@ public final class Simulator {
         return time;
     }
 
-    /** Virtual nanoseconds since the beginning. */
+    /** Returns the virtual time in nanoseconds since the start. */
     public long nowNs() {
         return nowNs;
     }
 
-    /** Virtual calendar time. */
+    /** Returns the virtual wall-clock time in milliseconds since 1970. */
     public long epochMs() {
         return EPOCH_MS + nowNs / 1_000_000;
     }
 
-    /** Hash and number of everything that has happened. */
+    /** Returns the running hash and the count of all events so far. */
     public TraceHash trace() {
         return trace;
     }
 
-    /** Events taken from the queue so far. */
+    /** Returns the number of events taken from the queue so far. */
     public long steps() {
         return steps;
     }
 
-    /** Events that wait. */
+    /** Returns the number of queued events. */
     public int pending() {
         return queue.size();
     }
 
-    /** Gives up when so many events happen in one nanosecond. */
+    /** Sets the number of events in one nanosecond after which the simulation fails. */
     void standstillAfter(int events) {
         sameMomentMax = events;
     }
@@ -168,7 +174,7 @@ public final class Simulator {
         return network;
     }
 
-    /** How late a task may be that is handed to another of a peer's loops; 0 for peers with a single loop. */
+    /** Returns whether new peers support simulated QUIC. */
     boolean hasQuic() {
         return quic;
     }
@@ -189,93 +195,109 @@ public final class Simulator {
         return wire;
     }
 
-    /** A random stream of the simulation's seed, independent of all others. */
+    /**
+     * Returns a new random stream that is derived from the seed, the purpose and the number. It is independent of all
+     * streams with other arguments.
+     */
     public RandomGenerator random(String purpose, long number) {
         return streams.of(purpose, number);
     }
 
-    /** What paths do, from now on. */
+    /** Sets the latency, loss and bandwidth model for all paths from now on. */
     public void links(LinkModel model) {
         network.model(model);
     }
 
-    /** What paths do. */
+    /** Returns the general model for paths. */
     public LinkModel links() {
         return network.model();
     }
 
-    /** How hosts carry byte streams, from now on. */
+    /** Sets the TCP parameters for all hosts from now on. */
     public void tcp(TcpModel model) {
         wire.hosts(model);
     }
 
-    /** How hosts carry byte streams. */
+    /** Returns the TCP parameters. */
     public TcpModel tcp() {
         return wire.hosts();
     }
 
-    /** Segments of byte streams, or flights of them, that were lost so far for a reason; all but resets are repeated. */
+    /**
+     * Returns the number of TCP segments or flights lost so far for the given reason. All except resets are
+     * retransmitted.
+     */
     public long segmentsLost(Drop reason) {
         return wire.lost(reason);
     }
 
-    /** Switches a fault on. */
+    /** Activates a fault injection rule. */
     public void add(Rule rule) {
         network.faults().add(rule);
     }
 
-    /** Switches a fault off. */
+    /** Deactivates a fault injection rule. */
     public void remove(Rule rule) {
         network.faults().remove(rule);
     }
 
-    /** Somebody who is told of each datagram that is lost from now on. */
+    /** Sets the listener for lost datagrams, replacing any earlier one. */
     public void losses(Drop.Listener listener) {
         network.losses(listener);
     }
 
-    /** Datagrams lost so far for a reason. */
+    /** Returns the number of datagrams lost so far for the given reason. */
     public long drops(Drop reason) {
         return network.count(reason);
     }
 
-    /** Datagrams sent by all nodes so far. */
+    /** Returns the number of datagrams that all nodes have sent so far. */
     public long sent() {
         return network.sent();
     }
 
-    /** Payload bytes sent by all nodes so far. */
+    /** Returns the number of datagram payload bytes that all nodes have sent so far. */
     public long sentBytes() {
         return network.bytes();
     }
 
-    /** Datagrams that arrived. */
+    /** Returns the number of datagrams delivered so far. */
     public long delivered() {
         return network.delivered();
     }
 
     /**
-     * Adds a machine on a host of its own, without sockets.
+     * Adds a machine on a new host behind the given type of NAT. It has no sockets until {@link SimNode#open(int, int)}
+     * is called.
      *
-     * @param events takes what the machine notifies
+     * @param events receives the machine's events on the event loop
      */
     public <C, E> SimNode<C, E> add(
             Machine<DatagramInput<C>, DatagramOutput<E>> machine, NatKind nat, Consumer<? super E> events) {
         return add(machine, nat.boxes(), events);
     }
 
-    /** Adds a machine on a host of its own behind these boxes, innermost first. */
+    /**
+     * Adds a machine without sockets on a new host behind the given NATs, listed innermost first.
+     *
+     * @param events receives the machine's events on the event loop
+     */
     public <C, E> SimNode<C, E> add(
             Machine<DatagramInput<C>, DatagramOutput<E>> machine, List<NatConfig> boxes, Consumer<? super E> events) {
         return add(machine, topology.newHost(boxes), events);
     }
 
-    /** A carrier's box, to be shared by homes that only meet through it. */
+    /** Creates a carrier-grade NAT that several home networks can share. They can reach each other only through it. */
     public Carrier carrier(NatConfig box) {
         return new Carrier(topology.carrier(box));
     }
 
-    /** Adds a machine on a host in a home with these boxes of its own, behind a carrier's. */
+    /**
+     * Adds a machine without sockets on a new host behind its own NATs, listed innermost first, and behind a shared
+     * carrier NAT.
+     *
+     * @param events receives the machine's events on the event loop
+     */
     public <C, E> SimNode<C, E> add(
             Machine<DatagramInput<C>, DatagramOutput<E>> machine,
             List<NatConfig> boxes,
@@ -290,75 +312,88 @@ public final class Simulator {
         return new SimNode<>(this, number, host, machine, events, streams.of("node", number));
     }
 
-    /** Adds a machine in the same home as another node, behind the same boxes. */
+    /**
+     * Adds a machine without sockets on a new host in the same local network as another node, behind the same NATs.
+     *
+     * @param events receives the machine's events on the event loop
+     */
     public <C, E> SimNode<C, E> addBeside(
             SimNode<?, ?> other, Machine<DatagramInput<C>, DatagramOutput<E>> machine, Consumer<? super E> events) {
         return add(machine, topology.sibling(other.host), events);
     }
 
     /**
-     * Gives a public node's host a second address, in another network, at which {@link SimNode#open(int, Endpoint)} opens sockets
-     * for datagrams.
+     * Gives a public node's host a second address in another network, and returns it.
+     * {@link SimNode#open(int, Endpoint)} can bind datagram sockets to it.
      *
-     * @throws IllegalArgumentException when the host has no public address
+     * @throws IllegalArgumentException if the host has no public address
      */
     public IpAddress secondAddress(SimNode<?, ?> node) {
         return topology.another(node.host);
     }
 
     /**
-     * Puts a node's place on the internet (its site, or the carrier's before it) into a group; once {@link #partitioned}
-     * is on, datagrams pass only inside groups. What is on its way then still arrives.
+     * Assigns a node's outermost site to a partition group. All sites start in group 0. While {@link #partitioned} is
+     * on, packets pass only within a group, but those already in flight still arrive.
      */
     public void group(SimNode<?, ?> node, int group) {
         node.host.site.place().partition = group;
     }
 
-    /** What the link of a node's site does from now on, whatever {@link #links} says; null for no exception. */
+    /** Sets a model for the link of a node's site that overrides {@link #links()}. Null removes the override. */
     public void link(SimNode<?, ?> node, @Nullable LinkModel model) {
         node.host.site.link().own = model;
     }
 
-    /** Whether groups are separated. */
+    /** Turns the partition between the groups of {@link #group} on or off. */
     public void partitioned(boolean on) {
         network.partitioned(on);
     }
 
-    /** Restarts the boxes of a node's site: all mappings are gone but those of {@link #mapPort}, and the public address changes where asked for. */
+    /**
+     * Reboots all NATs in front of a node. All mappings are lost except those made with {@link #mapPort} and
+     * {@link #mapTcpPort}.
+     *
+     * @param newAddress whether the outermost NAT gets a new public address
+     */
     public void rebootNat(SimNode<?, ?> node, boolean newAddress) {
         topology.reboot(node.host, newAddress, nowNs);
     }
 
     /**
-     * Lets the box of a node's home pass everything in that comes for an external port, as if set by hand; a carrier's box
-     * further out knows nothing of it.
+     * Adds a manual UDP port forwarding on a node's home router. A carrier NAT further out is not affected.
      *
+     * @param lease the virtual time for which the forwarding lasts
      * @return the external endpoint
-     * @throws IllegalArgumentException when the socket is not open or no box stands before it
+     * @throws IllegalArgumentException if the socket is not open or the node is not behind a NAT
      */
     public Endpoint mapPort(SimNode<?, ?> node, int socket, int externalPort, Duration lease) {
         Endpoint inner = node.local(socket);
         NatBox box = node.host.site.box;
         if (inner == null || box == null) {
-            throw new IllegalArgumentException("node " + node.number + " has no socket " + socket + " behind a box");
+            throw new IllegalArgumentException("node " + node.number + " has no socket " + socket + " behind a NAT");
         }
         return box.mapPort(inner, externalPort, after(lease));
     }
 
     /**
-     * The same for a TCP port of a node's host.
+     * Adds a manual TCP port forwarding like {@link #mapPort}, to the local port {@code port}.
      *
-     * @throws IllegalArgumentException when no box stands before it
+     * @return the external endpoint
+     * @throws IllegalArgumentException if the node is not behind a NAT
      */
     public Endpoint mapTcpPort(SimNode<?, ?> node, int port, int externalPort, Duration lease) {
         NatBox box = routes.tcp(node.host.site);
         if (box == null) {
-            throw new IllegalArgumentException("node " + node.number + " has no box before it");
+            throw new IllegalArgumentException("node " + node.number + " is not behind a NAT");
         }
         return box.mapPort(new Endpoint(node.host.ip, port), externalPort, after(lease));
     }
 
-    /** Mappings that the boxes of a node's site hold, dead ones included until they are swept. */
+    /**
+     * Returns the number of UDP mappings in the NATs in front of a node, including expired ones that have not been
+     * removed yet.
+     */
     public int natMappings(SimNode<?, ?> node) {
         int count = 0;
         for (Site site = node.host.site; site != null; site = site.outer) {
@@ -367,16 +402,22 @@ public final class Simulator {
         return count;
     }
 
-    /** The names that hosts look up. */
+    /** Returns the simulated text servers. */
     SimTexts texts() {
         return texts;
     }
 
+    /** Returns the simulated DNS. */
     public SimNames names() {
         return names;
     }
 
-    /** Runs a task at a virtual time that is not past. */
+    /**
+     * Schedules a task on the event loop. The task must not block.
+     *
+     * @param timeNs the virtual time in nanoseconds since the start
+     * @throws IllegalArgumentException if that time is in the past
+     */
     public void at(long timeNs, Runnable task) {
         schedule(timeNs, task);
     }
@@ -385,7 +426,7 @@ public final class Simulator {
         queue.add(timeNs, event);
     }
 
-    /** Lets the next event happen; false when there is none before or at {@code untilNs}. */
+    /** Runs the next event. Returns false if no event is queued at or before the virtual time {@code untilNs}. */
     public boolean step(long untilNs) {
         if (queue.size() == 0 || queue.nextTimeNs() > untilNs) {
             return false;
@@ -431,7 +472,7 @@ public final class Simulator {
         }
     }
 
-    /** After the event that happens now, at the same moment; before all others of this moment. */
+    /** Runs an event immediately after the current one, before all other events with the same time. */
     void soon(Happening thing) {
         if (happening) {
             afterwards.add(thing);
@@ -440,7 +481,7 @@ public final class Simulator {
         }
     }
 
-    /** Now where nothing else happens, otherwise afterwards. */
+    /** Runs an event immediately if no event is running, and otherwise after the current one. */
     void now(Happening thing) {
         if (happening) {
             afterwards.add(thing);
@@ -449,41 +490,42 @@ public final class Simulator {
         }
     }
 
-    /** Machines that ask for a tick in the past again and again would hold time still. */
+    /** Advances the clock, and detects machines that stall it by repeatedly requesting a tick in the past. */
     private void passes(long timeNs) {
         if (timeNs > nowNs) {
             nowNs = timeNs;
             sameMoment = 0;
         } else if (++sameMoment > sameMomentMax) {
             throw new IllegalStateException("virtual time stands still at " + nowNs + " ns: " + sameMomentMax
-                    + " events happened then; does a machine name a deadline that it never clears?");
+                    + " events ran at that time; does a machine have a deadline that it never clears?");
         }
     }
 
-    /** The moment that comes a while after now; {@link Long#MAX_VALUE} for more than a hundred years. */
+    /** Returns the time after the given duration, or {@link Long#MAX_VALUE} if that exceeds a hundred years. */
     long after(Duration duration) {
         return duration.compareTo(FOREVER) > 0 ? Long.MAX_VALUE : nowNs + duration.toNanos();
     }
 
     /**
-     * Runs for a while of virtual time.
+     * Runs the simulation for the given virtual time.
      *
-     * @throws IllegalStateException when called by something that runs in the simulation
+     * @throws IllegalStateException if it is called from inside the simulation
      */
     public void run(Duration duration) {
         runUntil(() -> false, duration);
     }
 
     /**
-     * Runs until a condition holds, for at most a while of virtual time; returns the condition. Without events left and
-     * without an end of the while, time stands still.
+     * Runs the simulation until a condition is true, for at most the given virtual time. If that time exceeds a hundred
+     * years and the events run out, the clock stays at the last event.
      *
-     * @throws IllegalStateException when called by something that runs in the simulation
+     * @return the final value of the condition
+     * @throws IllegalStateException if it is called from inside the simulation
      */
     public boolean runUntil(BooleanSupplier done, Duration atMost) {
         if (running) {
-            throw new IllegalStateException("the simulation is running: events and machines do not wait, and handlers"
-                    + " wait by World.sleep and Pending.await");
+            throw new IllegalStateException("the simulation is already running: events and machines must not block, and"
+                    + " handlers must wait with World.sleep or Pending.await");
         }
         running = true;
         try {

@@ -11,19 +11,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network of its own: a public host, the hosts behind a home's box, or the homes behind a carrier's. Sites nest;
- * the outermost one has its place on the internet, from which the latency of its paths follows.
+ * A network: a single public host, the hosts behind a home router, or the homes behind a carrier NAT. Sites nest. The
+ * outermost site is attached to the internet and determines the latency of the paths.
  */
 final class Site implements Attachment {
     final int number;
-    /** Between this network and the outer one; null for a public host. */
+    /** The NAT between this network and the outer one, or null for a public host. */
     final @Nullable NatBox box;
-    /** The same box's table for TCP, made when a connection first passes it. */
+    /** The TCP table of the same NAT, which is created for the first connection. */
     @Nullable
     NatBox tcp;
-    /** The network on the other side of the box; null for the internet. */
+    /** The network on the outer side of the NAT, or null for the internet. */
     final @Nullable Site outer;
-    /** Whether what is attached reaches each other only through the box, as behind a carrier. */
+    /** Whether the members can reach each other only through the NAT, as behind a carrier. */
     private final boolean isolated;
 
     private @Nullable Attachment only;
@@ -31,10 +31,10 @@ final class Site implements Attachment {
     private @Nullable Map<IpAddress, Attachment> others;
     private @Nullable LinkState link;
     int partition;
-    /** The only ports to which connections of TCP are let out; null for all. */
+    /** The only destination ports for which outbound TCP is allowed, or null for all. */
     @Nullable
     Set<Integer> tcpOut;
-    /** Who answers wishes for port mappings at {@link #router}; null where nobody does. */
+    /** The NAT-PMP and PCP server at {@link #router}, or null. */
     @Nullable
     PortService ports;
 
@@ -47,13 +47,13 @@ final class Site implements Attachment {
         this.isolated = isolated;
     }
 
-    /** The inner address of this home's box; null where hosts have no such neighbour. */
+    /** Returns the internal address of the home router, or null if the hosts have no such gateway. */
     @Nullable
     IpAddress router() {
         return box == null || !box.translates() || isolated ? null : Topology.router(number);
     }
 
-    /** Whether something is a wish for a port mapping, and somebody here hears it. */
+    /** Returns whether a destination is this site's port mapping server. */
     boolean takesWish(Endpoint to) {
         return to.port() == PortService.PORT
                 && box != null
@@ -61,12 +61,12 @@ final class Site implements Attachment {
                 && to.ip().equals(router());
     }
 
-    /** Whether its firewall lets a packet out to there. */
+    /** Returns whether the firewall allows an outbound packet to a destination. */
     boolean letsOut(Passage passage, Endpoint to) {
         return passage != Passage.SYN || tcpOut == null || tcpOut.contains(to.port());
     }
 
-    /** The outermost network around this one. */
+    /** Returns the outermost site that contains this one. */
     Site place() {
         Site at = this;
         while (at.outer != null) {
@@ -89,7 +89,7 @@ final class Site implements Attachment {
         more.put(ip, what);
     }
 
-    /** What has an address of this network. */
+    /** Returns the owner of an address in this network, or null. */
     @Nullable
     Attachment at(IpAddress ip) {
         if (ip.equals(onlyAt)) {
@@ -99,13 +99,16 @@ final class Site implements Attachment {
         return more == null ? null : more.get(ip);
     }
 
-    /** What a neighbour reaches without passing the box. */
+    /** Returns the owner of an address if members can reach it without passing the NAT, or null. */
     @Nullable
     Attachment neighbour(IpAddress ip) {
         return isolated ? null : at(ip);
     }
 
-    /** Sockets that hear what is multicast here; behind a carrier nobody hears anybody. */
+    /**
+     * Returns the sockets that receive multicast in this network. Homes behind a carrier do not receive each other's
+     * multicast.
+     */
     List<SimSocket> listeners() {
         List<SimSocket> all = listeners;
         if (all == null) {
@@ -115,7 +118,7 @@ final class Site implements Attachment {
         return all;
     }
 
-    /** The state of this site's link, made when a model first needs one. */
+    /** Returns the state of this site's access link, which is created on first use. */
     LinkState link() {
         LinkState state = link;
         if (state == null) {
@@ -125,7 +128,7 @@ final class Site implements Attachment {
         return state;
     }
 
-    /** The model of this site's own link, or else the general one. */
+    /** Returns this site's own link model, or the general one if it has no override. */
     LinkModel model(LinkModel general) {
         LinkState state = link;
         LinkModel own = state == null ? null : state.own;

@@ -4,39 +4,43 @@ import dev.starling.sim.tcp.TcpNumbers;
 import java.time.Duration;
 
 /**
- * How hosts carry byte streams over the paths of {@link LinkModel}: Reno (RFC 5681) with selective acknowledgements.
+ * The TCP behaviour of simulated hosts on the paths of a {@link LinkModel}: Reno (RFC 5681) with selective
+ * acknowledgements. Start from {@link #LINUX}. Instances are immutable and thread-safe.
  *
- * <p><b>Connecting</b> takes one round trip. What gets no answer is repeated after 1, 2, 4 … s, {@code synRetries} times.
+ * <p><b>Connecting</b> takes one round trip. An unanswered SYN is retransmitted after 1, 2, 4 … s, {@code synRetries}
+ * times.
  *
- * <p><b>Window.</b> Under way at most are the smaller of the congestion window and what the receiver has room for. The
- * congestion window begins with ten segments (RFC 6928), doubles in each round trip (slow start), grows by a segment in
- * each round trip after the first loss, and never exceeds {@code windowBytesMax}, the sender's buffer. The receiver's room
- * begins with {@code receiveBytes}, grows to twice what its application has read within a round trip (dynamic
- * right-sizing, as in Linux), up to {@code receiveBytesMax}, and shrinks by what the application has not read.
- * What may be under way leaves in flights, of {@code flightBytes} and of a quarter of the congestion window at most, and not
- * before an eighth of it is free: so some percent of a window that is no multiple of a flight stay unused.
+ * <p><b>Windows.</b> The data in flight is limited by the congestion window and the receive window. The congestion
+ * window starts at ten segments (RFC 6928) and doubles in each round trip (slow start). After the first loss it grows
+ * by one segment per round trip, and it never exceeds {@code windowBytesMax}. The receive window starts at
+ * {@code receiveBytes} and grows to twice what the application reads in a round trip (dynamic right-sizing, as in
+ * Linux), up to {@code receiveBytesMax}. Unread data reduces it.
  *
- * <p><b>Loss is delay.</b> Each segment of a flight is lost by itself, as {@link LinkModel#loss} says. The sender knows a
- * round trip after sending, by the acknowledgements of what came behind, and repeats it; what came behind waits at the
- * receiver. Where nothing came behind, or the repetition is lost too, it waits for a timeout: a round trip and {@code
- * rtoBeyondRtt}, doubled each time. The congestion window shrinks to 7/10, once a round trip (as CUBIC does), after a
- * timeout to a segment. What finds no way (partition, box, dead host) is tried until {@code giveUp} has passed.
+ * <p><b>Flights.</b> Data is sent in flights of at most {@code flightBytes} and at most a quarter of the congestion
+ * window. A flight waits until an eighth of the window is free, so a few percent of the window can stay unused.
  *
- * <p><b>Bandwidth.</b> A host does not overflow its own uplink: a stream hands over its next flight when the one before
- * has left, so the streams and datagrams of a site take turns. A full queue at the far downlink loses flights, as it does
- * datagrams. Each segment costs {@link #HEADER_BYTES} more than it carries.
+ * <p><b>Loss causes delay.</b> Each segment of a flight is lost independently, according to {@link LinkModel#loss}. The
+ * acknowledgements of later data reveal the loss after one round trip, and the sender retransmits while the receiver
+ * buffers the later data. If no data follows, or the retransmission is lost too, the sender waits for a timeout of one
+ * round trip plus {@code rtoBeyondRtt}, which doubles each time. The congestion window shrinks to 7/10 at most once per
+ * round trip (as in CUBIC), and to one segment after a timeout. Data that is blocked by a partition, a NAT or a dead
+ * host is retried until {@code giveUp} has elapsed.
  *
- * <p>Left out: the bandwidth and the losses of acknowledgements (they are cumulative, only a partition holds them), tail
- * loss probes, Nagle's algorithm, slow start after idleness, keep-alive, TIME_WAIT.
+ * <p><b>Bandwidth.</b> A host does not overflow its own uplink: a stream queues its next flight when the previous one
+ * has been sent, so the streams and datagrams of a site take turns. A full queue at the receiver's downlink drops
+ * flights as it drops datagrams. Each segment has {@link #HEADER_BYTES} of overhead.
  *
- * @param segmentBytes payload of a segment; less where {@link LinkModel#mtuBytes} says so
- * @param windowBytesMax largest congestion window
- * @param receiveBytes the receiver's room at first
- * @param receiveBytesMax the receiver's room at most
- * @param rtoBeyondRtt by how much a retransmission timeout exceeds the round trip
- * @param giveUp how long the same bytes are tried before the stream ends with {@code timeout}
- * @param synRetries how often a first segment is repeated
- * @param flightBytes what travels as one event at most
+ * <p><b>Not modelled</b> are the bandwidth and loss of acknowledgements (only a partition blocks them), tail loss
+ * probes, Nagle's algorithm, slow start after idle, keep-alive and TIME_WAIT.
+ *
+ * @param segmentBytes the payload of a segment, which a smaller {@link LinkModel#mtuBytes} reduces
+ * @param windowBytesMax the maximum congestion window, which corresponds to the send buffer
+ * @param receiveBytes the initial receive window
+ * @param receiveBytesMax the maximum receive window
+ * @param rtoBeyondRtt the amount by which the retransmission timeout exceeds the round-trip time
+ * @param giveUp the time for which the same data is retried before the stream fails with {@code timeout}
+ * @param synRetries the number of SYN retransmissions
+ * @param flightBytes the maximum amount of data in one simulation event
  */
 public record TcpModel(
         int segmentBytes,
@@ -47,42 +51,52 @@ public record TcpModel(
         Duration giveUp,
         int synRetries,
         int flightBytes) {
-    /** IP and TCP without options. */
+    /** The size of the IP and TCP headers without options, in bytes. */
     public static final int HEADER_BYTES = 40;
 
-    /** What UDP adds to a datagram less than TCP to a segment. */
+    /** The amount by which a TCP header is larger than a UDP header. */
     private static final int BEYOND_DATAGRAM = 12;
 
-    /** As a Linux host of today: buffers up to 4 and 6 MiB, a minute of 63 s + 64 s to connect, 15 min to give up. */
+    /**
+     * The defaults of a current Linux host: send and receive buffers of up to 4 and 6 MiB, a connect timeout of 127 s,
+     * and about 15 minutes of retransmissions.
+     */
     public static final TcpModel LINUX = new TcpModel(
             1460, 4 << 20, 256 << 10, 6 << 20, Duration.ofMillis(200), Duration.ofSeconds(924), 6, 64 << 10);
 
+    /**
+     * Creates a model.
+     *
+     * @throws IllegalArgumentException if a window or a flight is smaller than a segment, the maximum receive window is
+     *     smaller than the initial one, a duration is negative, or {@code synRetries} is not between 0 and 16
+     */
     public TcpModel {
         if (segmentBytes < 1
                 || windowBytesMax < segmentBytes
                 || receiveBytes < segmentBytes
                 || receiveBytesMax < receiveBytes
                 || flightBytes < segmentBytes) {
-            throw new IllegalArgumentException("a window, a buffer and a flight hold a segment at least");
+            throw new IllegalArgumentException("windows and flights must hold at least one segment,"
+                    + " and receiveBytesMax must not be less than receiveBytes");
         }
         if (rtoBeyondRtt.isNegative() || giveUp.isNegative() || synRetries < 0 || synRetries > 16) {
-            throw new IllegalArgumentException("times are not negative, and a SYN is repeated up to 16 times");
+            throw new IllegalArgumentException("durations must not be negative, and synRetries must be 0 to 16");
         }
     }
 
-    /** The same with another largest congestion window. */
+    /** Returns a copy with another maximum congestion window, in bytes. */
     public TcpModel window(int bytesMax) {
         return new TcpModel(
                 segmentBytes, bytesMax, receiveBytes, receiveBytesMax, rtoBeyondRtt, giveUp, synRetries, flightBytes);
     }
 
-    /** The same with other room at the receiver: at first, and at most. */
+    /** Returns a copy with another initial and maximum receive window, in bytes. */
     public TcpModel receive(int bytes, int bytesMax) {
         return new TcpModel(
                 segmentBytes, windowBytesMax, bytes, bytesMax, rtoBeyondRtt, giveUp, synRetries, flightBytes);
     }
 
-    /** The same with another end of patience. */
+    /** Returns a copy with another time for which unacknowledged data is retried. */
     public TcpModel giveUp(Duration value) {
         return new TcpModel(
                 segmentBytes,
@@ -95,12 +109,12 @@ public record TcpModel(
                 flightBytes);
     }
 
-    /** What a single connection needs to know of it. */
+    /** Returns the parameters that a single connection needs. */
     TcpNumbers numbers() {
         return new TcpNumbers(windowBytesMax, receiveBytes, receiveBytesMax, rtoBeyondRtt, giveUp, synRetries);
     }
 
-    /** Payload of a segment on such a path. */
+    /** Returns the payload of a segment on a path with the given model. */
     int segmentBytes(LinkModel link) {
         return Math.max(1, Math.min(segmentBytes, link.mtuBytes() - BEYOND_DATAGRAM));
     }

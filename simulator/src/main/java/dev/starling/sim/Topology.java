@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Builds sites: public hosts, homes behind boxes, carriers with many homes; gives out addresses. */
+/**
+ * Builds the sites of a simulation and allocates their addresses: public hosts, homes behind NATs, and carriers with
+ * many homes.
+ */
 final class Topology {
     private static final int HOMES = 4_194_304;
 
@@ -24,7 +27,7 @@ final class Topology {
         return internet;
     }
 
-    /** A host in a site of its own behind these boxes, innermost first, of which the outermost has a public address. */
+    /** Creates a host in a new site behind the given NATs, innermost first. The outermost NAT has a public address. */
     Host newHost(List<NatConfig> configs) {
         Site outer = null;
         for (int i = configs.size() - 1; i > 0; i--) {
@@ -33,12 +36,12 @@ final class Topology {
         return configs.isEmpty() ? publicHost(null) : home(configs.getFirst(), outer);
     }
 
-    /** A network whose homes share one box. */
+    /** Creates a carrier network whose homes share one NAT. */
     Site carrier(NatConfig config) {
         return site(config, null, true);
     }
 
-    /** A host in a home behind its own boxes, and all of them behind a carrier's. */
+    /** Creates a host behind its own NATs and behind a carrier NAT. */
     Host behind(Site carrier, List<NatConfig> configs) {
         Site outer = carrier;
         for (int i = configs.size() - 1; i > 0; i--) {
@@ -62,7 +65,7 @@ final class Topology {
         return host;
     }
 
-    /** A host with a public address, behind a firewall where one is given. */
+    /** Creates a host with a public address, behind a firewall if one is given. */
     private Host publicHost(@Nullable NatConfig firewall) {
         IpAddress address = internet.newAddress();
         Site site =
@@ -94,7 +97,7 @@ final class Topology {
         return streams.of("nat", boxes++);
     }
 
-    /** A further host in the same site: with a public address of its own where the other has one. */
+    /** Creates another host in the same site. It gets its own public address if the first host has one. */
     Host sibling(Host other) {
         Site site = other.site;
         NatBox box = site.box;
@@ -108,7 +111,7 @@ final class Topology {
         return host;
     }
 
-    /** A second public address for a host that has one. */
+    /** Gives a public host a second public address. */
     IpAddress another(Host host) {
         Attachment reached = internet.at(host.ip);
         if (reached == null) {
@@ -129,19 +132,22 @@ final class Topology {
         return next;
     }
 
-    /** 10.x.y.z for hosts and 100.64/10 for homes behind carriers, by number; the same one may serve two networks. */
+    /**
+     * Returns an address in 10/8 for a host, or in 100.64/10 for a home behind a carrier. Different networks may use
+     * the same address.
+     */
     private static IpAddress innerAddress(int first, int number) {
         int base = first == 100 ? 0x64400002 : 0x0a000002;
         int spread = first == 100 ? number % (HOMES - 1) : number % HOMES << 2;
         return IpAddress.ofIpv4(base + spread);
     }
 
-    /** The address before that of the first host of a home. */
+    /** Returns the router's address, which precedes that of the home's first host. */
     static IpAddress router(int home) {
         return IpAddress.ofIpv4(innerAddress(10, home).ipv4() - 1);
     }
 
-    /** Restarts the boxes around a host; a new public address for the outermost where asked for. */
+    /** Reboots the NATs in front of a host, and optionally gives the outermost one new public addresses. */
     void reboot(Host host, boolean newAddress, long nowNs) {
         for (Site site = host.site; site != null; site = site.outer) {
             NatBox box = site.box;

@@ -5,8 +5,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * A running hash of everything that happens, in order: two runs with equal hashes did the same. 64 bits, not
- * cryptographic.
+ * A running hash of all events of a simulation, in order. Two runs with equal hashes almost certainly had the same
+ * events. The hash has 64 bits and is not cryptographic. This class is not thread-safe.
  */
 public final class TraceHash {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -16,7 +16,7 @@ public final class TraceHash {
     private long state = C1;
     private long count;
 
-    /** Nothing has happened. */
+    /** Creates the hash of an empty trace. */
     public TraceHash() {}
 
     void add(long value) {
@@ -25,19 +25,19 @@ public final class TraceHash {
         state = Long.rotateLeft(state ^ x, 27) * C1 + C2;
     }
 
-    /** One event: when, what, where, its bytes, and where they come from. */
+    /** Adds an event with its time, kind, node, payload and source address. */
     void event(long timeNs, int kind, int node, byte[] data, long fromAddress, int fromPort) {
         event(timeNs, kind, node, data, 0, data.length, fromAddress, fromPort);
     }
 
-    /** The same for a part of an array. */
+    /** Adds an event whose payload is a part of an array. */
     void event(long timeNs, int kind, int node, byte[] data, int offset, int length, long fromAddress, int fromPort) {
         event(timeNs, kind, node);
         add(fromAddress << 16 ^ fromPort);
         add(hash(data, offset, length));
     }
 
-    /** Eight bytes at a time: payloads are most of what there is to hash. */
+    /** Hashes eight bytes at a time, because payloads dominate the cost of tracing. */
     private static long hash(byte[] data, int offset, int length) {
         long h = length * C1;
         int end = offset + length;
@@ -57,12 +57,12 @@ public final class TraceHash {
         add(((long) kind << 32) ^ node);
     }
 
-    /** How many events are in it. */
+    /** Returns the number of events that have been hashed. */
     public long events() {
         return count;
     }
 
-    /** Sixteen hexadecimal digits. */
+    /** Returns the current hash as 16 hexadecimal digits. */
     public String hex() {
         return String.format("%016x", state);
     }

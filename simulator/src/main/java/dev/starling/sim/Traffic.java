@@ -3,7 +3,7 @@ package dev.starling.sim;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What one node has sent and received, under the names of the real world's counters where there is one. */
+/** Counts the datagrams of one node, under the same counter names as the real world where they exist. */
 final class Traffic {
     private long sent;
     private long sentBytes;

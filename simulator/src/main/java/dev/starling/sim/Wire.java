@@ -12,11 +12,11 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 
 /**
- * Carries the segments of byte streams over the paths that datagrams take: the same boxes, links, partitions and rules.
- * What does not arrive is given back to its sender.
+ * Delivers TCP segments over the same NATs, links, partitions and rules as datagrams. A lost segment is reported to its
+ * sender.
  */
 final class Wire implements TcpWire {
-    /** What a limited uplink takes from one stream before another has its turn. */
+    /** The time slice that one stream gets on a limited uplink before another has its turn. */
     private static final long TURN_NS = 5_000_000;
 
     private final Simulator simulator;
@@ -34,7 +34,7 @@ final class Wire implements TcpWire {
         fates = streams.of("segments", 0);
     }
 
-    /** Connections know no other places than hosts of this network. */
+    /** Returns the host of a connection endpoint, which is always a host of this network. */
     private static Host host(TcpPlace place) {
         return place instanceof Host.Quic(Host host) ? host : (Host) place;
     }
@@ -58,7 +58,7 @@ final class Wire implements TcpWire {
         numbers = value.numbers();
     }
 
-    /** Segments and flights lost so far for a reason. */
+    /** Returns the number of segments and flights lost so far for the given reason. */
     long lost(Drop reason) {
         return lost[reason.ordinal()];
     }
@@ -122,7 +122,7 @@ final class Wire implements TcpWire {
         simulator.schedule(simulator.nowNs() + Network.LOCAL_NS, segment.lands(host, from, to));
     }
 
-    /** From the sender's outermost site to the site that has the address. */
+    /** Sends a segment from the sender's outermost site to the destination's site. */
     private long onPath(Segment segment, Site here, Endpoint from) {
         long nowNs = simulator.nowNs();
         Site home = host(segment.host).site;
@@ -182,7 +182,9 @@ final class Wire implements TcpWire {
         }
     }
 
-    /** Each segment of the flight is lost by itself; what stays together travels together. */
+    /**
+     * Applies loss to each segment of a flight independently. Adjacent segments with the same outcome remain one event.
+     */
     private void scatter(Segment flight, Endpoint from, long arrivesNs) {
         Site home = host(flight.host).site;
         LinkModel link = home.model(network.model());
@@ -212,7 +214,7 @@ final class Wire implements TcpWire {
         }
     }
 
-    /** A slow link at the far end is one more queue. */
+    /** Handles a segment at the end of its path, where a limited downlink adds another queue. */
     @Override
     public void arrives(Segment segment) {
         long nowNs = simulator.nowNs();
@@ -238,7 +240,7 @@ final class Wire implements TcpWire {
         }
     }
 
-    /** A slow downlink gives a flight out in parts, as its segments come through. */
+    /** Queues a flight on a limited downlink, which delivers it in parts. */
     private void queues(Segment segment, Site there, LinkModel link) {
         int each = model.segmentBytes(link);
         int turn = Math.clamp(turnBytes(link.downBitsPerSecond()) / each, 1, Short.MAX_VALUE) * each;
@@ -255,7 +257,7 @@ final class Wire implements TcpWire {
         } while (at < segment.length);
     }
 
-    /** Through the boxes of the receiver's sites. */
+    /** Passes a segment through the receiver's NATs. */
     @Override
     public void inwards(Segment segment) {
         long nowNs = simulator.nowNs();
@@ -272,7 +274,7 @@ final class Wire implements TcpWire {
         }
     }
 
-    /** A host that is down is silent. */
+    /** Delivers a segment to a host. A host that is down does not respond. */
     @Override
     public void deliver(Segment segment, TcpPlace place, Endpoint from, Endpoint to) {
         Host host = host(place);
@@ -306,7 +308,7 @@ final class Wire implements TcpWire {
         };
     }
 
-    /** What is lost so comes through when it is sent again. */
+    /** Returns whether a loss is transient, so that a retransmission can succeed. */
     private static boolean byChance(Drop reason) {
         return switch (reason) {
             case LOSS, BURST, QUEUE, RULE -> true;
@@ -319,7 +321,7 @@ final class Wire implements TcpWire {
         lose(segment, Drop.QUEUE, simulator.nowNs());
     }
 
-    /** Lost at a moment that may lie ahead. */
+    /** Records a loss at a time that may be in the future, and notifies the sender. */
     void lose(Segment segment, Drop reason, long atNs) {
         lost[reason.ordinal()]++;
         simulator.trace().event(simulator.nowNs(), Simulator.LOST + reason.ordinal(), host(segment.host).site.number);

@@ -1,37 +1,44 @@
 /**
- * The simulated world. {@link dev.starling.sim.Simulator} runs machines under virtual time; {@link
- * dev.starling.sim.SimulatedWorld} runs whole peers and the blocking handlers of applications, one at a time.
+ * Provides a deterministic network simulator with virtual time, for testing applications with NATs, packet loss,
+ * partitions and churn.
+ *
+ * <p>Start with {@link dev.starling.sim.SimulatedWorld}, which runs whole peers and the application's blocking
+ * handlers. {@link dev.starling.sim.NatKind} selects NATs, {@link dev.starling.sim.LinkModel} configures latency, loss
+ * and bandwidth, and a {@link dev.starling.sim.Rule} injects faults. The lower-level {@link dev.starling.sim.Simulator}
+ * runs bare protocol state machines.
  *
  * <pre>{@code
- * machine --Send--> boxes around the sender, innermost first --> uplink: queue, loss --> rules --> latency
- *                                                                              | one event
- *         machine <--Received-- socket <-- boxes around the receiver, outermost first <-- downlink queue
+ * try (SimulatedWorld sim = SimulatedWorld.seeded(42).loss(0.01)) {
+ *     Peer server = sim.peer(options -> options.listen("/ip4/0.0.0.0/tcp/4001"));
+ *     Peer client = sim.nextNat(NatKind.PRC).peer(options -> {});
+ *     Connection connection = client.connect(server.addresses(), Duration.ofSeconds(10));
+ *
+ *     sim.partition(List.of(List.of(server), List.of(client)));
+ *     sim.run(Duration.ofSeconds(5)); // virtual time
+ *     sim.heal();
+ *     System.out.println(connection.ping(Duration.ofSeconds(30)));
+ * }
  * }</pre>
  *
- * <p>Everything that happens is an event in one queue, ordered by time in nanoseconds and then by insertion. Everything
- * random comes from streams of one seed, a stream for each purpose and number, so that a draw more in one place shifts no
- * other. The trace is a running hash of all arrivals, drops, ticks and tasks: the same seed, machines and calls give the
- * same hash in every JVM.
+ * <p><b>Determinism.</b> All events are in one queue, ordered by time in nanoseconds and then by insertion. All
+ * randomness comes from independent streams that are derived from one seed, so an extra draw in one stream does not
+ * affect the others. The trace is a running hash of all arrivals, drops, ticks and tasks. The same seed, machines and
+ * calls give the same hash in every JVM.
  *
- * <p>What is modelled: sites with nested NAT boxes (RFC 4787, RFC 5382: mapping, filtering, allocation, hairpin, expiry,
- * quotas, pools, reboots; carriers' boxes shared by many homes), links (latency of a pair by distribution, jitter,
- * reordering, duplication, independent and bursty loss, up- and downlinks with bounded queues, largest size), partitions,
- * rules that delay, drop, duplicate, corrupt or reset, churn. Where datagrams are lost they are counted by {@link
- * dev.starling.sim.Drop}.
+ * <p><b>Network model.</b> A site is a host or a local network with its NATs and its access link. NATs can be nested or
+ * shared by a carrier, and follow RFC 4787 and RFC 5382: mapping, filtering, port allocation, hairpinning, expiry,
+ * quotas, address pools and reboots. Links have per-pair latency, jitter, reordering, duplication, independent and
+ * bursty loss, an MTU, and uplinks and downlinks with bounded queues. Rules can delay, drop, duplicate, corrupt or
+ * reset traffic. Lost datagrams are counted by {@link dev.starling.sim.Drop} reason. A datagram passes the sender's
+ * NATs from the inside out, the uplink, the rules, the path, the downlink, and the receiver's NATs from the outside in.
  *
- * <p>Byte streams take the same ways. {@link dev.starling.sim.TcpModel} says what their hosts do about latency, loss and
- * bandwidth; a flight of up to 64 KiB is one event, and whoever sends is told of a loss at the moment at which it would
- * have found out, so that no timer runs while nothing is lost.
+ * <p><b>TCP.</b> Byte streams take the same paths, and {@link dev.starling.sim.TcpModel} describes how they react to
+ * latency, loss and bandwidth. A flight of up to 64 KiB is one event. The sender is notified of a loss at the time at
+ * which it would have detected it, so no timer runs while nothing is lost.
  *
- * <pre>
- * LinkHandler ◄─► SimLink ◄─► TcpConnection: Sending, Receiving ◄─► TcpHost: ports ◄─► Wire ─► boxes, paths, rules
- *                 user's view    the host's kernel                                       ◄─ lost, to be repeated
- * </pre>
- *
- * <p>Left out: ICMP answers and resets by boxes (they are silent), IPv6 addresses, fragmentation (a datagram that is too
- * large is lost), the routers between sites (a path is one latency and one loss; all congestion is at its ends), and the
- * time that computation takes: a machine reacts at the very moment of its input. A WebSocket is its opening handshake and
- * then the bare stream.
+ * <p><b>Not modelled</b> are ICMP and resets from NATs (they drop silently), IPv6 addresses, IP fragmentation (an
+ * oversized datagram is lost), routers between sites (all congestion is at the ends of a path) and CPU time. A
+ * WebSocket consists of its opening handshake followed by the unframed stream.
  */
 @NullMarked
 package dev.starling.sim;

@@ -113,6 +113,6 @@ class EventQueueTest {
     void the_past_is_refused() {
         add(10);
         poll();
-        assertThatThrownBy(() -> queue.add(9, "late")).hasMessageContaining("before now");
+        assertThatThrownBy(() -> queue.add(9, "late")).hasMessageContaining("before the current time");
     }
 }

@@ -138,9 +138,9 @@ class HandlersTest {
     @Test
     void nobody_runs_the_simulation_from_inside() {
         handlers.spawn("greedy", () -> simulator.run(Duration.ofSeconds(1)));
-        assertThatThrownBy(() -> run(Duration.ofSeconds(1))).rootCause().hasMessageContaining("is running");
+        assertThatThrownBy(() -> run(Duration.ofSeconds(1))).rootCause().hasMessageContaining("is already running");
         simulator.at(simulator.nowNs(), () -> handlers.sleep(Duration.ofSeconds(1)));
-        assertThatThrownBy(() -> run(Duration.ofSeconds(1))).hasMessageContaining("is running");
+        assertThatThrownBy(() -> run(Duration.ofSeconds(1))).hasMessageContaining("is already running");
     }
 
     @Test

@@ -76,7 +76,7 @@ class LinksTest {
         assertThat(LongStream.generate(() -> measured.draw(random)).limit(100).distinct())
                 .containsExactlyInAnyOrder(3 * MS, 9 * MS);
         assertThatThrownBy(() -> new Latency.Uniform(Duration.ofMillis(9), Duration.ofMillis(3)))
-                .hasMessageContaining("upwards");
+                .hasMessageContaining("0 <= min <= max");
     }
 
     @Test

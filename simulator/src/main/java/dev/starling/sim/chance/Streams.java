@@ -2,7 +2,10 @@ package dev.starling.sim.chance;
 
 import java.util.SplittableRandom;
 
-/** Independent random streams from one seed, by purpose and number: a draw more in one shifts no other. */
+/**
+ * Derives independent random streams from one seed, by purpose and number. An extra draw in one stream does not affect
+ * the others.
+ */
 public final class Streams {
     private final long seed;
 
@@ -18,12 +21,12 @@ public final class Streams {
         return new SplittableRandom(mix(h ^ mix(number)));
     }
 
-    /** A uniform hash of the seed, a purpose and two numbers: a draw that needs no state. */
+    /** Returns a uniform hash of the seed, a purpose and two numbers, which serves as a stateless draw. */
     public long hash(long purpose, long one, long other) {
         return mix(mix(mix(seed + purpose) ^ one) + mix(other));
     }
 
-    /** The finalizer of SplitMix64. */
+    /** Applies the finalizer of SplitMix64. */
     public static long mix(long x) {
         long z = x + 0x9e3779b97f4a7c15L;
         z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;

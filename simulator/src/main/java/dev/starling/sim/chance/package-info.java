@@ -1,4 +1,4 @@
-/** Random numbers that are the same on every machine, and independent of each other. */
+/** Provides independent random streams and distributions that give the same values on every machine. */
 @NullMarked
 package dev.starling.sim.chance;
 

@@ -12,27 +12,27 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives a crowd of machines; see the package. Order of calls: make it, {@link #kill} the dead, {@link #command} what is to
- * happen, {@link #run}.
+ * A simulated network of many overlay machines. Create it, {@link #kill} the peers that should be dead, start the
+ * protocol with {@link #command}, and call {@link #run}. This class is not thread-safe.
  *
- * @param <M> the protocol's messages
- * @param <C> its commands
- * @param <E> its events
+ * @param <M> the protocol's message type
+ * @param <C> its command type
+ * @param <E> its event type
  */
 public final class Crowd<M, C, E> {
-    /** A tick's length in the machines' time. */
+    /** The length of a tick in nanoseconds of virtual time. */
     public static final long TICK_NS = 1_000_000;
 
     private static final int NEVER = Integer.MAX_VALUE;
-    /** So many entries are read at once: as many reads as a processor has under way. */
+    /** The number of entries to prefetch, which matches the memory reads that a processor can have in flight. */
     private static final int AHEAD = 32;
-    /** In a message's place: the peer it names is out of reach. */
+    /** A marker message that reports its sender as unreachable. */
     private record Unreachable() {}
 
     private static final Unreachable UNREACHABLE = new Unreachable();
 
     private final @Nullable Machine<OverlayInput<M, C>, OverlayOutput<M, E>>[] machines;
-    /** When each machine's timer is due. An entry of the wheel for another tick is void. */
+    /** The tick at which each machine's timer is due. A wheel entry for another tick is stale. */
     private final int[] timers;
 
     private final TickWheel wheel;
@@ -43,15 +43,17 @@ public final class Crowd<M, C, E> {
     private final SplittableRandom latencyDraws;
     private final Reach env = new Reach();
     private final OverlayInput<M, C> tick = new OverlayInput.Tick<>();
-    /** Means nothing, but that what was read ahead was really read. */
+    /** Receives the prefetched values so that the JIT compiler does not remove the reads. */
     @SuppressWarnings("UnusedVariable")
     private int read;
 
-    /** Whether a message that cannot arrive comes back as a broken link. */
+    /** Whether an undeliverable message is reported to its sender as a broken link. */
     private boolean linksTell;
-    /** On which island each peer is; null while there is one. */
+    /** The partition group of each peer, or null without a partition. */
     private int @Nullable [] islands;
-    /** Until when each peer's messages wait, both ways; null where nobody's ever did. */
+    /**
+     * The tick until which each peer's messages are delayed in both directions, or null if no peer was ever delayed.
+     */
     private int @Nullable [] heldUntil;
 
     private int alive;
@@ -61,9 +63,9 @@ public final class Crowd<M, C, E> {
     private long handled;
 
     /**
-     * A crowd at tick 0.
+     * Creates a network at tick 0.
      *
-     * @param make makes the machine of a peer
+     * @param make creates the machine for a peer number
      */
     @SuppressWarnings({"unchecked", "rawtypes"})
     public Crowd(
@@ -89,7 +91,7 @@ public final class Crowd<M, C, E> {
         alive = peers;
     }
 
-    /** Ends a peer without a word. */
+    /** Crashes a peer without notifying the others. */
     public void kill(int peer) {
         if (machines[peer] != null) {
             machines[peer] = null;
@@ -99,23 +101,23 @@ public final class Crowd<M, C, E> {
     }
 
     /**
-     * From now on a message to a dead peer, or to one on another island, comes back to its sender as {@link
-     * OverlayInput.LinkDown}, as a connection tells. Otherwise it is gone, as a datagram is.
+     * Sets whether a message to a dead or partitioned peer causes an {@link OverlayInput.LinkDown} at its sender, as
+     * with a connection. Otherwise it is lost silently, like a datagram.
      */
     public void linksTell(boolean tell) {
         linksTell = tell;
     }
 
     /**
-     * From now on nothing passes between islands.
+     * Partitions the network, so that messages pass only within a group.
      *
-     * @param islandOf of each peer; null ends the partition
+     * @param islandOf the group of each peer, or null to end the partition
      */
     public void partition(int @Nullable [] islandOf) {
         islands = islandOf;
     }
 
-    /** Until a tick this peer's messages wait, those it sends and those it gets; its timers go on. */
+    /** Delays the messages that a peer sends and receives until the given tick. Its timers continue to fire. */
     public void hold(int peer, int untilTick) {
         if (heldUntil == null) {
             heldUntil = new int[machines.length];
@@ -123,27 +125,27 @@ public final class Crowd<M, C, E> {
         heldUntil[peer] = untilTick;
     }
 
-    /** Whether this peer lives. */
+    /** Returns whether a peer is alive. */
     public boolean alive(int peer) {
         return machines[peer] != null;
     }
 
-    /** How many live. */
+    /** Returns the number of live peers. */
     public int alive() {
         return alive;
     }
 
-    /** How many peers there are, dead or alive. */
+    /** Returns the number of peers, dead or alive. */
     public int size() {
         return machines.length;
     }
 
-    /** Gives a peer's machine a command, now. A dead one hears nothing. */
+    /** Passes a command to a peer's machine immediately. A dead peer ignores it. */
     public void command(int peer, C command) {
         feed(peer, new OverlayInput.Command<>(command));
     }
 
-    /** Gives a peer's machine any input, now. */
+    /** Passes any input to a peer's machine immediately. */
     public void feed(int peer, OverlayInput<M, C> input) {
         Machine<OverlayInput<M, C>, OverlayOutput<M, E>> machine = machines[peer];
         if (machine != null) {
@@ -154,9 +156,9 @@ public final class Crowd<M, C, E> {
     }
 
     /**
-     * Goes on until nothing is pending or a tick is over.
+     * Runs until nothing is pending or the given tick has been processed.
      *
-     * @return whether something happened: false where nothing was pending up to then
+     * @return whether anything was pending up to that tick
      */
     public boolean run(int untilTick) {
         boolean happened = false;
@@ -167,7 +169,7 @@ public final class Crowd<M, C, E> {
         return happened;
     }
 
-    /** Goes on until a tick is over, whether or not anything is pending up to then: it is that tick afterwards. */
+    /** Runs through the given tick and advances the clock to it, even if nothing is pending. */
     public void runTo(int tick) {
         run(tick);
         wheel.skip(tick);
@@ -181,7 +183,7 @@ public final class Crowd<M, C, E> {
     }
 
     private void drain(TickWheel.Entries entries) {
-        // They may become more meanwhile: a timer may be due at once.
+        // The count can grow during the loop, because a timer may be due immediately.
         for (int i = 0; i < entries.count(); i++) {
             if (i % AHEAD == 0) {
                 readAhead(entries, i);
@@ -222,8 +224,8 @@ public final class Crowd<M, C, E> {
     }
 
     /**
-     * Looks at what the next entries are about. These reads do not wait for one another, as they would if each came just
-     * before its machine's work; where a million machines lie about in memory that is most of the time.
+     * Prefetches the state for the next entries. These reads can overlap, unlike reads made just before each machine
+     * runs. With a million machines scattered in memory, cache misses dominate the run time.
      */
     private void readAhead(TickWheel.Entries entries, int first) {
         int end = Math.min(entries.count(), first + AHEAD);
@@ -243,7 +245,7 @@ public final class Crowd<M, C, E> {
         read = seen;
     }
 
-    /** Puts down when the machine wants its next tick. */
+    /** Schedules the machine's next tick. */
     private void arm(int peer, Machine<OverlayInput<M, C>, OverlayOutput<M, E>> machine) {
         long deadlineNs = machine.deadlineNs();
         if (deadlineNs == Env.NEVER) {
@@ -254,7 +256,8 @@ public final class Crowd<M, C, E> {
         }
         long due = Math.max(wheel.now(), Math.ceilDiv(deadlineNs, TICK_NS));
         if (due >= NEVER) {
-            throw new IllegalStateException("a deadline of " + deadlineNs + " ns lies beyond the end of time");
+            throw new IllegalStateException(
+                    "a deadline of " + deadlineNs + " ns exceeds the range of the tick counter");
         }
         if (timers[peer] != (int) due) {
             timers[peer] = (int) due;
@@ -282,39 +285,39 @@ public final class Crowd<M, C, E> {
         wheel.add(leaves + latency, to, from, message);
     }
 
-    /** Tells the sender that somebody is out of reach. */
+    /** Notifies the sender that a peer is unreachable, if that is enabled. */
     private void bounce(int sender, int peer) {
         if (linksTell) {
             wheel.add(wheel.now() + links.latencyTicksMin(), sender, peer, UNREACHABLE);
         }
     }
 
-    /** The tick that it is. */
+    /** Returns the current tick. */
     public int tick() {
         return wheel.now();
     }
 
-    /** Messages sent, the lost ones included. */
+    /** Returns the number of messages sent, including lost ones. */
     public long sent() {
         return sent;
     }
 
-    /** Messages lost on the way. */
+    /** Returns the number of messages lost to random loss or a partition. */
     public long lost() {
         return lost;
     }
 
-    /** Messages that came to peers who were dead. */
+    /** Returns the number of messages that arrived at dead peers. */
     public long toDead() {
         return toDead;
     }
 
-    /** Messages and timers that machines have handled: what a run costs time by. */
+    /** Returns the number of messages and timers that machines have handled, which determines the run time. */
     public long handled() {
         return handled;
     }
 
-    /** The environment that is lent to one machine after the other. */
+    /** The single environment that all machines use in turn. */
     private final class Reach implements Env<OverlayOutput<M, E>> {
         private int peer;
 

@@ -1,15 +1,15 @@
 package dev.starling.sim.crowd;
 
 /**
- * Takes what a crowd does.
+ * An observer of a {@link Crowd}. It is called on the thread that runs the simulation.
  *
- * @param <M> its messages
- * @param <E> its events
+ * @param <M> the protocol's message type
+ * @param <E> its event type
  */
 public interface CrowdWatch<M, E> {
-    /** A message was sent; whether it gets anywhere is another matter. */
+    /** Called when a message is sent, whether or not it arrives. */
     void sent(int from, int to, M message);
 
-    /** A machine has told something. */
+    /** Called when a machine emits an event. */
     void event(int peer, int tick, E event);
 }

@@ -2,9 +2,7 @@ package dev.starling.sim.crowd;
 
 import java.util.Arrays;
 
-/**
- * An undirected graph without loops and parallel links, as rows of neighbours in one array. Made by {@link Graphs}.
- */
+/** An immutable, simple, undirected graph in compressed sparse row form. {@link Graphs} creates instances. */
 public final class Graph {
     final int[] offsets;
     final int[] targets;
@@ -14,32 +12,32 @@ public final class Graph {
         this.targets = targets;
     }
 
-    /** How many peers. */
+    /** Returns the number of peers. */
     public int size() {
         return offsets.length - 1;
     }
 
-    /** How many links, each counted once. */
+    /** Returns the number of links, each counted once. */
     public int links() {
         return targets.length / 2;
     }
 
-    /** How many neighbours this peer has. */
+    /** Returns the number of neighbours of a peer. */
     public int degree(int peer) {
         return offsets[peer + 1] - offsets[peer];
     }
 
-    /** One neighbour, from 0 on. */
+    /** Returns the neighbour of a peer at a 0-based index. */
     public int neighbour(int peer, int index) {
         return targets[offsets[peer] + index];
     }
 
-    /** A copy of a peer's neighbours. */
+    /** Returns a copy of a peer's neighbours. */
     public int[] neighbours(int peer) {
         return Arrays.copyOfRange(targets, offsets[peer], offsets[peer + 1]);
     }
 
-    /** Whether there is a link. */
+    /** Returns whether two peers are linked. */
     public boolean linked(int one, int other) {
         for (int i = offsets[one]; i < offsets[one + 1]; i++) {
             if (targets[i] == other) {
@@ -49,7 +47,7 @@ public final class Graph {
         return false;
     }
 
-    /** Over how many links each peer is away from {@code source}; -1 where no path goes. */
+    /** Returns the hop distance of each peer from {@code source}, or -1 for unreachable peers. */
     public int[] distances(int source) {
         int[] distance = new int[size()];
         Arrays.fill(distance, -1);
@@ -70,10 +68,9 @@ public final class Graph {
         return distance;
     }
 
-    /** Whether there is a path between any two. */
+    /** Returns whether every pair of peers is connected by a path. */
     public boolean connected() {
-        // Parts are joined link by link: that reads the links in their order, where a search would jump about in
-        // memory.
+        // Union-find reads the links sequentially, whereas a graph search would access memory randomly.
         int[] above = new int[size()];
         Arrays.setAll(above, peer -> peer);
         int parts = size();
@@ -91,7 +88,7 @@ public final class Graph {
         return parts <= 1;
     }
 
-    /** Who stands for a peer's part; the way there is halved. */
+    /** Returns the root of a peer's component, with path halving. */
     private static int top(int[] above, int peer) {
         int at = peer;
         while (above[at] != at) {
@@ -102,8 +99,9 @@ public final class Graph {
     }
 
     /**
-     * How many others a flood from {@code source} could reach within {@code ttl} links if no two ways met again: walks that
-     * do not turn back, counted by length. On a graph of equal degrees C this is C·((C−1)^ttl − 1)/(C−2).
+     * Returns the number of peers that a flood from {@code source} would reach within {@code ttl} hops if no paths
+     * merged. This is the number of non-backtracking walks. For a regular graph of degree C, it is C·((C−1)^ttl −
+     * 1)/(C−2).
      */
     public double treeBound(int source, int ttl) {
         int equal = equalDegree();
@@ -123,7 +121,7 @@ public final class Graph {
         return bound;
     }
 
-    /** The degree that all peers have; 0 where they differ. */
+    /** Returns the degree that all peers have, or 0 if their degrees differ. */
     private int equalDegree() {
         int degree = degree(0);
         for (int peer = 1; peer < size(); peer++) {
@@ -134,7 +132,10 @@ public final class Graph {
         return degree;
     }
 
-    /** Walks of length t to each peer follow from those of t − 1 less those that have just turned back. */
+    /**
+     * Counts non-backtracking walks. Those of length t follow from those of length t − 1, minus the walks that would
+     * backtrack.
+     */
     private double walks(int source, int ttl) {
         double[] before = new double[size()];
         double[] last = new double[size()];
@@ -151,7 +152,7 @@ public final class Graph {
                 for (int i = offsets[peer]; i < offsets[peer + 1]; i++) {
                     sum += last[targets[i]];
                 }
-                // From the second step on a peer can be left again by one link less than it has.
+                // From the second step on, a walk can leave a peer by all of its links except one.
                 next[peer] = sum - before[peer] * (length == 2 ? degree(peer) : degree(peer) - 1);
                 ring += next[peer];
             }

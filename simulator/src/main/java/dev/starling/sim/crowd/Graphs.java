@@ -3,22 +3,22 @@ package dev.starling.sim.crowd;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
-/** Random graphs, drawn from a stream of their own. */
+/** Generates random graphs from a given random stream. */
 public final class Graphs {
     private static final int PLACED_AT_ONCE = 1 << 10;
 
     private Graphs() {}
 
     /**
-     * Every peer has the same number of neighbours: the pairing model, with the few loops and parallel links exchanged
-     * against others.
+     * Returns a random regular graph. It uses the pairing model and removes the few loops and parallel links by edge
+     * swaps.
      *
-     * @throws IllegalArgumentException where no such graph exists
+     * @throws IllegalArgumentException if no such graph exists
      */
     public static Graph regular(int peers, int degree, SplittableRandom random) {
         if (degree < 1 || degree >= peers || (long) peers * degree % 2 != 0) {
             throw new IllegalArgumentException("no " + degree + "-regular graph has " + peers
-                    + " peers: the degree is from 1 to peers - 1, and peers times degree is even");
+                    + " peers: the degree must be from 1 to peers - 1, and peers times degree must be even");
         }
         int[] ends = new int[stubs((long) peers * degree)];
         for (int i = 0; i < ends.length; i++) {
@@ -28,9 +28,9 @@ public final class Graphs {
     }
 
     /**
-     * As many links as give this mean degree, each between two peers drawn at random (Erdős and Rényi).
+     * Returns an Erdős-Rényi graph with the given mean degree, whose links join randomly drawn peers.
      *
-     * @throws IllegalArgumentException where there is no room for so many
+     * @throws IllegalArgumentException if the mean degree is not positive or is too high for the number of peers
      */
     public static Graph random(int peers, double meanDegree, SplittableRandom random) {
         if (!(meanDegree > 0 && meanDegree <= (peers - 1) / 2.0)) {
@@ -45,9 +45,9 @@ public final class Graphs {
     }
 
     /**
-     * Degrees from 2 to √peers with a share ∝ degree^−exponent, joined at random.
+     * Returns a random graph with degrees from 2 to √peers, whose frequency is proportional to degree^−exponent.
      *
-     * @throws IllegalArgumentException for an exponent that is not from 1 to 10, or fewer than 16 peers
+     * @throws IllegalArgumentException if the exponent is not between 1 and 10, or there are fewer than 16 peers
      */
     public static Graph powerLaw(int peers, double exponent, SplittableRandom random) {
         if (!(exponent >= 1 && exponent <= 10) || peers < 16) {
@@ -79,7 +79,7 @@ public final class Graphs {
         return paired(peers, shuffled(ends, random), random);
     }
 
-    /** Peers in a row, each linked to the next: the worst case for whoever hopes for a logarithm. */
+    /** Returns a path graph, in which each peer is linked to the next. This is the worst case for the diameter. */
     public static Graph chain(int peers) {
         int[] ends = new int[2 * (peers - 1)];
         for (int i = 0; i < peers - 1; i++) {
@@ -106,7 +106,7 @@ public final class Graphs {
         return ends;
     }
 
-    /** The graph that links ends 2i and 2i + 1, made simple without a change of degrees. */
+    /** Returns the graph that links ends 2i and 2i + 1, made simple without changing any degree. */
     private static Graph paired(int peers, int[] ends, SplittableRandom random) {
         Graph graph = rows(peers, ends);
         for (int peer = 0; peer < peers; peer++) {
@@ -129,8 +129,8 @@ public final class Graphs {
         }
         int[] fill = Arrays.copyOf(offsets, peers);
         int[] targets = new int[ends.length];
-        // First the places of many, then their targets: a write whose place is still being read holds up the reads
-        // behind it.
+        // Compute a batch of positions before writing the targets, because a write whose address is still loading
+        // stalls later reads.
         int[] places = new int[PLACED_AT_ONCE];
         for (int first = 0; first < ends.length; first += places.length) {
             int count = Math.min(places.length, ends.length - first);
@@ -144,7 +144,7 @@ public final class Graphs {
         return new Graph(offsets, targets);
     }
 
-    /** Whether this entry of a row is a loop, or repeats an earlier one. */
+    /** Returns whether an entry of a row is a loop or a duplicate of an earlier entry. */
     private static boolean isBad(Graph graph, int peer, int entry) {
         int target = graph.targets[entry];
         if (target == peer) {
@@ -158,7 +158,9 @@ public final class Graphs {
         return false;
     }
 
-    /** Replaces links a–b and c–d by a–c and b–d, for the first c–d at random that makes nothing worse. */
+    /**
+     * Replaces the links a–b and c–d with a–c and b–d, for the first random link c–d that creates no loop or duplicate.
+     */
     private static void exchange(Graph graph, int a, int entry, SplittableRandom random) {
         int b = graph.targets[entry];
         for (int tries = 0; tries < 1_000_000; tries++) {
@@ -182,7 +184,7 @@ public final class Graphs {
         if (found < 0) {
             return -found - 2;
         }
-        // Peers without links share an offset: the last of them owns the entry.
+        // Peers without links share an offset, and the last of them owns the entry.
         while (graph.offsets[found + 1] == entry) {
             found++;
         }
@@ -193,7 +195,9 @@ public final class Graphs {
         replace(graph, peer, was, is, -1);
     }
 
-    /** Changes the last such entry of a row, since the first of two equal ones is the one to stay; never {@code except}. */
+    /**
+     * Replaces the last matching entry of a row other than {@code except}. Of two equal entries, the first must remain.
+     */
     private static void replace(Graph graph, int peer, int was, int is, int except) {
         for (int i = graph.offsets[peer + 1] - 1; i >= graph.offsets[peer]; i--) {
             if (graph.targets[i] == was && i != except) {

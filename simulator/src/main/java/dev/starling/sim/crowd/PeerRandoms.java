@@ -2,7 +2,7 @@ package dev.starling.sim.crowd;
 
 import java.util.random.RandomGenerator;
 
-/** One random stream (SplitMix64) for each peer in eight bytes, lent to one peer at a time. */
+/** One SplitMix64 random stream for each peer, in eight bytes each. One peer's stream is selected at a time. */
 final class PeerRandoms implements RandomGenerator {
     private final long[] states;
     private int peer;
@@ -14,7 +14,7 @@ final class PeerRandoms implements RandomGenerator {
         }
     }
 
-    /** From now on draws are this peer's. */
+    /** Selects a peer's stream and returns this generator. */
     RandomGenerator lend(int toPeer) {
         peer = toPeer;
         return this;

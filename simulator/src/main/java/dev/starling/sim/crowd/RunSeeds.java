@@ -2,36 +2,36 @@ package dev.starling.sim.crowd;
 
 import java.util.SplittableRandom;
 
-/** The independent random streams of one run: a draw more in one shifts no other. */
+/** The independent random streams of one run. An extra draw in one stream does not affect the others. */
 public final class RunSeeds {
     private final long seed;
 
-    /** The streams of this seed. */
+    /** Creates the streams for a seed. */
     public RunSeeds(long seed) {
         this.seed = seed;
     }
 
-    /** The stream for who is linked to whom. */
+    /** Returns the stream for the topology. */
     public SplittableRandom topology() {
         return stream(1);
     }
 
-    /** The stream for who is dead, and where things begin. */
+    /** Returns the stream for choosing dead peers and starting points. */
     public SplittableRandom roles() {
         return stream(2);
     }
 
-    /** The stream for which messages are lost. */
+    /** Returns the stream for message loss. */
     SplittableRandom loss() {
         return stream(3);
     }
 
-    /** The stream for how long messages take. */
+    /** Returns the stream for message latency. */
     SplittableRandom latency() {
         return stream(4);
     }
 
-    /** Where the stream of one peer's machine begins. */
+    /** Returns the initial state of one peer's stream. */
     long protocol(int peer) {
         return mix(mix(seed + 5) ^ mix(peer));
     }
@@ -40,7 +40,7 @@ public final class RunSeeds {
         return new SplittableRandom(mix(mix(seed) + purpose));
     }
 
-    /** The finalizer of SplitMix64. */
+    /** Applies the finalizer of SplitMix64. */
     static long mix(long x) {
         long z = x + 0x9e3779b97f4a7c15L;
         z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;

@@ -7,19 +7,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is pending, by tick and within a tick for each peer in the order of insertion: a ring of slots for the near ticks, a
- * tree for the far ones. No object is made for an entry, and slots are used again.
+ * A timing wheel of pending inputs, ordered by tick and, for each peer, by insertion. It has a ring of slots for near
+ * ticks and a tree for far ones. It allocates no object per entry and reuses its slots.
  */
 final class TickWheel {
-    /** Entries in the order in which they were put in. */
+    /** A list of entries in insertion order. */
     static final class Entries {
-        /** Of each entry the peer that it is for, above, and the one that it is from, below. */
+        /** Each entry's destination peer in the upper 32 bits, and its source peer in the lower 32 bits. */
         private long[] peers = new long[16];
 
         private @Nullable Object[] messages = new Object[16];
         private int count;
 
-        /** How many there are: the last ones of a slot may become more while they are drained. */
+        /** Returns the number of entries. The last list of a slot can grow while it is drained. */
         int count() {
             return count;
         }
@@ -32,7 +32,7 @@ final class TickWheel {
             return (int) peers[entry];
         }
 
-        /** Null for a timer. */
+        /** Returns an entry's message, or null for a timer. */
         @Nullable
         Object message(int entry) {
             return messages[entry];
@@ -54,8 +54,8 @@ final class TickWheel {
     }
 
     /**
-     * What happens in one tick. Many entries are put into groups by the peers that they are for, each peer's own in the order
-     * in which they were: a million machines at random cost a miss of the caches for every field that is looked at.
+     * The entries of one tick. A large slot groups its entries by destination peer, preserving each peer's order,
+     * because visiting a million machines in random order causes a cache miss for every field.
      */
     static final class Slot {
         private final int groupShift;
@@ -70,12 +70,12 @@ final class TickWheel {
             this.groupCount = groupCount;
         }
 
-        /** How many parts are to be drained, one after the other. */
+        /** Returns the number of lists to drain in sequence. */
         int parts() {
             return grouped ? groups.length + 1 : 1;
         }
 
-        /** The last one takes what is due at once. */
+        /** Returns one list. The last one receives the entries that are added while the slot is drained. */
         Entries part(int number) {
             return grouped && number < groups.length ? groups[number] : plain;
         }
@@ -112,11 +112,13 @@ final class TickWheel {
         }
     }
 
-    /** Fewer entries stay in the caches anyway. */
+    /** The slot size from which entries are grouped. Smaller slots fit into the caches anyway. */
     private static final int GROUPED_MIN = 1 << 14;
-    /** At most as many groups as a processor follows while it writes to all of them. */
+    /** Limits the number of groups to the write streams that a processor can track. */
     private static final int GROUP_BITS = 9;
-    /** The machines of so many peers stay in the caches while their group is drained; smaller groups gain nothing. */
+    /**
+     * The machines of this many peers stay in the caches while their group is drained, so smaller groups gain nothing.
+     */
     private static final int PEERS_BITS = 11;
 
     private static final Entries[] NO_GROUPS = {};
@@ -132,14 +134,14 @@ final class TickWheel {
     private int now;
     private int inRing;
 
-    /** @param peers entries are for peers below this */
+    /** @param peers the number of peers */
     TickWheel(int peers) {
         int bits = Integer.SIZE - Integer.numberOfLeadingZeros(peers);
         groupShift = bits <= PEERS_BITS ? 0 : Math.max(PEERS_BITS, bits - GROUP_BITS);
         groupCount = (peers >>> groupShift) + 1;
     }
 
-    /** The tick that is being drained, or was last. */
+    /** Returns the tick that is being drained or was drained last. */
     int now() {
         return now;
     }
@@ -147,12 +149,12 @@ final class TickWheel {
     /**
      * Adds an entry.
      *
-     * @param tick not before {@link #now()}; the present one is drained to its end, this entry included
-     * @param message null for a timer
+     * @param tick not before {@link #now()}; an entry for the current tick is still drained with it
+     * @param message the message, or null for a timer
      */
     void add(int tick, int to, int from, @Nullable Object message) {
         if (tick < now) {
-            throw new IllegalArgumentException("tick " + tick + " is over, it is " + now);
+            throw new IllegalArgumentException("tick " + tick + " has passed; the current tick is " + now);
         }
         if (tick - now >= RING) {
             far.computeIfAbsent(tick, none -> fresh()).add(to, from, message);
@@ -168,10 +170,10 @@ final class TickWheel {
     }
 
     /**
-     * Goes on to the next tick with entries, which is the present one while something is left there.
+     * Advances to the next tick with entries, which is the current one if it has any left.
      *
-     * @param until the last tick to look at
-     * @return its entries, which may grow while they are drained; null where there are none up to {@code until}
+     * @param until the last tick to consider
+     * @return its entries, which may grow while they are drained, or null if there are no entries up to {@code until}
      */
     @Nullable
     Slot next(int until) {
@@ -186,7 +188,7 @@ final class TickWheel {
                 if (first == null || first.getKey() > until) {
                     return null;
                 }
-                // Nothing lies between: the ring is empty.
+                // The ring is empty, so skip ahead.
                 now = Math.max(now, first.getKey() - RING);
             }
             now++;
@@ -200,7 +202,7 @@ final class TickWheel {
         return null;
     }
 
-    /** Goes on to a tick, up to which nothing is left. */
+    /** Advances to a tick. No entries may be left up to it. */
     void skip(int tick) {
         if (inRing == 0) {
             Map.Entry<Integer, Slot> first = far.firstEntry();
@@ -215,7 +217,10 @@ final class TickWheel {
         }
     }
 
-    /** What has just come within the ring's reach. It was inserted before anything could be put into the ring there. */
+    /**
+     * Moves the far slot that has just come within range into the ring. Its entries predate any direct insertion for
+     * that tick.
+     */
     private void comeNear() {
         Integer edge = now + MASK;
         Slot slot = far.isEmpty() ? null : far.remove(edge);
@@ -225,7 +230,7 @@ final class TickWheel {
         }
     }
 
-    /** Gives back the present slot, drained. */
+    /** Recycles the current slot after it has been drained. */
     void drained(Slot slot) {
         slot.clear();
         ring[now & MASK] = null;

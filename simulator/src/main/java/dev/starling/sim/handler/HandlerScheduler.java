@@ -12,9 +12,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Application code that blocks, in virtual time: each piece runs on a thread that the event loop resumes, exactly
- * one at a time, and that gives the baton back when it waits or ends. A resumption is an event in the queue, so the order
- * is that of the simulation. Code that blocks elsewhere is found by a watchdog, which names the place.
+ * Schedules blocking application code in virtual time. Each handler has its own thread. The event loop resumes exactly
+ * one at a time, and the handler yields when it waits or ends. Each resumption is an event in the queue, so the order
+ * is deterministic. A watchdog detects code that blocks outside the simulator and reports its stack trace.
  */
 public final class HandlerScheduler {
     private final VirtualTime time;
@@ -35,12 +35,12 @@ public final class HandlerScheduler {
         return watchdog;
     }
 
-    /** How many pieces of code have begun or will, and have not ended. */
+    /** Returns the number of handlers that have been spawned and have not ended. */
     public int handlers() {
         return alive.size();
     }
 
-    /** Begins a piece of code, at the current virtual time. Of a closed world: never. */
+    /** Starts a handler at the current virtual time. Does nothing if the world is closed. */
     public void spawn(String name, Runnable body) {
         if (closed) {
             return;
@@ -51,7 +51,7 @@ public final class HandlerScheduler {
         time.at(time.nowNs(), () -> run(handler));
     }
 
-    /** Lets a handler run until it waits or ends; on the loop. */
+    /** Runs a handler until it waits or ends. Called on the event loop. */
     public void run(SimHandler handler) {
         handler.resume();
         if (handler.ended()) {
@@ -64,8 +64,8 @@ public final class HandlerScheduler {
     }
 
     /**
-     * Runs the event loop. If handlers run on virtual threads, so does the loop: to pass the baton between two of
-     * them costs a fraction of waking a platform thread.
+     * Runs the event loop. If handlers run on virtual threads, so does the loop, because switching between two virtual
+     * threads is much cheaper than waking a platform thread.
      */
     public <T> T drive(Supplier<T> loop) {
         if (alive.isEmpty()
@@ -101,12 +101,12 @@ public final class HandlerScheduler {
         }
     }
 
-    /** Whether a handler of this world asks. */
+    /** Returns whether the caller is a handler of this world. */
     public boolean inHandler() {
         return SimHandler.current(this) != null;
     }
 
-    /** Lets everything that waits unwind; afterwards no thread is left, except one that blocks elsewhere. */
+    /** Unwinds all waiting handlers. Afterwards no thread is left, except one that is blocked outside the simulator. */
     public void close() {
         if (closed) {
             return;

@@ -4,13 +4,14 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One piece of application code on its own thread. Either the loop runs or one handler: who holds the baton runs, and
- * who has passed it on parks until it comes back.
+ * A piece of application code with its own thread. Either the event loop or one handler runs at any time. Each passes
+ * control to the other and parks until it gets control back.
  */
 public final class SimHandler {
     /**
-     * Whether handlers run on virtual threads. Before JDK 24 (JEP 491), a virtual thread that waits inside {@code synchronized} keeps its
-     * carrier, so a few such handlers would stop the simulation, depending on the number of cores. Platform threads are used there.
+     * Whether handlers run on virtual threads. Before JDK 24 (JEP 491), a virtual thread that waits inside
+     * {@code synchronized} pins its carrier, so a few such handlers would stop the simulation, depending on the number
+     * of cores. Platform threads are used there.
      */
     static final boolean VIRTUAL_THREADS = Runtime.version().feature() >= 24;
 
@@ -32,24 +33,24 @@ public final class SimHandler {
         thread = builder.name(name).unstarted(() -> live(body));
     }
 
-    /** The handler of a scheduler whose thread asks, or null. */
+    /** Returns the calling thread's handler if it belongs to the given scheduler, or null. */
     public static @Nullable SimHandler current(HandlerScheduler scheduler) {
         SimHandler handler = CURRENT.get();
         return handler != null && handler.scheduler == scheduler ? handler : null;
     }
 
-    /** Whether application code that may wait is asking, instead of the loop. */
+    /** Returns whether the caller is a handler, which may block, and not the event loop. */
     public static boolean isHandler() {
         return CURRENT.get() != null;
     }
 
-    @SuppressWarnings("CatchingUnchecked") // whatever the application throws fails the run
+    @SuppressWarnings("CatchingUnchecked") // Anything that the application throws fails the run.
     private void live(Runnable body) {
         try {
             CURRENT.set(this);
             body.run();
         } catch (Abandoned end) {
-            // The world is closed: the handler has unwound.
+            // The world is closed, and the handler has unwound.
         } catch (Throwable thrown) {
             failure = thrown;
         } finally {
@@ -74,9 +75,9 @@ public final class SimHandler {
     }
 
     /**
-     * Passes the baton to the handler and waits until it comes back; on the loop.
+     * Passes control to the handler and waits until it yields. Called on the event loop.
      *
-     * @throws IllegalStateException with the handler's stack when it does not come back in time
+     * @throws IllegalStateException with the handler's stack trace if it does not yield in time
      */
     public void resume() {
         if (ended || (scheduler.closed() && !started)) {
@@ -103,7 +104,10 @@ public final class SimHandler {
         scheduler.watchdog().watch(null);
     }
 
-    /** Lets the handler of a closed world unwind; one that blocks elsewhere was reported and is interrupted. */
+    /**
+     * Unwinds the handler of a closed world. One that is blocked outside the simulator has already been reported and is
+     * interrupted.
+     */
     public void unwind() {
         if (overdue) {
             thread.interrupt();
@@ -113,14 +117,16 @@ public final class SimHandler {
     }
 
     private IllegalStateException blockedElsewhere() {
-        IllegalStateException stuck = new IllegalStateException("the handler \"" + name() + "\" did not give way for "
-                + scheduler.watchdog().patience().toMillis()
-                + " ms of real time; in the simulated world handlers wait only through World, Pending and their like");
+        IllegalStateException stuck =
+                new IllegalStateException("the handler \"" + name() + "\" blocked the simulation for "
+                        + scheduler.watchdog().patience().toMillis()
+                        + " ms of real time; in a simulation, handlers must wait"
+                        + " only through Starling's methods, such as World.sleep");
         stuck.setStackTrace(thread.getStackTrace());
         return stuck;
     }
 
-    /** Called by the watchdog: the loop gives up on this handler. */
+    /** Called by the watchdog to make the event loop stop waiting for this handler. */
     public void isOverdue() {
         overdue = true;
         LockSupport.unpark(loop);
@@ -132,7 +138,7 @@ public final class SimHandler {
         LockSupport.unpark(waiting);
     }
 
-    /** Passes the baton on and waits for it; on the handler's own thread. */
+    /** Yields to the event loop and waits to be resumed. Called on the handler's own thread. */
     public void pause() {
         if (scheduler.closed()) {
             throw new Abandoned();
@@ -146,7 +152,9 @@ public final class SimHandler {
         }
     }
 
-    /** Unwinds a handler of a closed world; an Error, so that a handler that catches exceptions does not stop it. */
+    /**
+     * Unwinds a handler of a closed world. It is an Error, so that a handler that catches exceptions does not stop it.
+     */
     private static final class Abandoned extends Error {
         private static final long serialVersionUID = 1L;
 

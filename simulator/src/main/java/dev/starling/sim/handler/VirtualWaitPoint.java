@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** A place to wait in virtual time: a handler gives way to the loop, the driving thread runs it. */
+/**
+ * A wait point in virtual time. A handler yields to the event loop while it waits, and the driving thread runs the
+ * event loop.
+ */
 public final class VirtualWaitPoint implements WaitPoint {
     private final VirtualTime time;
     private final HandlerScheduler scheduler;

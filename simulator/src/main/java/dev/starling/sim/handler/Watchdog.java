@@ -4,8 +4,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks now and then, in real time, whether the same turn of a handler still lasts. A turn costs two field writes; the
- * thread exists only while a world has handlers.
+ * Detects a handler that does not yield, by checking periodically in real time whether the same turn is still running.
+ * A turn costs two field writes. The thread starts with the first handler and ends when the world is closed.
  */
 public final class Watchdog {
     private static final int LOOKS = 4;
@@ -23,14 +23,14 @@ public final class Watchdog {
         return patience;
     }
 
-    /** A turn of this handler begins; null: it has ended. By the loop only. */
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    /** Marks the start of a handler's turn, or its end for null. Called only by the event loop. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // There is only one writer.
     public void watch(@Nullable SimHandler handler) {
         turn++;
         watched = handler;
     }
 
-    /** Begins to look, once. */
+    /** Starts the watchdog thread if it is not running. */
     public void begin() {
         if (thread == null) {
             thread = Thread.ofPlatform().daemon().name("simulation watchdog").start(this::look);

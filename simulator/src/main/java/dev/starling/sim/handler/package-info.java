@@ -1,4 +1,4 @@
-/** Application code that blocks, in virtual time: one thread at a time has its turn. */
+/** Runs blocking application code in virtual time, one thread at a time. */
 @NullMarked
 package dev.starling.sim.handler;
 

@@ -3,7 +3,7 @@ package dev.starling.sim.link;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What one peer's byte streams have done. */
+/** The counters for one peer's byte streams. */
 public final class LinkCounts {
     private final SortedMap<String, Long> byCode = new TreeMap<>();
     private long dialed;
@@ -12,7 +12,7 @@ public final class LinkCounts {
     private long sentBytes;
     private long receivedBytes;
 
-    /** A dial has become a link. */
+    /** Counts a successful dial. */
     public void dialed() {
         dialed++;
     }

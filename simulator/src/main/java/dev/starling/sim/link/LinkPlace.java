@@ -13,44 +13,47 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Where the byte streams of one peer begin and end: its host in the simulated network. */
+/** The services that a simulated link driver needs from its host and from the simulator. */
 public interface LinkPlace {
     VirtualTime time();
 
-    /** Names the peer in the trace and among random streams. */
+    /** Returns the number that identifies the peer in the trace and in random streams. */
     int number();
 
     IpAddress ip();
 
     TcpHost tcp();
 
-    /** The same over UDP, as QUIC has it; null in a world without. */
+    /** Returns the host's simulated QUIC stack, or null if QUIC is disabled. */
     @Nullable
     TcpHost quic();
 
-    /** Sends a datagram without meaning, by which routers let in answers. */
+    /** Sends a dummy datagram that opens a NAT mapping. */
     void noise(int port, Endpoint to);
 
-    /** A random stream of the simulation's seed. */
+    /** Returns a random stream derived from the simulation's seed. */
     SplittableRandom random(String purpose, long number);
 
-    /** How late a task may be that is handed to another of a peer's loops; 0 for peers with a single loop. */
+    /**
+     * Returns the maximum delay of a task that is submitted to another of the peer's event loops, or 0 if the peer has
+     * a single loop.
+     */
     long loopLagNs();
 
-    /** A link is over: the trace says so. */
+    /** Records in the trace that a link has closed. */
     void linkClosed();
 
     Resolving resolve(Multiaddr address, LinkLoop loop, Consumer<? super DnsaddrOutput.Done> answer);
 
-    /** Servers that are talked to in texts. */
+    /** Returns the simulated text servers. */
     SimTexts texts();
 
-    /** Datagrams of this host beside those of the peer. */
+    /** Returns an additional datagram driver on this host. */
     Datagrams datagrams();
 
-    /** Datagrams that can end without farewell. */
+    /** A datagram driver that can crash. */
     interface Datagrams extends DatagramDriver {
-        /** As when the host goes down. */
+        /** Stops all machines without any goodbye, as when the host goes down. */
         void kill();
     }
 }

@@ -9,7 +9,10 @@ import dev.starling.sim.tcp.TcpHost;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** An attempt to connect: a TCP connection, and for {@code /ws} the upgrade over it. Told once, unless it is cancelled. */
+/**
+ * A simulated dial: a TCP connection, followed by the WebSocket upgrade for {@code /ws}. It reports its result once,
+ * unless it is cancelled.
+ */
 public final class SimDialing implements Dialing, TcpConnection.Opening {
     private final SimLinkDriver driver;
     private final Multiaddr address;
@@ -21,7 +24,7 @@ public final class SimDialing implements Dialing, TcpConnection.Opening {
     private boolean webSocket;
     private boolean done;
 
-    /** @param port from which port to dial there; 0 for any */
+    /** @param port returns the local port for a destination, or 0 for any port */
     public SimDialing(
             SimLinkDriver driver,
             Multiaddr address,
@@ -35,7 +38,7 @@ public final class SimDialing implements Dialing, TcpConnection.Opening {
         this.failure = failure;
     }
 
-    /** Sends the first segment; an address of null is of no kind that is spoken here. */
+    /** Sends the SYN. A null address stands for an unsupported one. */
     public void begin(boolean closed, @Nullable TcpAddress to) {
         if (done) {
             return;
@@ -60,7 +63,7 @@ public final class SimDialing implements Dialing, TcpConnection.Opening {
         }
     }
 
-    /** Simulated hosts have IPv4 only. */
+    /** Returns whether an IP address can be dialed. Simulated hosts have only IPv4. */
     private static boolean reachable(IpAddress ip) {
         return !ip.isAny() && (ip.v4() || ip.isLoopback());
     }
@@ -94,7 +97,7 @@ public final class SimDialing implements Dialing, TcpConnection.Opening {
         }
     }
 
-    /** Who moves a program from one machine into the simulation meets this first. */
+    /** Returns a hint for dials to loopback, the most common mistake when a program is moved into the simulator. */
     private String hint(String code) {
         boolean own = code.equals("refused")
                 && TcpAddress.of(address)

@@ -12,27 +12,24 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A byte stream as its user has it. The handler is never called from inside one of these methods, but by the event after
- * which the call has its effect.
- */
+/** A simulated link. Its methods never call the handler directly; the event in which the call takes effect does. */
 public final class SimLink implements Link, TcpUser {
     private final SimLinkDriver driver;
     private final TcpConnection connection;
     private final SimLinkLoop loop;
     private boolean webSocket;
     private @Nullable LinkHandler handler;
-    /** Whether the handler is the user's, not that of an upgrade. */
+    /** Whether the handler belongs to the link's user, and not to a WebSocket upgrade. */
     private boolean served;
 
-    /** Bytes of an upgrade that have not left. */
+    /** The unsent bytes of the WebSocket upgrade. */
     private int foreign;
 
     private boolean unpaused;
     private boolean aborted;
     private boolean over;
 
-    /** Its handler follows before anything else happens. */
+    /** Creates a link. The caller must set its handler before the next event. */
     public SimLink(SimLinkDriver driver, TcpConnection connection) {
         this.driver = driver;
         this.connection = connection;
@@ -40,24 +37,24 @@ public final class SimLink implements Link, TcpUser {
         connection.serve(this);
     }
 
-    /** The stream is that of a WebSocket. */
+    /** Marks this link as a WebSocket. */
     public void webSocket() {
         webSocket = true;
     }
 
-    /** Of an upgrade that comes first. */
+    /** Sets the handler for the initial upgrade. */
     public void handler(LinkHandler upgrade) {
         handler = upgrade;
     }
 
-    /** The user's from now on. */
+    /** Passes the link to its user. */
     public void serve(LinkAcceptor user) {
         served = true;
         driver.counts().opened();
         loop.run(() -> handler = loop.serving(user.accepted(this)));
     }
 
-    /** What came behind an upgrade is the user's. */
+    /** Delivers the data that followed the upgrade to the user. */
     public void rest(ByteBuffer data) {
         if (data.hasRemaining() && !isOver()) {
             received(data);
@@ -65,10 +62,10 @@ public final class SimLink implements Link, TcpUser {
     }
 
     private LinkHandler handler() {
-        return Objects.requireNonNull(handler, "a link has a handler from the first");
+        return Objects.requireNonNull(handler, "the link has no handler");
     }
 
-    /** Whether the handler has been told that it is over, or will not be called any more. */
+    /** Returns whether the link has closed or been aborted, so that no more data is delivered. */
     @Override
     public boolean isOver() {
         return over || aborted;
@@ -123,7 +120,7 @@ public final class SimLink implements Link, TcpUser {
         if (!isOver()) {
             aborted = true;
             connection.abort();
-            connection.time().soon(() -> over("aborted", "aborted here"));
+            connection.time().soon(() -> over("aborted", "aborted locally"));
         }
     }
 
@@ -155,7 +152,7 @@ public final class SimLink implements Link, TcpUser {
         }
     }
 
-    /** Bytes have left for the wire, perhaps with the end of the stream behind them. */
+    /** Called when bytes have been sent, possibly followed by the FIN. */
     @Override
     public void left(int bytes) {
         if (isOver()) {
@@ -178,7 +175,7 @@ public final class SimLink implements Link, TcpUser {
         }
     }
 
-    /** Told once. */
+    /** Closes the link and notifies the handler once. */
     @Override
     public void over(String code, String reason) {
         if (!over) {

@@ -34,7 +34,7 @@ import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The byte streams of one node. */
+/** The link driver of one simulated node. */
 public final class SimLinkDriver implements LinkDriver {
     private static final int LOOPS = 3;
     private static final int MDNS_PORT = 5353;
@@ -44,7 +44,7 @@ public final class SimLinkDriver implements LinkDriver {
     private final TcpHost tcp;
     private final @Nullable TcpHost quic;
     private final SimLinkLoop loop;
-    /** The loops of links, in turn; none where they share the peer's. */
+    /** The event loops that links use in rotation, or an empty list if they share the host's loop. */
     private final List<SimLinkLoop> loops = new ArrayList<>(0);
 
     private int links;
@@ -89,21 +89,21 @@ public final class SimLinkDriver implements LinkDriver {
         return loops.isEmpty() ? loop : loops.get(links++ % LOOPS);
     }
 
-    /** Who makes such connections. */
+    /** Returns the stack that handles the given transport. */
     public TcpHost host(TcpAddress.Over over) {
         TcpHost udp = quic;
         return over == TcpAddress.Over.QUIC && udp != null ? udp : tcp;
     }
 
-    /** An address that is spoken here. */
+    /** Parses an address, and returns empty if its transport is not supported. */
     private Optional<TcpAddress> spoken(Multiaddr address) {
         return TcpAddress.of(address).filter(to -> to.over() != TcpAddress.Over.QUIC || quic != null);
     }
 
     /**
-     * The own port from which such an address is dialed. Behind a router it is the one that listens: strangers see then where we can be
-     * reached, if at all. Who has an address of his own dials from any port, 0: two who dial each other at once would otherwise have
-     * one connection on which both begin.
+     * Returns the local port for a dial. Behind a NAT it is the listening port, so that remote peers observe an address
+     * that may be reachable. A public host uses any port (0), because two simultaneous dials would otherwise merge into
+     * one connection with two initiators.
      */
     private int portTowards(TcpAddress to) {
         IpAddress ip = to.endpoint().ip();
@@ -116,7 +116,10 @@ public final class SimLinkDriver implements LinkDriver {
         return ownPort(to);
     }
 
-    /** The first one, as with sockets: that is where others have seen us. */
+    /**
+     * Returns the first listening port of the transport, as the real world does, because that is the one that others
+     * have observed.
+     */
     private int ownPort(TcpAddress to) {
         return listening.stream()
                 .mapToInt(one -> one.port(to.over()))
@@ -147,7 +150,7 @@ public final class SimLinkDriver implements LinkDriver {
     @Override
     public Listening listen(Multiaddr address, LinkAcceptor acceptor) {
         if (closed) {
-            throw new PeerException(PeerException.Code.CLOSED, "the peer is closed: no listening on " + address);
+            throw new PeerException(PeerException.Code.CLOSED, "the peer is closed; cannot listen on " + address);
         }
         TcpAddress wanted = spoken(address)
                 .orElseThrow(() -> new PeerException(
@@ -167,10 +170,11 @@ public final class SimLinkDriver implements LinkDriver {
         return made;
     }
 
-    /** What is wrong with an address that this world has no streams for. */
+    /** Returns the explanation for an unsupported address. */
     static String unknown(Multiaddr address) {
         boolean quic = address.components().stream().anyMatch(one -> one.protocol() == MultiaddrProtocol.QUIC_V1);
-        return (quic ? "the simulated world has no QUIC; " : "") + "expected /ip4/…/tcp/PORT with or without /ws";
+        return (quic ? "the simulated world has no QUIC unless SimulatedWorld.quic() is called; " : "")
+                + "expected /ip4/…/tcp/PORT with or without /ws";
     }
 
     private static PeerException cannotBind(Multiaddr address, String reason) {
@@ -192,7 +196,9 @@ public final class SimLinkDriver implements LinkDriver {
         return dial(address, connected, failure, to -> port);
     }
 
-    /** Over UDP one dials, and the other opens his router for him. */
+    /**
+     * Performs the passive side of a hole punch. With QUIC, it only opens the local NAT while the remote peer dials.
+     */
     @Override
     public Dialing meet(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         Optional<TcpAddress> from = spoken(address).filter(to -> to.over() == TcpAddress.Over.QUIC);
@@ -241,7 +247,7 @@ public final class SimLinkDriver implements LinkDriver {
         listening.remove(place);
     }
 
-    /** A link is over; its handler learns it next. */
+    /** Records that a link has closed, before its handler is notified. */
     public void over(boolean served, String code) {
         if (served) {
             counts.closed(code);
@@ -268,7 +274,7 @@ public final class SimLinkDriver implements LinkDriver {
         });
     }
 
-    /** Ends without telling anybody else. */
+    /** Stops without notifying remote peers. */
     public void crash() {
         LinkPlace.Datagrams begun = discovery;
         if (begun != null) {

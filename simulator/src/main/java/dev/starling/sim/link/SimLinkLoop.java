@@ -13,8 +13,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time's event loop as a loop of one peer's byte streams, with a random stream of its own. Where a peer has several,
- * each is late in what others hand to it.
+ * One event loop of a simulated peer, which runs on the simulator's queue and has its own random stream. If a peer has
+ * several loops, tasks submitted from one to another get a random delay.
  */
 public final class SimLinkLoop implements LinkLoop {
     private final VirtualTime time;
@@ -29,12 +29,12 @@ public final class SimLinkLoop implements LinkLoop {
         this.random = random;
     }
 
-    /** One loop of several: what is handed to it from elsewhere runs so much later, in order. */
+    /** Sets the source of delays for tasks submitted from other loops. Tasks remain in order. */
     public void late(LongSupplier by) {
         lagNs = by;
     }
 
-    /** Nothing that was handed in runs any more. */
+    /** Discards all pending and future tasks. */
     public void close() {
         closed = true;
     }
@@ -53,7 +53,7 @@ public final class SimLinkLoop implements LinkLoop {
         });
     }
 
-    /** At once, as on this loop; the time's own events are on none. */
+    /** Runs a task immediately as if on this loop. The simulator's own events belong to no loop. */
     public void run(Runnable task) {
         boolean before = running;
         running = true;
@@ -64,7 +64,7 @@ public final class SimLinkLoop implements LinkLoop {
         }
     }
 
-    /** A link's handler that is called on this loop. */
+    /** Wraps a link handler so that it is called on this loop. */
     public LinkHandler serving(LinkHandler handler) {
         return lagNs == null ? handler : new OnLoop(handler);
     }
@@ -127,7 +127,9 @@ public final class SimLinkLoop implements LinkLoop {
         return new SimTimer(task);
     }
 
-    /** One event in the queue at most, unless the moment is moved forward; a later one is only noted. */
+    /**
+     * A timer with at most one queued event, unless its deadline is moved earlier. A later deadline is only recorded.
+     */
     private final class SimTimer implements Timer, Happening {
         private final Runnable task;
         private long deadlineNs = Env.NEVER;

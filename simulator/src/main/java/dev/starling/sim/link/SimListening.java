@@ -9,7 +9,7 @@ import dev.starling.sim.tcp.TcpHost;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A port of a node's host on which it takes byte streams. */
+/** A simulated listener on one port of a node's host. */
 public final class SimListening implements Listening, TcpHost.Listener {
     private final SimLinkDriver driver;
     private final LinkAcceptor acceptor;
@@ -44,7 +44,7 @@ public final class SimListening implements Listening, TcpHost.Listener {
         link.serve(acceptor);
     }
 
-    /** The port, if it is one for this; 0 for none. */
+    /** Returns the port if this listener uses the given transport, and otherwise 0. */
     public int port(TcpAddress.Over wanted) {
         Endpoint bound = at;
         return over != wanted || bound == null ? 0 : bound.port();

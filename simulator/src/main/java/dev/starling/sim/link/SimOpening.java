@@ -4,7 +4,7 @@ import dev.starling.peer.link.Dialing;
 import dev.starling.sim.time.Happening;
 import dev.starling.sim.time.VirtualTime;
 
-/** Datagrams without meaning, now and every 100 ms, until they are no longer wanted or ten seconds are over. */
+/** Opens a NAT mapping by sending a dummy datagram every 100 ms, until it is cancelled or ten seconds have passed. */
 final class SimOpening implements Dialing {
     private static final long GAP_NS = 100_000_000L;
     private static final int COUNT = 100;

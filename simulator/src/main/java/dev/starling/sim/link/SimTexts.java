@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Servers that are talked to in texts. Each text takes as long, and none is lost. */
+/**
+ * The registry of simulated text servers, which stand in for WebSocket servers. Messages have a fixed latency and are
+ * never lost.
+ */
 public final class SimTexts {
     private static final long ONE_WAY_NS = Duration.ofMillis(20).toNanos();
 
@@ -17,14 +20,14 @@ public final class SimTexts {
 
     public SimTexts() {}
 
-    /** Somebody is reached at this address from now on. */
+    /** Registers a server at an address. */
     public void serve(URI address, TextServer server) {
         servers.put(address, server);
     }
 
     TextLink converse(LinkLoop loop, URI address, TextLink.Handler handler) {
         if (!String.valueOf(address.getScheme()).startsWith("ws")) {
-            throw new PeerException(PeerException.Code.BAD_ADDRESS, address + " is no WebSocket server");
+            throw new PeerException(PeerException.Code.BAD_ADDRESS, address + " is not a WebSocket URL");
         }
         Talk talk = new Talk(loop, address, handler);
         talk.later(talk::begin);
@@ -57,7 +60,7 @@ public final class SimTexts {
         private void begin() {
             TextServer server = servers.get(address);
             if (server == null) {
-                end("nobody listens at " + address);
+                end("no server is listening at " + address);
                 return;
             }
             handler.opened();
@@ -71,7 +74,7 @@ public final class SimTexts {
             }
         }
 
-        // ---- the client's
+        // ---- the client side
 
         @Override
         public void send(String text) {
@@ -93,7 +96,7 @@ public final class SimTexts {
         }
     }
 
-    /** What the server has of a conversation. */
+    /** The server's handle to a connection. */
     private record Face(Talk talk) implements TextServer.Visitor {
         @Override
         public void send(String text) {

@@ -7,9 +7,12 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /ip4|ip6/…/tcp/…} with or without {@code /ws}, or {@code /ip4|ip6/…/udp/…/quic-v1}. */
+/**
+ * A parsed transport address: {@code /ip4|ip6/…/tcp/…} with or without {@code /ws}, or
+ * {@code /ip4|ip6/…/udp/…/quic-v1}.
+ */
 public record TcpAddress(Endpoint endpoint, Over over) {
-    /** What carries the bytes. */
+    /** The transport that carries the bytes. */
     public enum Over {
         TCP,
         WEB_SOCKET,
@@ -20,7 +23,7 @@ public record TcpAddress(Endpoint endpoint, Over over) {
     private static final Multiaddr WS = Multiaddr.parse("/ws");
     private static final Multiaddr QUIC = Multiaddr.parse("/quic-v1");
 
-    /** Empty for addresses of other kinds. */
+    /** Parses a multiaddr, and returns empty for other transports. */
     public static Optional<TcpAddress> of(Multiaddr address) {
         List<MultiaddrProtocol> all = address.withoutPeerId().map(Multiaddr::components).orElse(List.of()).stream()
                 .map(Multiaddr.Component::protocol)
@@ -39,7 +42,7 @@ public record TcpAddress(Endpoint endpoint, Over over) {
         if (port != MultiaddrProtocol.TCP) {
             return null;
         }
-        // Addresses that were found by a name carry it in front of /ws.
+        // Addresses that were resolved from a DNS name have that name in an /sni component before /ws.
         boolean webSocket = rest.equals(List.of(MultiaddrProtocol.WS))
                 || rest.equals(List.of(MultiaddrProtocol.SNI, MultiaddrProtocol.WS));
         return webSocket ? Over.WEB_SOCKET : rest.isEmpty() ? Over.TCP : null;

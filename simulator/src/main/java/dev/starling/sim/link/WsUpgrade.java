@@ -8,9 +8,9 @@ import java.util.Base64;
 import java.util.function.Consumer;
 
 /**
- * The opening of a WebSocket (RFC 6455 §4): a request and an answer of true size, so that it costs its round trip, and so
- * that a listener of the other kind sees what it would see. Keys are not checked, and frames are left out: the bytes of the
- * stream follow as they are.
+ * The WebSocket opening handshake (RFC 6455 §4). The request and the response have realistic content, so the handshake
+ * costs a round trip and a plain TCP listener sees what it would see in reality. Keys are not checked, and the stream's
+ * bytes follow without framing.
  */
 public final class WsUpgrade implements LinkHandler {
     private static final int HEAD_BYTES_MAX = 4096;
@@ -29,7 +29,7 @@ public final class WsUpgrade implements LinkHandler {
         this.failed = failed;
     }
 
-    /** Asks, and waits for the answer. */
+    /** Sends the request and returns the handler that waits for the response. */
     public static WsUpgrade dialer(SimLink link, Consumer<SimLink> opened, Consumer<String> failed) {
         byte[] key = new byte[16];
         link.loop().random().nextBytes(key);
@@ -42,7 +42,7 @@ public final class WsUpgrade implements LinkHandler {
         return new WsUpgrade(link, "HTTP/1.1 101 ", () -> opened.accept(link), failed);
     }
 
-    /** Waits to be asked, and answers. */
+    /** Returns the handler that waits for the request and responds. */
     public static WsUpgrade listener(SimLink link, Runnable opened) {
         return new WsUpgrade(
                 link,
@@ -82,12 +82,12 @@ public final class WsUpgrade implements LinkHandler {
 
     @Override
     public void pause() {
-        // The head may come in parts.
+        // The HTTP header may arrive in parts.
     }
 
     @Override
     public void sent(int bytes) {
-        // The upgrade's own bytes are nobody's business.
+        // The upgrade's own bytes are not reported.
     }
 
     @Override

@@ -1,4 +1,4 @@
-/** The byte streams of a simulated peer, as its host wants them. */
+/** Implements the link interfaces for simulated peers on top of simulated TCP. */
 @NullMarked
 package dev.starling.sim.link;
 

@@ -7,18 +7,21 @@ import java.util.Deque;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The receiving half of a connection: puts flights into order and keeps them while nobody reads. */
+/**
+ * The receiving half of a simulated TCP connection. It reorders flights and buffers them while the application does not
+ * read.
+ */
 public final class Receiving implements Happening {
-    /** How often a receiver that cannot reach the sender says anew that it has room. */
+    /** The interval at which a window update is retried during a partition. */
     private static final long AGAIN_NS = 1_000_000_000;
 
     private final TcpConnection connection;
     private @Nullable TreeMap<Long, Segment> early;
     private @Nullable Deque<Segment> unread;
     private @Nullable TcpConnection sender;
-    /** Up to here everything has arrived. */
+    /** The sequence number up to which all data has arrived. */
     private long expected;
-    /** Up to here the application has read. */
+    /** The sequence number up to which the application has read. */
     private long read;
 
     private int room;
@@ -33,17 +36,17 @@ public final class Receiving implements Happening {
         room = connection.wire().model().receiveBytes();
     }
 
-    /** Whether everything up to the end of the stream has arrived. */
+    /** Returns whether all data up to the FIN has arrived. */
     public boolean complete() {
         return complete;
     }
 
-    /** Whether the application knows that the stream has ended. */
+    /** Returns whether the application has been notified of the end of the stream. */
     public boolean told() {
         return told;
     }
 
-    /** A flight has come. */
+    /** Handles an arriving flight. */
     public void arrives(Segment flight) {
         TcpConnection from = flight.owner;
         if (from == null) {
@@ -90,7 +93,7 @@ public final class Receiving implements Happening {
     private void acknowledge(Segment flight, TcpConnection from) {
         TcpPlace own = connection.host.host;
         if (connection.wire().cut(own, from.host.host)) {
-            // It has arrived, but the sender does not learn it and sends it again.
+            // The flight has arrived, but its acknowledgement is lost, so the sender retransmits it.
             flight.lostByChance = false;
             from.lost(flight, connection.time().nowNs());
             return;
@@ -99,7 +102,7 @@ public final class Receiving implements Happening {
         from.sending.ack(atNs, flight.length, read + room);
     }
 
-    /** Hands over what has come, as long as somebody reads. */
+    /** Delivers buffered data while the application is reading. */
     private boolean deliver() {
         TcpUser link = connection.link();
         Deque<Segment> queue = unread;
@@ -132,7 +135,7 @@ public final class Receiving implements Happening {
         return any;
     }
 
-    /** Dynamic right-sizing: room for twice what was read within a round trip. */
+    /** Performs dynamic right-sizing: the window grows to twice what was read in a round trip. */
     private void measure() {
         long now = connection.time().nowNs();
         if (now - measuredNs < connection.roundTripNs()) {
@@ -146,13 +149,13 @@ public final class Receiving implements Happening {
         measuredFrom = read;
     }
 
-    /** Nobody reads any more. */
+    /** Discards all buffered data. */
     public void drop() {
         unread = null;
         early = null;
     }
 
-    /** Whether the application takes bytes. */
+    /** Enables or suspends delivery to the application. */
     public void reading(boolean wanted) {
         boolean resumes = wanted && !reading;
         reading = wanted;
@@ -165,7 +168,7 @@ public final class Receiving implements Happening {
         }
     }
 
-    /** There is room again: says so to a sender that may wait for it. */
+    /** Sends a window update to a sender that may be waiting for it. */
     private void tellRoom() {
         TcpConnection from = sender;
         if (from == null || connection.gone()) {

@@ -6,11 +6,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What travels as one event: a control segment, or a flight of data segments. One object from the sender to the receiver
- * and, where it is lost, back to being sent again.
+ * A control segment or a flight of data segments that travels as one event. The same object goes from the sender to the
+ * receiver, or back to the sender for retransmission.
  */
 public final class Segment implements Happening {
-    /** What it says. */
+    /** The type of a segment. */
     public enum Kind {
         SYN,
         SYN_ACK,
@@ -19,15 +19,15 @@ public final class Segment implements Happening {
         RST
     }
 
-    /** What happens to it next. */
+    /** The next event for a segment. */
     private enum Step {
-        /** It has come to the far end of its path. */
+        /** It reaches the end of its path. */
         ARRIVES,
-        /** It has left the queue of the far downlink. */
+        /** It leaves the queue of the receiver's downlink. */
         LEAVES_QUEUE,
-        /** It reaches a host without a path between. */
+        /** It reaches a local host without crossing a path. */
         LANDS,
-        /** Its sender finds out that it was lost. */
+        /** Its sender detects that it was lost. */
         IS_MISSED
     }
 
@@ -36,28 +36,28 @@ public final class Segment implements Happening {
     public final Kind kind;
     private final TcpWire wire;
     public final TcpPlace host;
-    /** Where it belongs; null for a reset by a host that knows no such connection. */
+    /** The sending connection, or null for a reset in response to an unknown connection. */
     public final @Nullable TcpConnection owner;
 
     public final Endpoint local;
     public final Endpoint remote;
-    /** Number of the first byte, counted from 0. */
+    /** The sequence number of the first byte, counted from 0. */
     public final long seq;
 
     public byte[] data;
     public int offset;
     public final int length;
-    /** Whether the stream ends after these bytes. */
+    /** Whether a FIN follows the data. */
     public final boolean fin;
 
-    /** When it left the host for the first and for the last time. */
+    /** The times of the first and the latest transmission. */
     public long firstSentNs = -1;
 
     public long sentNs;
     public int attempts;
-    /** Whether it was lost as any may be, the last time, and not for want of a way. */
+    /** Whether the last loss was transient, and not caused by an unreachable destination. */
     public boolean lostByChance = true;
-    /** Whether what came behind it did not tell, so that only a timeout does. */
+    /** Whether only a timeout can detect the loss, because no later data has revealed it. */
     public boolean timedOut;
 
     private Step step = Step.ARRIVES;
@@ -92,13 +92,13 @@ public final class Segment implements Happening {
         to = remote;
     }
 
-    /** One without data. */
+    /** Returns a segment without data. */
     public static Segment control(Kind kind, TcpConnection owner) {
         TcpHost at = owner.host;
         return new Segment(kind, at.wire, at.host, owner, owner.local, owner.remote, 0, NOTHING, 0, 0, false);
     }
 
-    /** The answer to what belongs to no connection. */
+    /** Returns the reset for a segment that belongs to no connection. */
     public static Segment stray(TcpHost at, Endpoint local, Endpoint remote) {
         return new Segment(Kind.RST, at.wire, at.host, null, local, remote, 0, NOTHING, 0, 0, false);
     }
@@ -109,7 +109,7 @@ public final class Segment implements Happening {
                 Kind.DATA, at.wire, at.host, owner, owner.local, owner.remote, seq, data, offset, length, fin);
     }
 
-    /** Some of its bytes, for a part of it that fares otherwise than the rest. */
+    /** Returns a range of this flight, for a part that has a different outcome from the rest. */
     public Segment part(int begin, int end) {
         if (begin == 0 && end == length) {
             return this;
@@ -134,7 +134,7 @@ public final class Segment implements Happening {
         return part;
     }
 
-    /** Number of the byte after the last; the end of the stream counts for one. */
+    /** Returns the sequence number after the last byte. The FIN counts as one. */
     public long end() {
         return seq + length + (fin ? 1 : 0);
     }
@@ -143,18 +143,18 @@ public final class Segment implements Happening {
         return Arrays.copyOfRange(data, offset, offset + length);
     }
 
-    /** Other bytes in place of its own. */
+    /** Replaces the payload. */
     public void data(byte[] changed) {
         data = changed;
         offset = 0;
     }
 
-    /** Where it comes from, as the receiver sees it. */
+    /** Returns the source address as the receiver sees it. */
     public Endpoint from() {
         return from;
     }
 
-    /** Where it goes: an address of the internet first, the receiver's own in the end. */
+    /** Returns the destination, which is first a public address and finally the receiver's local one. */
     public Endpoint to() {
         return to;
     }

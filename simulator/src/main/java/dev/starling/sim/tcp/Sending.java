@@ -7,53 +7,59 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sending half of a connection, as {@link TcpNumbers} describes it. Copies of what was written wait here until the window
- * lets them go; from then on only the flights hold them.
+ * The sending half of a simulated TCP connection, configured by {@link TcpNumbers}. It buffers copies of written data
+ * until the windows allow sending. After that, only the flights hold the data.
  */
 public final class Sending implements Happening {
     private static final int FIRST_SEGMENTS = 10;
     private static final long RTO_MAX_NS = 120_000_000_000L;
 
-    /** Says, at a moment, that bytes have arrived and how far the receiver's room reaches. */
+    /**
+     * An acknowledgement with its arrival time, the number of acknowledged bytes and the right edge of the receive
+     * window.
+     */
     private record Ack(long atNs, int bytes, long edge) {}
 
     private final TcpConnection connection;
     private @Nullable Deque<byte[]> written;
-    /** How much of the first array has left. */
+    /** The number of bytes of the first array that have been sent. */
     private int headAt;
 
     private @Nullable Deque<Ack> acks;
-    /** Lost, and to be sent again. */
+    /** The lost segments that wait for retransmission. */
     private @Nullable Deque<Segment> missing;
 
     private long writtenBytes;
-    /** Up to here the bytes may leave: they were flushed. */
+    /** The sequence number up to which data has been flushed and may be sent. */
     private long flushed;
 
     private long sent;
-    /** Up to here the receiver has room, as far as is known. */
+    /** The known right edge of the receive window. */
     private long edge;
-    /** Sent, and not known to have arrived. */
+    /** The number of bytes that have been sent and not acknowledged. */
     private long underWay;
 
-    /** The most that was under way within the last round trip, which ends when what was sent up to there has arrived. */
+    /**
+     * The peak of the data in flight in the last round trip, and the sequence number whose acknowledgement ends that
+     * round trip.
+     */
     private long peak;
 
     private long peakUntil;
-    /** Congestion window, and where slow start ends. */
+    /** The congestion window and the slow start threshold. */
     private long window;
 
     private long threshold = Long.MAX_VALUE;
-    /** Acknowledged since the window grew last. */
+    /** The number of bytes acknowledged since the window last grew. */
     private long grown;
-    /** Losses before here belong to one congestion. */
+    /** Losses below this sequence number belong to the same congestion event. */
     private long recover;
 
-    /** When the uplink takes the next flight. */
+    /** The time at which the uplink accepts the next flight. */
     private long busyUntilNs;
 
     private long wakeNs = Long.MAX_VALUE;
-    /** Waits for an acknowledgement of which nothing is known yet. */
+    /** Whether the sender waits for an acknowledgement that has not been scheduled yet. */
     private boolean blocked;
 
     private boolean pumping;
@@ -68,7 +74,7 @@ public final class Sending implements Happening {
         window = Math.min((long) FIRST_SEGMENTS * segment, model.windowBytesMax());
     }
 
-    /** Takes a copy. */
+    /** Buffers a copy of the data. */
     public void write(ByteBuffer data) {
         int bytes = data.remaining();
         if (bytes == 0 || ending) {
@@ -86,7 +92,7 @@ public final class Sending implements Happening {
         writtenBytes += bytes;
     }
 
-    /** What was written may leave, once the event that happens now is over. */
+    /** Allows the written data to be sent after the current event. */
     public void flush() {
         flushed = writtenBytes;
         if (!pumping && flushed > sent) {
@@ -95,7 +101,7 @@ public final class Sending implements Happening {
         }
     }
 
-    /** The stream ends after what was written. */
+    /** Sends a FIN after the written data. */
     public void finish() {
         ending = true;
         flushed = writtenBytes;
@@ -105,12 +111,12 @@ public final class Sending implements Happening {
         }
     }
 
-    /** Whether the end of the stream has left. */
+    /** Returns whether the FIN has been sent. */
     public boolean ended() {
         return ended;
     }
 
-    /** Nothing leaves any more. */
+    /** Discards all unsent data. */
     public void drop() {
         written = null;
         missing = null;
@@ -121,7 +127,7 @@ public final class Sending implements Happening {
         return connection.time().nowNs();
     }
 
-    /** Lets go what the windows and the uplink allow. */
+    /** Sends as much as the windows and the uplink allow. */
     private void pump() {
         pumping = false;
         if (connection.gone()) {
@@ -143,7 +149,7 @@ public final class Sending implements Happening {
         }
     }
 
-    /** How many bytes go next; −1 when something has to happen first. */
+    /** Returns the size of the next flight, or −1 if the sender has to wait. */
     private int next() {
         if (busyUntilNs > nowNs()) {
             wake(busyUntilNs);
@@ -156,7 +162,7 @@ public final class Sending implements Happening {
         if (bytes <= room) {
             return bytes;
         }
-        // Some of the window is waited for, so that large flights do not crumble into small ones.
+        // Wait for a part of the window to open, so that large flights do not degrade into small ones.
         long worthwhile = Math.min(bytes, Math.max(each, window / 8));
         if (room >= worthwhile || (room > 0 && underWay == 0)) {
             return (int) (room < each ? room : room / each * each);
@@ -165,7 +171,10 @@ public final class Sending implements Happening {
         return -1;
     }
 
-    /** A window is filled by four flights at least, once it is larger than the first, as acknowledgements do not come in lumps. */
+    /**
+     * Returns the maximum flight size. A window above the initial size takes at least four flights, because real
+     * acknowledgements are spread out.
+     */
     private long share(int each) {
         return Math.max((long) FIRST_SEGMENTS * each, window / 4);
     }
@@ -198,7 +207,7 @@ public final class Sending implements Happening {
         busyUntilNs = connection.wire().send(flight);
     }
 
-    /** How much of the window was used within the last round trip. */
+    /** Tracks how much of the window was used in the last round trip. */
     private void notePeak() {
         if (underWay > peak || sent - underWay >= peakUntil) {
             peak = underWay;
@@ -245,7 +254,7 @@ public final class Sending implements Happening {
         }
     }
 
-    /** The receiver's word will be here at a moment; only who waits for it wakes then. */
+    /** Schedules an acknowledgement. It causes an event only if the sender is waiting for it. */
     public void ack(long atNs, int bytes, long roomUntil) {
         takeAcks();
         Deque<Ack> known = acks;
@@ -281,7 +290,7 @@ public final class Sending implements Happening {
         }
     }
 
-    /** Slow start, then a segment in each round trip; a window that is not used does not grow. */
+    /** Grows the window by slow start, and later by one segment per round trip. An unused window does not grow. */
     private void grow(int bytes) {
         long most = connection.wire().model().windowBytesMax();
         if (window < threshold) {
@@ -295,7 +304,7 @@ public final class Sending implements Happening {
         }
     }
 
-    /** A flight, or a part of one, has not arrived or will not. */
+    /** Schedules the detection of a lost flight or part of a flight. */
     public void lost(Segment segment, long atNs) {
         segment.timedOut = !segment.lostByChance || segment.attempts > 0;
         long knownNs = segment.timedOut ? timeoutNs(segment) : atNs + connection.roundTripNs() / 2;
@@ -310,7 +319,7 @@ public final class Sending implements Happening {
         return Math.min(segment.sentNs + patienceNs, endNs);
     }
 
-    /** Time to send it again: what came behind has arrived, or too much time has passed. */
+    /** Handles a detected loss, after later data has arrived or the timeout has elapsed. */
     public void missed(Segment segment) {
         if (!segment.timedOut && sent <= segment.end()) {
             segment.timedOut = true;
@@ -337,7 +346,7 @@ public final class Sending implements Happening {
         pump();
     }
 
-    /** Lets go first what has to be repeated, as far as the window allows (RFC 6675 §5); false when it does not. */
+    /** Sends retransmissions first, as far as the window allows (RFC 6675 §5). Returns false if the window is full. */
     private boolean repeat() {
         Deque<Segment> waiting = missing;
         while (waiting != null) {

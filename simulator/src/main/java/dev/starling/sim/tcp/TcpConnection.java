@@ -5,21 +5,21 @@ import dev.starling.sim.time.VirtualTime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One end of a TCP connection: what the host's kernel knows of it. Outlives its {@link TcpUser} until the other side has
- * everything.
+ * The kernel state of one end of a simulated TCP connection. It outlives its {@link TcpUser} until the remote side has
+ * received everything.
  *
  * <pre>
  *            SYN─►                       ◄─SYN, SYN-ACK─►
  *   dial ──► SYN_SENT ─────┐         ┌── SYN_RECEIVED ◄── listen
  *               │   ◄─SYN  └────►────┘         │ ◄─ACK or data
  *               │ ◄─SYN-ACK, ACK─►             ▼
- *               └──────────────────────► ESTABLISHED ── both ends of stream arrived, reset, timeout ──► GONE
+ *               └──────────────────────► ESTABLISHED ── both FINs arrived, reset, timeout ──► GONE
  * </pre>
  */
 public final class TcpConnection {
     private static final long SECOND = 1_000_000_000;
 
-    /** Who has dialed, until it is clear what becomes of it. */
+    /** The callback for the result of a dial. */
     public interface Opening {
         void connected(TcpConnection connection);
 
@@ -42,7 +42,7 @@ public final class TcpConnection {
     private State state = State.SYN_SENT;
     private @Nullable Opening opening;
     private @Nullable TcpUser link;
-    /** The other end's host, once something has come from there. */
+    /** The remote host, once a segment has arrived from it. */
     private @Nullable TcpPlace other;
 
     private @Nullable TcpConnection otherEnd;
@@ -66,7 +66,7 @@ public final class TcpConnection {
         return host.wire.time();
     }
 
-    /** Who reads and writes from now on. */
+    /** Sets the user that reads and writes this connection. */
     public void serve(TcpUser value) {
         link = value;
     }
@@ -80,7 +80,7 @@ public final class TcpConnection {
         return state == State.GONE;
     }
 
-    /** A round trip without queues, in nanoseconds. */
+    /** Returns the round-trip time without queueing, in nanoseconds. */
     public long roundTripNs() {
         TcpPlace there = other;
         return there == null ? SECOND : wire().oneWayNs(host.host, there) + wire().oneWayNs(there, host.host);
@@ -94,7 +94,7 @@ public final class TcpConnection {
         wire().send(Segment.control(kind, this));
     }
 
-    /** A segment has come that is for this connection. */
+    /** Handles a segment for this connection. */
     public void receive(Segment segment) {
         other = segment.host;
         switch (segment.kind) {
@@ -115,7 +115,7 @@ public final class TcpConnection {
         switch (state) {
             case SYN_SENT, SYN_RECEIVED -> {
                 otherEnd = segment.owner;
-                // In SYN_SENT both sides have dialed each other: simultaneous open, RFC 9293 §3.5.
+                // In SYN_SENT, this is a simultaneous open (RFC 9293 §3.5).
                 state = State.SYN_RECEIVED;
                 say(Segment.Kind.SYN_ACK);
             }
@@ -123,8 +123,8 @@ public final class TcpConnection {
                 if (segment.owner == otherEnd) {
                     return;
                 }
-                // The other host has forgotten the connection and begins a new one.
-                ends("reset", "the other side has begun anew");
+                // The remote host has lost this connection and is opening a new one.
+                ends("reset", "the other side has restarted the connection");
                 host.receive(segment, segment.from(), segment.to());
             }
         }
@@ -158,7 +158,7 @@ public final class TcpConnection {
         }
     }
 
-    /** A segment of this connection has not arrived, or will not at a moment to come. */
+    /** Called when a segment of this connection has been lost, or will be at a future time. */
     public void lost(Segment segment, long atNs) {
         if (gone()) {
             return;
@@ -173,7 +173,7 @@ public final class TcpConnection {
         }
     }
 
-    /** The sender's end has found out that a segment was lost. */
+    /** Called when the sender has detected a loss. */
     public void missed(Segment segment) {
         if (gone()) {
             return;
@@ -181,7 +181,7 @@ public final class TcpConnection {
         switch (segment.kind) {
             case SYN, SYN_ACK, ACK -> {
                 if (segment.attempts >= wire().model().synRetries()) {
-                    ends("timeout", "no answer after " + segment.attempts + " repetitions");
+                    ends("timeout", "no answer after " + segment.attempts + " retransmissions");
                 } else if (state == stateOf(segment.kind)) {
                     segment.attempts++;
                     wire().send(segment);
@@ -192,7 +192,7 @@ public final class TcpConnection {
         }
     }
 
-    /** The state in which a segment of the handshake is still worth repeating. */
+    /** Returns the state in which a handshake segment is still retransmitted. */
     private static State stateOf(Segment.Kind kind) {
         return switch (kind) {
             case SYN -> State.SYN_SENT;
@@ -201,13 +201,13 @@ public final class TcpConnection {
         };
     }
 
-    /** The other side has everything up to the end of our stream. */
+    /** Called when the remote side has received all data including the FIN. */
     public void otherHasAll() {
         otherHasAll = true;
         forget();
     }
 
-    /** Both streams have ended and arrived: nothing is left to remember. */
+    /** Removes the connection once both directions are complete. */
     public void forget() {
         if (otherHasAll && receiving.complete() && !gone()) {
             goes();
@@ -220,7 +220,7 @@ public final class TcpConnection {
         host.remove(this);
     }
 
-    /** Over at once; the other side is told, the own user is not. */
+    /** Aborts the connection with a reset, without notifying the local user. */
     public void abort() {
         if (!gone()) {
             boolean known = state != State.SYN_SENT;
@@ -233,7 +233,9 @@ public final class TcpConnection {
         }
     }
 
-    /** A rule has torn the connection down: both sides learn it, the other one after the way there. */
+    /**
+     * Resets the connection because of a fault injection rule. The remote side learns of it after the path's latency.
+     */
     public void tornDown() {
         time().soon(() -> {
             Opening dialed = opening;
@@ -241,11 +243,11 @@ public final class TcpConnection {
             if (dialed != null) {
                 dialed.failed("reset");
             }
-            tell("reset", "the connection was reset on its way");
+            tell("reset", "the connection was reset in the network");
         });
     }
 
-    /** The host closes, with or without telling the other side. */
+    /** Closes the connection because its host is stopping, with or without a reset. */
     public void closedByHost(boolean tells) {
         Opening dialed = opening;
         if (tells) {
@@ -268,7 +270,7 @@ public final class TcpConnection {
         }
     }
 
-    /** Over because of the other side or the path. */
+    /** Ends the connection because of the remote side or the path. */
     public void ends(String code, String reason) {
         if (gone()) {
             return;

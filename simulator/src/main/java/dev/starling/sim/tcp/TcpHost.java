@@ -8,24 +8,26 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The connections and listeners of one host: what a segment is for, and who gets a port. Ports are those of TCP alone. */
+/**
+ * The TCP stack of one host, which demultiplexes segments and allocates ports. Its ports are independent of UDP ports.
+ */
 public final class TcpHost {
     private static final int FIRST_EPHEMERAL = 32_768;
     private static final int EPHEMERAL = 28_232;
-    /** Connections that a listener has not seen answered; as in Linux, more are silently dropped. */
+    /** The maximum number of half-open connections. As in Linux, further SYNs are dropped silently. */
     private static final int HALF_OPEN_MAX = 4096;
-    /** As long as Linux repeats a SYN-ACK. */
+    /** The time for which Linux retransmits a SYN-ACK. */
     private static final long HALF_OPEN_NS = 63_000_000_000L;
 
-    /** What tells connections of a host apart; its address is part of it for the sake of loopback. */
+    /** The key of a connection. It includes the local address because of loopback. */
     private record Key(Endpoint local, Endpoint remote) {}
 
-    /** Somebody who waits for connections. */
+    /** The callback for accepted connections. */
     public interface Listener {
         void accepted(TcpConnection connection);
     }
 
-    /** A port that is listened on, at one address or at all. */
+    /** A listening port, bound to one address or to all. */
     private record Open(@Nullable IpAddress only, Listener listener) {
         boolean at(IpAddress ip) {
             return only == null || only.equals(ip);
@@ -49,11 +51,11 @@ public final class TcpHost {
     }
 
     /**
-     * Listens.
+     * Starts listening.
      *
-     * @param only the one address to listen on, null for all
-     * @param wanted 0 for any port
-     * @return the port, or −1 when it is taken
+     * @param only the address to listen on, or null for all
+     * @param wanted the port, or 0 for any free port
+     * @return the port, or −1 if it is in use
      */
     public int listen(@Nullable IpAddress only, int wanted, Listener listener) {
         int port = wanted == 0 ? freeToListen() : listeners.containsKey(wanted) ? -1 : wanted;
@@ -78,10 +80,10 @@ public final class TcpHost {
     }
 
     /**
-     * Begins to connect.
+     * Starts to connect.
      *
-     * @param port the own port, which may be one that is listened on, as simultaneous open through boxes wants it; 0 for any
-     * @return the attempt, or null when no port is free towards there
+     * @param port the local port, or 0 for any. It may be a listening port, as simultaneous open through NATs requires
+     * @return the connection, or null if no local port is free for this destination
      */
     @Nullable
     public TcpConnection connect(int port, Endpoint remote, TcpConnection.Opening opening) {
@@ -99,7 +101,8 @@ public final class TcpHost {
     private @Nullable Endpoint freeToConnect(IpAddress ip, Endpoint remote) {
         for (int i = 0; i < EPHEMERAL; i++) {
             Endpoint local = new Endpoint(ip, FIRST_EPHEMERAL + next++ % EPHEMERAL);
-            // From the port it dials a host would reach itself, where nobody listens.
+            // Skip the destination's own port, because a host would otherwise connect to itself where nothing is
+            // listening.
             if (!local.equals(remote)
                     && !listeners.containsKey(local.port())
                     && !connections.containsKey(new Key(local, remote))) {
@@ -109,7 +112,7 @@ public final class TcpHost {
         return null;
     }
 
-    /** A segment has come. */
+    /** Handles an arriving segment. */
     public void receive(Segment segment, Endpoint from, Endpoint to) {
         TcpConnection connection = connections.get(new Key(to, from));
         if (connection != null) {
@@ -147,7 +150,7 @@ public final class TcpHost {
         return true;
     }
 
-    /** A connection that came from outside is answered. */
+    /** Called when an inbound connection has completed its handshake. */
     public void established(TcpConnection connection) {
         halfOpen.remove(key(connection));
         Open open = listeners.get(connection.local.port());
@@ -167,7 +170,7 @@ public final class TcpHost {
         halfOpen.remove(key(connection), connection);
     }
 
-    /** Everything ends, and the other sides are told. */
+    /** Closes all listeners and resets all connections. */
     public void close() {
         listeners.clear();
         for (TcpConnection connection : List.copyOf(connections.values())) {
@@ -175,7 +178,7 @@ public final class TcpHost {
         }
     }
 
-    /** Everything ends, and nobody is told. */
+    /** Closes all listeners and drops all connections silently. */
     public void crash() {
         listeners.clear();
         for (TcpConnection connection : List.copyOf(connections.values())) {

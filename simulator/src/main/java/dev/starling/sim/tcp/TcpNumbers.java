@@ -2,7 +2,7 @@ package dev.starling.sim.tcp;
 
 import java.time.Duration;
 
-/** What a connection takes of {@link dev.starling.sim.TcpModel}, which explains each. */
+/** The parameters of {@link dev.starling.sim.TcpModel} that a connection needs. That class documents them. */
 public record TcpNumbers(
         int windowBytesMax,
         int receiveBytes,

@@ -2,12 +2,12 @@ package dev.starling.sim.tcp;
 
 import dev.starling.core.IpAddress;
 
-/** A machine with connections, as TCP knows it. */
+/** A host as seen by simulated TCP. */
 public interface TcpPlace {
-    /** Its own address. */
+    /** Returns the host's address. */
     IpAddress ip();
 
-    /** Whether what it sends are datagrams to those who only pass it on: a model of QUIC. */
+    /** Returns whether NATs and paths treat this host's segments as datagrams, which models QUIC. */
     default boolean datagrams() {
         return false;
     }

@@ -2,23 +2,23 @@ package dev.starling.sim.tcp;
 
 import java.nio.ByteBuffer;
 
-/** Whoever reads from a connection and writes to it. */
+/** Receives the events of a simulated TCP connection. */
 public interface TcpUser {
-    /** Whether it wants to hear no more. */
+    /** Returns whether the listener accepts no more data. */
     boolean isOver();
 
-    /** Bytes have come; lent. */
+    /** Called with received bytes. The buffer is valid only during this call. */
     void received(ByteBuffer data);
 
-    /** No more are at hand just now. */
+    /** Called when no more bytes are available for now. */
     void pause();
 
-    /** The other side has ended its stream. */
+    /** Called when the remote side has finished sending. */
     void ended();
 
-    /** So many bytes have left for the wire, perhaps with the end of the stream behind them. */
+    /** Called when this many bytes have been sent, possibly followed by the FIN. */
     void left(int bytes);
 
-    /** The connection is gone. */
+    /** Called when the connection has ended. */
     void over(String code, String reason);
 }

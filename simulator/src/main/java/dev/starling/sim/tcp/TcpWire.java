@@ -3,36 +3,36 @@ package dev.starling.sim.tcp;
 import dev.starling.core.Endpoint;
 import dev.starling.sim.time.VirtualTime;
 
-/** What carries the segments of connections, and says where each is next. */
+/** The network that carries the segments of simulated TCP connections. */
 public interface TcpWire {
     VirtualTime time();
 
     TcpNumbers model();
 
-    /** Payload of a segment that a host sends. */
+    /** Returns the payload size of a host's segments. */
     int segmentBytes(TcpPlace host);
 
-    /** The most that a host sends at once, in whole segments, where its window would like to send so much. */
+    /** Returns the maximum flight size of a host, in whole segments, if its window would allow {@code wanted} bytes. */
     int flightBytes(TcpPlace host, long wanted);
 
-    /** One way from a host to another, without queues and jitter. */
+    /** Returns the one-way latency between two hosts, without queueing and jitter. */
     long oneWayNs(TcpPlace from, TcpPlace to);
 
-    /** Whether two hosts lie in separated parts of the network. */
+    /** Returns whether a partition separates two hosts. */
     boolean cut(TcpPlace one, TcpPlace other);
 
-    /** Sends a segment; returns when its last bit has left the host. */
+    /** Sends a segment and returns the time at which its last bit leaves the host. */
     long send(Segment segment);
 
-    /** A segment has come to the far end of its path. */
+    /** Handles a segment at the end of its path. */
     void arrives(Segment segment);
 
-    /** It has left the queue there. */
+    /** Handles a segment that has left the downlink's queue. */
     void inwards(Segment segment);
 
-    /** It is at the host. */
+    /** Delivers a segment to its host. */
     void deliver(Segment segment, TcpPlace host, Endpoint from, Endpoint to);
 
-    /** A listener has no room for whoever it came from. */
+    /** Drops a SYN because the listener's backlog is full. */
     void loseInQueue(Segment segment);
 }

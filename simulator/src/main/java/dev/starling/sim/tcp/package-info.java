@@ -1,4 +1,7 @@
-/** TCP between simulated hosts: connections, windows, repetitions. Paths are somebody else's affair. */
+/**
+ * Simulates TCP connections, windows and retransmissions. Paths are modelled by the implementation of
+ * {@link dev.starling.sim.tcp.TcpWire}.
+ */
 @NullMarked
 package dev.starling.sim.tcp;
 

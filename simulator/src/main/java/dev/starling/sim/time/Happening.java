@@ -1,6 +1,6 @@
 package dev.starling.sim.time;
 
-/** An event of the simulator's own; what it does goes into the trace only where it says so. */
+/** An internal simulator event. Unlike a task, it appears in the trace only if it records itself. */
 public interface Happening {
     void happen();
 }

@@ -3,7 +3,10 @@ package dev.starling.sim.time;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A binary heap of events by (time, insertion), for the few that fit no slot. */
+/**
+ * A binary heap of events, ordered by time and then by insertion, for the few events that fit no slot of the timing
+ * wheel.
+ */
 public final class TimeHeap {
     private long[] times = new long[16];
     private long[] numbers = new long[16];

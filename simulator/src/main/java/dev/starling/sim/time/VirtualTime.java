@@ -3,35 +3,35 @@ package dev.starling.sim.time;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** The clock of a simulation and its queue of events, as the parts of the simulated world use them. */
+/** The clock and the event queue of a simulation, as its internal components use them. */
 public interface VirtualTime {
-    /** Nanoseconds since the beginning. */
+    /** Returns the nanoseconds since the start. */
     long nowNs();
 
-    /** Calendar time. */
+    /** Returns the virtual wall-clock time in milliseconds since 1970. */
     long epochMs();
 
-    /** Runs a task at a time that is not past; it goes into the trace. */
+    /** Schedules a task, which is recorded in the trace. The time must not be in the past. */
     void at(long timeNs, Runnable task);
 
-    /** The same for an event that writes into the trace what it wants to. */
+    /** Schedules an event that is not recorded in the trace automatically. */
     void schedule(long timeNs, Happening thing);
 
-    /** After the event that happens now, at the same moment; before all others of this moment. */
+    /** Runs an event immediately after the current one, before all other events with the same time. */
     void soon(Happening thing);
 
-    /** Now where nothing else happens, otherwise afterwards. */
+    /** Runs an event immediately if no event is running, and otherwise after the current one. */
     void now(Happening thing);
 
-    /** The trace says that a task runs now. */
+    /** Records in the trace that a task is running. */
     void noteTask();
 
-    /** Whether an event happens now: whoever asks is part of it. */
+    /** Returns whether an event is running, in which case the caller is part of it. */
     boolean happening();
 
-    /** The moment that comes a while after now; {@link Long#MAX_VALUE} for more than a hundred years. */
+    /** Returns the time after the given duration, or {@link Long#MAX_VALUE} if that exceeds a hundred years. */
     long after(Duration duration);
 
-    /** Runs until a condition holds, for at most a while; returns the condition. */
+    /** Runs until a condition is true, for at most the given time. Returns the final value of the condition. */
     boolean runUntil(BooleanSupplier done, Duration atMost);
 }

@@ -1,4 +1,4 @@
-/** Virtual time: its clock, its events, their order. */
+/** Defines the virtual clock, its events and their order. */
 @NullMarked
 package dev.starling.sim.time;
 

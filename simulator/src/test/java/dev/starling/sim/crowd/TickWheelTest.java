@@ -108,7 +108,8 @@ class TickWheelTest {
         TickWheel wheel = new TickWheel(10);
         wheel.add(3, 0, 0, "x");
         wheel.next(10);
-        assertThatThrownBy(() -> wheel.add(2, 0, 0, "x")).hasMessageContaining("tick 2 is over, it is 3");
+        assertThatThrownBy(() -> wheel.add(2, 0, 0, "x"))
+                .hasMessageContaining("tick 2 has passed; the current tick is 3");
     }
 
     @Test
