@@ -1,5 +1,5 @@
 /** The real world: UDP and TCP sockets, the wall clock, threads, and the state folder. */
-@SuppressWarnings("module") // whom it exports to is built later
+@SuppressWarnings("module") // The targets of the qualified exports are compiled later.
 module dev.starling.net {
     requires static transitive org.jspecify;
     requires transitive dev.starling.peer;
@@ -14,7 +14,7 @@ module dev.starling.net {
     requires io.netty.codec.dns;
     requires io.netty.codec.http;
     requires io.netty.resolver.dns;
-    requires jdk.zipfs; // folders of magic-wormhole come as zip files, with modes
+    requires jdk.zipfs; // magic-wormhole sends folders as zip files with permissions.
 
     exports dev.starling.net;
     exports dev.starling.net.files;

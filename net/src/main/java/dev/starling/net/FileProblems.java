@@ -3,11 +3,11 @@ package dev.starling.net;
 import dev.starling.net.store.FileWords;
 import java.io.IOException;
 
-/** What went wrong with a file, in words. */
+/** Describes file errors for users. This class is thread-safe. */
 public final class FileProblems {
     private FileProblems() {}
 
-    /** Without the file's name, to go behind it. */
+    /** Returns the cause of an error, such as "permission denied", without the file's name. */
     public static String text(IOException e) {
         return FileWords.text(e);
     }

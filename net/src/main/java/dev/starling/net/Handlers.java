@@ -5,15 +5,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
 /**
- * The threads on which application code of one peer or world runs: virtual, one for each body. Closing interrupts those
- * that still run and starts no more.
+ * Runs the application code of one peer or world, each task on its own virtual thread. Closing it interrupts the
+ * running tasks and rejects new ones.
  */
 final class Handlers {
     private final Set<Thread> running = ConcurrentHashMap.newKeySet();
     private final BiConsumer<? super String, ? super Throwable> failed;
     private volatile boolean closed;
 
-    /** @param failed told of a body that threw, with its name */
+    /**
+     * Creates an instance.
+     *
+     * @param failed called with the name and the exception of a task that throws
+     */
     Handlers(BiConsumer<? super String, ? super Throwable> failed) {
         this.failed = failed;
     }
@@ -32,7 +36,7 @@ final class Handlers {
         try {
             body.run();
         } catch (Throwable thrown) {
-            // An interrupt during closing makes most bodies throw; that is no news.
+            // Most tasks throw when closing interrupts them, which is expected.
             if (!closed) {
                 failed.accept(name, thrown);
             }
@@ -41,7 +45,7 @@ final class Handlers {
         }
     }
 
-    /** Interrupts all bodies but the caller's own. */
+    /** Interrupts all tasks except the calling one. */
     void close() {
         closed = true;
         for (Thread handler : running) {

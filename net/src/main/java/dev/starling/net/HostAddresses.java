@@ -12,15 +12,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** What the operating system knows about addresses: of names, and of this machine. */
+/** Queries the operating system for the addresses of names and of this machine. This class is thread-safe. */
 public final class HostAddresses {
     private HostAddresses() {}
 
     /**
-     * Asks the system's resolver; blocks as long as that takes.
+     * Resolves a name with the system's resolver. It blocks without a timeout.
      *
-     * @param host a name
-     * @return an IPv4 address if the name has one, otherwise an IPv6 address; empty where it has none
+     * @param host a host name
+     * @return an IPv4 address if the name has one, otherwise an IPv6 address, and empty if it has neither
      */
     public static Optional<IpAddress> lookUp(String host) {
         return of(host).stream().min(Comparator.comparing(address -> !address.v4()));
@@ -37,11 +37,14 @@ public final class HostAddresses {
         }
     }
 
-    /** What this machine is called, without its domain; empty where it has no name of its own. */
+    /**
+     * Returns this machine's host name without its domain, or an empty string if it has only a generic one. Outside
+     * Linux, it may block on the resolver.
+     */
     public static String ownName() {
         String name;
         try {
-            // The resolver may take seconds over the machine's own name.
+            // The resolver can take seconds for the machine's own name.
             name = Files.readString(Path.of("/proc/sys/kernel/hostname"));
         } catch (IOException elsewhere) {
             try {
@@ -54,7 +57,10 @@ public final class HostAddresses {
         return first.equals("localhost") || first.chars().allMatch(Character::isDigit) ? "" : first;
     }
 
-    /** This machine's addresses without link-local ones, those that others can reach first, loopback last. */
+    /**
+     * Returns this machine's addresses except link-local ones. The most widely reachable come first, and loopback comes
+     * last.
+     */
     public static List<IpAddress> own() {
         return InterfaceAddresses.own();
     }

@@ -11,9 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** Secret keys in files of any {@link KeyFormat}, outside of a state folder or within. */
+/**
+ * Reads and writes private keys in any {@link KeyFormat}. The methods are thread-safe and block on the disk. Their
+ * error messages never contain key material.
+ */
 public final class KeyFile {
-    /** No key that could be read is longer. */
+    /** The maximum size of a key file, in bytes. */
     public static final int BYTES_MAX = 64 * 1024;
 
     private static final String IN_STATE_FOLDER = "identity";
@@ -21,10 +24,11 @@ public final class KeyFile {
     private KeyFile() {}
 
     /**
-     * The identity in a file, or in a state folder.
+     * Reads the identity from a key file or a state folder.
      *
-     * @param evenIfLoose also when others can read it
-     * @throws PeerException with STORAGE, saying what is wrong and what to do; never with any of the content
+     * @param path the file or the state folder
+     * @param evenIfLoose whether to accept a file that other users can read
+     * @throws PeerException with {@code STORAGE} if the file is missing, unreadable, too widely readable or invalid
      */
     public static Identity read(Path path, boolean evenIfLoose) {
         Path file = Files.isDirectory(path) ? path.resolve(IN_STATE_FOLDER) : path;
@@ -41,10 +45,11 @@ public final class KeyFile {
     }
 
     /**
-     * The identity in a file's content.
+     * Decodes the identity in a key file's content.
      *
-     * @param name of the file, for the message
-     * @throws PeerException with STORAGE, saying what is wrong; never with any of the content
+     * @param content the content of the file
+     * @param name the name of the file, for the error message
+     * @throws PeerException with {@code STORAGE} if the content is not a key
      */
     public static Identity decode(byte[] content, String name) {
         try {
@@ -58,10 +63,13 @@ public final class KeyFile {
     }
 
     /**
-     * Writes an identity for its owner's eyes only.
+     * Writes an identity to a file that only its owner can read.
      *
-     * @param replace whether a file that is there may be lost
-     * @throws PeerException with STORAGE when there is a file and it may not, or when it cannot be written
+     * @param file the file to write
+     * @param identity the key pair
+     * @param format the encoding
+     * @param replace whether to overwrite an existing file
+     * @throws PeerException with {@code STORAGE} if the file exists and may not be replaced, or cannot be written
      */
     public static void write(Path file, Identity identity, KeyFormat format, boolean replace) {
         try {
@@ -72,7 +80,8 @@ public final class KeyFile {
                 SecretFile.create(file, format.encode(identity));
             }
         } catch (FileAlreadyExistsException e) {
-            throw problem(file + " exists, and a lost key cannot be made again; choose another name, or say --force");
+            throw problem(
+                    file + " exists, and an overwritten key cannot be recovered; choose another name, or add --force");
         } catch (NoSuchFileException e) {
             throw problem("cannot write " + file + ": there is no such folder; make it first: mkdir -p "
                     + file.toAbsolutePath().getParent());

@@ -16,29 +16,34 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Files that a user names for a program to write. What the name stands for stays what it is: a link goes on leading where it
- * did, and a pipe or a device gets the content instead of making way for a file.
+ * Writes output files that a user has named. A symbolic link keeps pointing to its target, and a pipe or a device
+ * receives the content instead of being replaced. The methods are thread-safe and block on the disk.
  */
 public final class OutputFile {
     private static final Set<PosixFilePermission> OWNER = PosixFilePermissions.fromString("rw-------");
     private static final boolean POSIX =
             FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
-    /** As many as Linux follows. */
+    /** The number of symbolic links that Linux follows. */
     private static final int LINKS_MAX = 40;
 
     private OutputFile() {}
 
-    /** Writes a whole file: who reads it, or comes after a crash, sees the old content or the new. Its mode stays. */
+    /**
+     * Replaces a file atomically and keeps its permissions. A reader sees either the old or the new content, even after
+     * a crash.
+     *
+     * @throws IOException if the path is a folder or cannot be written
+     */
     public static void replace(Path given, byte[] content) throws IOException {
         replace(given, content, false);
     }
 
-    /** The same for a secret: the file is its owner's alone, whatever its mode was. */
+    /** Like {@link #replace(Path, byte[])}, but makes the file readable only by its owner. */
     static void replaceSecret(Path given, byte[] content) throws IOException {
         replace(given, content, true);
     }
 
-    /** Whether what is written there is passed on and replaces nothing. */
+    /** Returns whether the path is a pipe or a device, which is written to and not replaced. */
     static boolean isPipeOrDevice(Path given) {
         return Files.exists(given) && !Files.isRegularFile(given) && !Files.isDirectory(given);
     }
@@ -52,7 +57,7 @@ public final class OutputFile {
             return;
         }
         Path file = target(given);
-        // Not the file's name with an ending, which might be another file of the user.
+        // The name is random, because the target's name with a suffix could be another file of the user.
         Path next = file.resolveSibling(".starling-" + UUID.randomUUID() + ".new");
         try {
             fill(next, content, secret);
@@ -85,7 +90,7 @@ public final class OutputFile {
         }
     }
 
-    /** Where links lead, also when no file is there yet. */
+    /** Follows symbolic links, even if the final target does not exist yet. */
     private static Path target(Path given) throws IOException {
         Path file = given;
         for (int links = 0; Files.isSymbolicLink(file); links++) {

@@ -7,17 +7,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** What this machine's processor can do, as far as it decides how something is best done. */
+/** Detects the CPU features that decide which cipher implementation is faster. */
 final class Processor {
     private static final Path LINUX = Path.of("/proc/cpuinfo");
-    /** The first processor's paragraph; a machine may have hundreds. */
+    /** The number of bytes that covers the first processor's entry. A machine may list hundreds. */
     private static final int BYTES = 8192;
 
     private Processor() {}
 
     /**
-     * Whether the JDK authenticates ChaCha20-Poly1305 by vector instructions: it does on ARM, and on x86 with one of the two extensions that
-     * multiply 52 bits. Few x86 processors of laptops have one, so where nobody says, none is expected.
+     * Returns whether the JDK computes Poly1305 with vector instructions. It does on ARM, and on x86 with one of the
+     * two IFMA extensions. Few x86 laptops have one, so the answer is false if the features are unknown.
      */
     static boolean multipliesVectors() {
         String architecture = System.getProperty("os.arch", "").toLowerCase(Locale.ROOT);

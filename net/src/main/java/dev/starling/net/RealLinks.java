@@ -30,8 +30,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All ways in which a peer connects in the real world: TCP and WebSockets, and QUIC from its first address on. A peer that meets none
- * loads nothing of QUIC; where this machine has none, it is told so once and goes on without.
+ * All transports of a peer in the real world: TCP, WebSocket and QUIC. QUIC is loaded only for its first address. If it
+ * is not available on this machine, that is logged once and the peer continues without it.
  */
 final class RealLinks implements LinkDriver, ProxyDialer {
     private final SocketLinks sockets;
@@ -45,7 +45,11 @@ final class RealLinks implements LinkDriver, ProxyDialer {
         this.identity = identity;
     }
 
-    /** @throws PeerException UNSUPPORTED with what is missing, CLOSED */
+    /**
+     * Returns the QUIC transport, and opens it on first use.
+     *
+     * @throws PeerException with {@code UNSUPPORTED} and the missing requirement, or with {@code CLOSED}
+     */
     private synchronized QuicTransport quic() {
         if (closed) {
             throw new PeerException(PeerException.Code.CLOSED, "the peer is closed; open another");
@@ -105,7 +109,7 @@ final class RealLinks implements LinkDriver, ProxyDialer {
         return QuicTransport.isQuic(address) ? quic().listen(address, acceptor) : sockets.listen(address, acceptor);
     }
 
-    /** One of the ways in which a transport connects. */
+    /** One of a transport's dial methods. */
     private interface Way {
         Dialing begin(Transport through, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure);
     }
@@ -202,7 +206,7 @@ final class RealLinks implements LinkDriver, ProxyDialer {
         sockets.close();
     }
 
-    /** Looked for when there is something to say, since that takes a start eight milliseconds. */
+    /** Returns the logger. It is looked up only when needed, because that adds 8 ms to the start. */
     private static System.Logger log() {
         return System.getLogger("dev.starling.net");
     }

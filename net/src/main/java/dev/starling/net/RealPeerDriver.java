@@ -15,15 +15,19 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Drives one peer: its datagrams by loops of its own, its byte streams, if it uses any, by the loops of its world. */
+/**
+ * Drives one real peer. Its datagram machines have their own event loops, and its byte streams share those of the
+ * world.
+ */
 final class RealPeerDriver implements WorldDriver {
     /**
-     * Whom the world tells what happens to a peer.
+     * The world's callbacks for a peer's failures.
      *
-     * @param threw told of application code that threw
-     * @param warnings told of what went wrong otherwise, and why
-     * @param broken told of a machine that broke an invariant
-     * @param ended told once the loops have ended, before those who wait go on, so that they find out why
+     * @param threw called when application code throws
+     * @param warnings called with another problem and its reason
+     * @param broken called when a state machine violates an invariant
+     * @param ended called after the loops have stopped and before waiting threads resume, so that they can learn the
+     *     reason
      */
     record Listeners(
             BiConsumer<? super String, ? super Throwable> threw,
@@ -39,7 +43,11 @@ final class RealPeerDriver implements WorldDriver {
     private @Nullable LinkDriver links;
     private boolean closed;
 
-    /** @param newLinks makes the peer's byte streams when they are first wanted */
+    /**
+     * Creates a driver.
+     *
+     * @param newLinks creates the peer's transports on first use
+     */
     RealPeerDriver(WorldClock clock, Supplier<? extends LinkDriver> newLinks, Listeners listeners) {
         datagrams = new UdpDatagrams(clock, Networks.DEFAULT);
         this.newLinks = newLinks;
@@ -48,7 +56,7 @@ final class RealPeerDriver implements WorldDriver {
         waits = new Waits(this::inLoop);
     }
 
-    /** Whether who waits here would wait for himself. */
+    /** Returns whether the calling thread is one of the peer's event loops, on which waiting would deadlock. */
     private boolean inLoop() {
         LinkDriver made = madeLinks();
         return datagrams.inLoop() || (made != null && made.home().inLoop());

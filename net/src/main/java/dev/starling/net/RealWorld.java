@@ -34,11 +34,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Peers on real sockets, under the wall clock. Each machine of datagrams, as that of the Stream Relay Protocol, has a loop of
- * its own, a daemon thread {@code starling-…}; byte streams of all peers share a few, {@code starling-io-N}, begun when they are
- * needed; application code runs on virtual threads. Safe to use from any thread.
+ * The world of real sockets and the wall clock. This class is thread-safe.
  *
- * <p>All threads are daemons: a server's {@code main} ends with {@link #awaitClose}. Close the world before the process exits: a JVM that exits while threads wait inside the kernel takes 300 ms longer.
+ * <p>Each datagram state machine, such as that of the Stream Relay Protocol, has its own event loop in a thread named
+ * {@code starling-…}. The byte streams of all peers share a few threads named {@code starling-io-N}, which start on
+ * demand. Application code runs on virtual threads.
+ *
+ * <p>All threads are daemon threads, so a server ends its {@code main} with {@link #awaitClose}. Close the world before
+ * the process exits, because a JVM whose threads are blocked in the kernel takes 300 ms longer to exit.
  */
 public final class RealWorld implements World {
     private static final Duration FOR_EVER = Duration.ofDays(36_500);
@@ -52,7 +55,7 @@ public final class RealWorld implements World {
     private final Waits waits = new Waits(() -> false);
     private final Handlers handlers;
     private final Set<Peer> peers = ConcurrentHashMap.newKeySet();
-    /** Those without a peer. */
+    /** The datagram drivers that belong to no peer. */
     private final Set<UdpDatagrams> datagrams = ConcurrentHashMap.newKeySet();
 
     private @Nullable IoLoops ioLoops;
@@ -61,7 +64,7 @@ public final class RealWorld implements World {
     private volatile WebTlsOptions tls = WebTlsOptions.NONE;
     private volatile Consumer<? super Peer> broken = any -> {};
     private volatile boolean closed;
-    /** Where {@link #awaitClose} waits: longer than everybody else. */
+    /** The wait points of {@link #awaitClose}, which are released last. */
     private final Waits ending = new Waits(() -> false);
 
     private volatile boolean ended;
@@ -71,25 +74,26 @@ public final class RealWorld implements World {
         handlers = new Handlers(this::handlerFailed);
     }
 
-    /** A world that reports failures to the system logger {@code dev.starling.net}. */
+    /** Opens a world that logs failures to the system logger {@code dev.starling.net}. */
     public static RealWorld open() {
         return open((text, cause) -> log().log(System.Logger.Level.ERROR, text, cause));
     }
 
     /**
-     * A world that reports elsewhere.
+     * Opens a world that reports failures to a callback.
      *
-     * @param failures told, with one sentence and the cause, of each peer whose machine broke an invariant, which closes
-     *     that peer, and of each piece of application code that threw; on any thread, must not block
+     * @param failures called with a message and the cause when application code throws, or when a state machine
+     *     violates an invariant, which closes its peer; it runs on any thread and must not block
      */
     public static RealWorld open(BiConsumer<? super String, ? super Throwable> failures) {
         return new RealWorld(failures);
     }
 
     /**
-     * Asks these name servers for the names in addresses instead of the system's; before the first name is looked up.
+     * Resolves the names in addresses with these DNS servers instead of the system's. Call it before the first peer
+     * uses libp2p.
      *
-     * @param servers in the order in which they are asked
+     * @param servers the servers, in the order in which they are queried
      */
     public RealWorld nameServers(List<Endpoint> servers) {
         names = DnsSettings.DEFAULT.servers(servers);
@@ -97,9 +101,10 @@ public final class RealWorld implements World {
     }
 
     /**
-     * Multicast DNS stays on this machine; before the first peer that speaks it.
+     * Restricts multicast DNS to this machine. Call it before the first peer uses libp2p.
      *
-     * @param port 5353, or another whose group nobody else has joined
+     * @param port 5353, or another port that no other program uses for this multicast group
+     * @throws IllegalArgumentException if the port is out of range
      */
     public RealWorld mdnsOnLoopback(int port) {
         mdns = MdnsOptions.DEFAULT.loopback().port(port);
@@ -107,28 +112,30 @@ public final class RealWorld implements World {
     }
 
     /**
-     * Peers can listen for WebSockets over TLS, {@code /tls/ws}, which pages served by https need; before the first
-     * peer with byte streams.
+     * Sets the certificate with which peers listen for secure WebSockets ({@code /tls/ws}), which HTTPS pages need.
+     * Call it before the first peer uses libp2p.
      *
-     * @param certificates a PEM file: the certificate, then what leads to its authority; a renewed one is found by itself
-     * @param key the file of its private key; null where the first one has it
+     * @param certificates a PEM file with the certificate, followed by its chain; it is reloaded when it is renewed
+     * @param key the file with the private key, or null if the first file contains it
      */
     public RealWorld certificate(Path certificates, @Nullable Path key) {
         tls = tls.certificate(certificates, key);
         return this;
     }
 
-    /** Trusts the certificates of a PEM file beside the JVM's when it dials {@code /tls/ws}; before the first peer. */
+    /**
+     * Trusts the certificates of a PEM file, in addition to the JVM's, when dialing {@code /tls/ws}. Call it before
+     * opening the first peer.
+     */
     public RealWorld trust(Path certificates) {
         tls = tls.trusted(certificates);
         return this;
     }
 
     /**
-     * Tells of each peer that broke an invariant and is therefore being closed, beside what is reported of it: all other
-     * failures leave the peer as it is.
+     * Sets a listener for peers that are closed because they violated an invariant. No other failure closes a peer.
      *
-     * @param listener on any thread, must not block
+     * @param listener called on any thread; it must not block
      */
     public RealWorld whenBroken(Consumer<? super Peer> listener) {
         broken = listener;
@@ -162,7 +169,7 @@ public final class RealWorld implements World {
         return peer;
     }
 
-    /** The threads of all peers' byte streams; a world without such streams has none, and loads nothing of Netty. */
+    /** Returns the event loops for byte streams. A world that uses none does not load Netty. */
     private synchronized IoLoops ioLoops() {
         refuseIfClosed();
         IoLoops made = ioLoops;
@@ -190,7 +197,7 @@ public final class RealWorld implements World {
 
     private void machineFailed(@Nullable PeerHost host, Throwable cause) {
         if (host == null) {
-            // No machine runs before there is a host.
+            // No machine runs before the host exists.
             return;
         }
         Peer peer = host.peer();
@@ -200,12 +207,12 @@ public final class RealWorld implements World {
                 cause);
         host.closed("it broke an invariant: " + cause);
         broken.accept(peer);
-        // Not here: closing waits for the loop, and this is the loop.
+        // Closing waits for the event loop, which is the current thread.
         Thread.ofVirtual().name("starling-closing-" + peer.label()).start(peer::close);
     }
 
     private void handlerFailed(String name, Throwable cause) {
-        failures.accept("the handler \"" + name + "\" threw; what it was doing is over", cause);
+        failures.accept("the handler \"" + name + "\" failed with an exception", cause);
     }
 
     private void warn(String what, String why) {
@@ -220,7 +227,7 @@ public final class RealWorld implements World {
 
     @Override
     public LinkDriver links() {
-        // Its sockets end with the loops, whoever forgets to close it.
+        // Its sockets are closed with the loops, even if the caller forgets to close it.
         return ioLoops().driver();
     }
 
@@ -247,9 +254,9 @@ public final class RealWorld implements World {
     }
 
     /**
-     * Waits; returns early when the world is closed.
+     * Blocks for a duration, or until the world is closed.
      *
-     * @throws PeerException with {@code INTERRUPTED} when the thread is interrupted, which stays so
+     * @throws PeerException with {@code INTERRUPTED} if the thread is interrupted; its interrupt flag stays set
      */
     @Override
     public void sleep(Duration duration) {
@@ -278,7 +285,7 @@ public final class RealWorld implements World {
         return "real";
     }
 
-    /** Closes all peers, each making its state durable, at the same time. Idempotent. */
+    /** Closes all peers in parallel, and blocks until their state is durable. Further calls have no effect. */
     @Override
     public void close() {
         closed = true;
@@ -313,7 +320,7 @@ public final class RealWorld implements World {
         }
     }
 
-    /** Looked for when there is something to say, since that takes a start eight milliseconds. */
+    /** Returns the logger. It is looked up only when needed, because that adds 8 ms to the start. */
     private static System.Logger log() {
         return System.getLogger("dev.starling.net");
     }

@@ -24,8 +24,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The running peers of one user on this machine: each process leaves a socket in a folder that only its owner opens, and says there how
- * it is to whoever connects.
+ * The status sockets of one user's running peers. Each process listens on a Unix domain socket in a folder that only
+ * its owner can open, and sends its status to every client. This class is thread-safe.
  */
 public final class RunningPeers {
     private static final int ANSWER_BYTES_MAX = 4 << 20;
@@ -35,7 +35,12 @@ public final class RunningPeers {
 
     private final Optional<Path> folder;
 
-    /** @param environment without a home folder or a runtime folder, as in containers, nobody finds anybody */
+    /**
+     * Uses the folder for the current user.
+     *
+     * @param environment the environment variables; without {@code XDG_RUNTIME_DIR} and {@code HOME}, as in containers,
+     *     no peer is found
+     */
     public RunningPeers(Map<String, String> environment) {
         String runtime = environment.getOrDefault("XDG_RUNTIME_DIR", "");
         String home = environment.getOrDefault("HOME", "");
@@ -48,30 +53,30 @@ public final class RunningPeers {
         this.folder = Optional.of(folder);
     }
 
-    /** The peer that uses this state folder, whichever user runs it. */
+    /** Returns an instance for the peer that uses this state folder, whichever user runs it. */
     public static RunningPeers inStateFolder(Path state) {
         return new RunningPeers(state.resolve("run"));
     }
 
     /**
-     * The result of asking all peers.
+     * The result of querying all peers.
      *
-     * @param answers one line from each peer that has answered
-     * @param problems one sentence for each peer that has not
+     * @param answers one line from each peer that responded
+     * @param problems one sentence for each peer that did not
      */
     public record Survey(List<String> answers, List<String> problems) {}
 
-    /** What ends an answer. */
+    /** A running status server. Closing it removes its socket. */
     public interface Answering extends AutoCloseable {
         @Override
         void close();
     }
 
     /**
-     * Answers until it is closed.
+     * Starts serving this process's status in the background.
      *
-     * @param status makes the answer, one line; called on a thread of its own
-     * @return empty where no socket can be left, such as in a folder with a very long name
+     * @param status returns the status as one line; it is called on the server's thread
+     * @return empty if the socket cannot be created, for example because the folder's path is too long
      */
     public Optional<Answering> answer(Supplier<String> status) {
         if (folder.isEmpty()) {
@@ -99,7 +104,7 @@ public final class RunningPeers {
                     asker.write(answer);
                 }
             } catch (IOException | RuntimeException goneOrClosed) {
-                // The next asker gets his answer; a server that is closed ends the loop.
+                // Continue with the next client. The loop ends when the server is closed.
             }
         }
     }
@@ -109,19 +114,19 @@ public final class RunningPeers {
             server.close();
             Files.deleteIfExists(file);
         } catch (IOException left) {
-            // Whoever asks next finds nobody there, and takes it away.
+            // The next query finds the socket dead and deletes it.
         }
     }
 
-    /** The answers of {@link #ask(Duration)} with a timeout of five seconds. */
+    /** Returns the responses of {@link #ask(Duration)} with a timeout of five seconds. */
     public List<String> ask() {
         return ask(DEFAULT_TIMEOUT).answers();
     }
 
     /**
-     * Asks each peer, in the order of the process ids, and deletes the sockets of processes that have died.
+     * Queries each peer in the order of the process ids, and deletes the sockets of dead processes. It blocks.
      *
-     * @param timeout for each peer
+     * @param timeout the time limit for each peer
      */
     public Survey ask(Duration timeout) {
         List<String> answers = new ArrayList<>();
@@ -187,7 +192,7 @@ public final class RunningPeers {
         try {
             Files.deleteIfExists(socket);
         } catch (IOException notOurs) {
-            // It is asked again next time.
+            // The next query tries again.
         }
     }
 }

@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * The folder in which one peer's state outlives its process: its identity, the peers it knows, its packets. One process
- * at a time may hold it.
+ * The folder that persists one peer's state: its identity, known peers, cached packets and documents. Only one process
+ * at a time may open it. This class is thread-safe, and its methods may block on the disk.
  *
  * <pre>{@code
  * try (StateFolder folder = StateFolder.open(StateFolder.defaultPath("alice"), System.err::println);
@@ -22,9 +22,8 @@ import java.util.regex.Pattern;
  * }
  * }</pre>
  *
- * A folder that cannot be written (full, read-only, somebody else's) does not keep a peer from working: it goes on in
- * memory, and the warnings say so. Only three things are refused: a folder that is in use, and a secret key that others
- * may know or that is damaged.
+ * <p>If the folder is full, read-only or owned by another user, the peer continues in memory with a warning. Only three
+ * things are refused: a folder that is in use, a private key that other users can read, and a damaged key.
  */
 public final class StateFolder implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger("dev.starling.net");
@@ -38,32 +37,35 @@ public final class StateFolder implements AutoCloseable {
         this.warnings = warnings;
     }
 
-    /** As {@link #open(Path, Consumer)}, with warnings going to the system logger {@code dev.starling.net}. */
+    /** Like {@link #open(Path, Consumer)}, with warnings logged to the system logger {@code dev.starling.net}. */
     public static StateFolder open(Path path) {
         return open(path, text -> LOG.log(System.Logger.Level.WARNING, text));
     }
 
     /**
-     * Takes hold of a folder, making it where there is none.
+     * Opens and locks a folder, and creates it if necessary.
      *
-     * @param warnings takes sentences for people, on any thread; told once of each thing that is wrong
-     * @throws PeerException with STORAGE when another process, or this one, holds it
+     * @param path the folder
+     * @param warnings called on any thread with a human-readable message, once for each problem
+     * @throws PeerException with {@code STORAGE} if this or another process has the folder open
      */
     public static StateFolder open(Path path, Consumer<String> warnings) {
         return new StateFolder(FolderState.open(UserPaths.absolute(path), warnings), warnings);
     }
 
-    /** {@link #defaultPath(String, Map)} with this process's environment. */
+    /** Returns {@link #defaultPath(String, Map)} for this process's environment. */
     public static Path defaultPath(String name) {
         return defaultPath(name, System.getenv());
     }
 
     /**
-     * Where a peer's state belongs by the XDG base directory specification: {@code $XDG_DATA_HOME/starling/NAME}, or
-     * {@code ~/.local/share/starling/NAME} where that is not set or not absolute.
+     * Returns the location of a state folder by the XDG base directory specification:
+     * {@code $XDG_DATA_HOME/starling/NAME}, or {@code ~/.local/share/starling/NAME} if that variable is unset or
+     * relative.
      *
-     * @param name 1…64 letters, digits, {@code . _ -}, not beginning with a dot
-     * @throws PeerException with STORAGE for any other name
+     * @param name 1 to 64 letters, digits and {@code . _ -}, not beginning with a dot
+     * @param environment the environment variables
+     * @throws PeerException with {@code STORAGE} if the name is invalid
      */
     public static Path defaultPath(String name, Map<String, String> environment) {
         if (!NAME.matcher(name).matches()) {
@@ -73,7 +75,7 @@ public final class StateFolder implements AutoCloseable {
                             + " not beginning with '.'");
         }
         String data = environment.getOrDefault("XDG_DATA_HOME", "");
-        // By that specification a relative path is to be ignored.
+        // The specification requires that a relative path is ignored.
         Path base = data.startsWith("/") ? Path.of(data) : home(environment).resolve(".local/share");
         return base.resolve("starling").resolve(name);
     }
@@ -84,41 +86,44 @@ public final class StateFolder implements AutoCloseable {
     }
 
     /**
-     * The peer's identity; made, and made durable, when there is none. Where that cannot be written a new identity is
-     * returned all the same, with a warning that it is lost when the process ends.
+     * Returns the peer's identity, and creates and stores one if there is none. If it cannot be stored, the new
+     * identity is returned with a warning that it will be lost when the process ends.
      *
-     * @throws PeerException with STORAGE when the stored key is readable by others, belongs to somebody else or is
-     *     damaged; the message has the command that mends it
+     * @throws PeerException with {@code STORAGE} if the stored key is readable by other users, belongs to another user
+     *     or is damaged; the message names the command that fixes it
      */
     public Identity identity() {
         return state.identity();
     }
 
     /**
-     * As {@link #identity()}, for whoever would rather not run than be another peer next time.
+     * Like {@link #identity()}, but fails instead of returning an identity that would be lost.
      *
-     * @throws PeerException also where there is no stored key and a new one cannot be written
+     * @throws PeerException with {@code STORAGE} also if there is no stored key and a new one cannot be written
      */
     public Identity storedIdentity() {
         return state.storedIdentity();
     }
 
-    /** The store for known peers and packets; one at a time. Its warnings go where this folder's go. */
+    /**
+     * Returns the store to pass to {@code PeerOptions.store}. Only one may be open at a time. It reports warnings to
+     * this folder's callback.
+     */
     public PeerStore store() {
         return state.store(warnings);
     }
 
-    /** As {@link #store()}, with warnings of its own. */
+    /** Like {@link #store()}, with a separate callback for warnings. */
     public PeerStore store(Consumer<String> storeWarnings) {
         return state.store(storeWarnings);
     }
 
-    /** The folder. */
+    /** Returns the absolute path of the folder. */
     public Path path() {
         return state.path();
     }
 
-    /** Closes the store if it is open and lets the folder go. */
+    /** Closes the store if it is open, and unlocks the folder. */
     @Override
     public void close() {
         state.close();

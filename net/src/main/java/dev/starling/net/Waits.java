@@ -10,23 +10,27 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The wait points of one peer or world. Closing it makes all waiters return, and later ones not begin to wait. */
+/** The wait points of one peer or world. Closing it wakes all waiting threads, and later waits return at once. */
 final class Waits {
-    /** From here on nobody will see the end of a timeout: 292 years are the most that nanoseconds can say. */
+    /** A timeout of at least this length is treated as infinite. */
     private static final long FOR_EVER_NS = Duration.ofDays(365).toNanos();
 
-    /** More waits than anybody needs to tidy up. */
+    /** The number of waits that an interrupted thread may attempt after closing. It is more than any cleanup needs. */
     private static final int IN_VAIN_MAX = 1_000;
 
-    /** How often a thread that was told to end has waited since. */
-    @SuppressWarnings("ThreadLocalUsage") // of this world alone
+    /** The number of times that an interrupted thread has waited since closing. */
+    @SuppressWarnings("ThreadLocalUsage") // The count belongs to this world only.
     private final ThreadLocal<int[]> inVain = ThreadLocal.withInitial(() -> new int[1]);
 
     private final BooleanSupplier wouldNeverEnd;
     private final Set<Point> waiting = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    /** @param wouldNeverEnd whether the calling thread is one that must not wait, because others wait for it */
+    /**
+     * Creates an instance.
+     *
+     * @param wouldNeverEnd returns whether the calling thread is an event loop, which must not wait
+     */
     Waits(BooleanSupplier wouldNeverEnd) {
         this.wouldNeverEnd = wouldNeverEnd;
     }
@@ -44,14 +48,17 @@ final class Waits {
         return closed;
     }
 
-    /** Each wait in a closed world ends at once: a handler that takes this for a timeout and waits again would keep a processor for ever. */
+    /**
+     * Throws if a thread keeps waiting in a closed world. A handler that mistakes the immediate return for a timeout
+     * would otherwise spin forever.
+     */
     private void endWhoGoesOn() {
         if (closed && Thread.currentThread().isInterrupted() && ++inVain.get()[0] > IN_VAIN_MAX) {
             throw new PeerException(PeerException.Code.CLOSED, "the world is closed");
         }
     }
 
-    /** Nanoseconds of a duration, the longest possible where it is longer. */
+    /** Returns a duration in nanoseconds, saturated at the largest long. */
     static long saturatedNs(Duration duration) {
         return duration.compareTo(Duration.ofNanos(Long.MAX_VALUE)) >= 0 ? Long.MAX_VALUE : duration.toNanos();
     }
@@ -66,7 +73,7 @@ final class Waits {
 
         @Override
         public boolean await(BooleanSupplier done, Duration timeout) {
-            // Most often there is nothing to wait for: streams ask before each read and write.
+            // Usually the condition already holds, because streams check it before each read and write.
             return done.getAsBoolean() || awaitChanges(done, saturatedNs(timeout));
         }
 
@@ -75,8 +82,8 @@ final class Waits {
             countWaiters(1);
             try {
                 while (true) {
-                    // Read before the condition is evaluated, and that outside of the lock: the condition may take
-                    // locks under which others signal.
+                    // Read the counter first, and evaluate the condition outside the lock. The condition may take locks
+                    // that signalling threads hold.
                     long seen = changes;
                     if (done.getAsBoolean()) {
                         return true;
@@ -121,14 +128,14 @@ final class Waits {
             }
         }
 
-        /** Not null when the thread was interrupted. */
+        /** Waits for a signal. Returns the exception if the thread was interrupted, and null otherwise. */
         private @Nullable InterruptedException untilChanged(long seen, long leftNs) {
             lock.lock();
             try {
                 long left = leftNs;
                 while (changes == seen && left > 0) {
                     if (left >= FOR_EVER_NS) {
-                        changed.await(); // without a timer that would only be cancelled
+                        changed.await(); // This avoids a timer that would only be cancelled.
                     } else {
                         left = changed.awaitNanos(left);
                     }
@@ -145,7 +152,7 @@ final class Waits {
         @Override
         @SuppressWarnings("NonAtomicVolatileUpdate")
         public void signal() {
-            // Who is about to wait counts itself before it looks at its condition: it sees what we have changed.
+            // A thread registers as a waiter before it checks its condition, so it sees the caller's change.
             if (waiters == 0) {
                 return;
             }

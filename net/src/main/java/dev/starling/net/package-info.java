@@ -1,28 +1,23 @@
 /**
- * The real world: UDP and TCP sockets, the system's clocks, threads, and the folder in which a peer's state outlives its process.
+ * The real world: UDP and TCP sockets, the system's clocks, threads, and the folder that persists a peer's state.
  *
- * <pre>
- *   RealWorld ──── peer(identity, options) ────► Peer            what the application holds
- *      │                                           │ commands, subscriptions
- *      │ one for each peer                         ▼
- *      ├─ RealPeerDriver ◄────────────────── peer.host.PeerHost ──► PeerStore = store.FolderStore
- *      │     │        │                            │ owns                  │ a thread of its own
- *      │     │        └─ Handlers: virtual threads │                       ▼
- *      │     ▼                                     ▼                  StateFolder
- *      │  udp.DatagramLoop ── one thread ──► each Machine (SRP …)     identity, peers, packets/
- *      │     │
- *      ├─ tcp.IoLoops ── a few threads, when needed ──► RealLinks, one for each peer that has byte streams: tcp, quic
- *      │     │
- *      └─────┴─ Waits: who waits for a result of the loop
- * </pre>
+ * <p>Start with {@link dev.starling.net.RealWorld}, which creates peers, and {@link dev.starling.net.StateFolder},
+ * which stores a peer's key and state. {@link dev.starling.net.KeyFile} reads and writes keys.
  *
- * Threads: a platform thread for each machine of datagrams (its loop), one more for a peer that has a store, a virtual one for each
- * handler; for a world up to eight more that move byte streams. A machine is touched by its loop only. Everything that
- * waits in between is bounded, and what is dropped is counted in {@code Peer.status().counters()} under {@code net.…}.
+ * <pre>{@code
+ * try (StateFolder folder = StateFolder.open(Path.of("state"));
+ *         World real = RealWorld.open()) {
+ *     Peer server = real.peer(
+ *             folder.identity(), options -> options.store(folder.store()).listen("/ip4/0.0.0.0/tcp/4001"));
+ *     System.out.println(server.addresses());
+ *     real.awaitClose();
+ * }
+ * }</pre>
  *
- * <p>The internal packages are {@code udp} (datagrams and their loops), {@code tcp} and {@code quic} (byte streams), {@code loop} (their
- * event loops), {@code socket} (bind errors), {@code http}, {@code websocket}, {@code tls} (web certificates), {@code discovery} (DNS and
- * multicast DNS) and {@code store} (persistent state). {@code web} and {@code files} are exported.
+ * <p>Each datagram state machine has a platform thread as its event loop, and only that thread accesses it. A peer with
+ * a store has one more thread for writing. A world has up to eight event loops for byte streams. Each handler runs on a
+ * virtual thread. All queues between these threads are bounded, and {@code Peer.status().counters()} counts the drops
+ * under names that start with {@code net.}.
  */
 @NullMarked
 package dev.starling.net;

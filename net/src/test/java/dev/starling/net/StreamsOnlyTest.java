@@ -89,7 +89,7 @@ class StreamsOnlyTest {
             assertThat(warnings)
                     .singleElement()
                     .asString()
-                    .contains("the book of peers, ", "cannot be used", "it is kept as book.damaged");
+                    .contains("the peer store, ", "cannot be used", "it is kept as book.damaged");
             assertThat(Files.readAllBytes(folder.resolve("book.damaged"))).isEqualTo(bytes);
             assertThat(new String(Files.readAllBytes(book), StandardCharsets.ISO_8859_1))
                     .startsWith("starling book 1\n");

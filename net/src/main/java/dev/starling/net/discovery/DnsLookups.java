@@ -27,27 +27,30 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Single questions to the domain name system. For the event loop's thread. */
+/** Performs single DNS queries. Only the event loop's thread may use it. */
 final class DnsLookups implements AutoCloseable {
-    /** Aliases followed, and servers asked, for one question. */
+    /** The maximum number of queries for one lookup, including aliases and fallback servers. */
     private static final int QUERIES_MAX = 8;
 
     private final EventLoop loop;
     private final DnsNameResolver resolver;
-    /** For addresses, unless certain servers were named; the system's call knows no other kinds of records. */
+    /**
+     * The system's resolver, which is used for addresses unless servers are configured. It cannot query other record
+     * types.
+     */
     private final @Nullable SystemNames system;
 
     DnsLookups(EventLoop loop, DnsSettings settings) {
         this.loop = loop;
         DnsNameResolverBuilder builder = new DnsNameResolverBuilder(loop)
                 .datagramChannelFactory(NioDatagramChannel::new)
-                // Answers that do not fit a datagram, of which bootstrap lists have some, come by TCP.
+                // Responses that exceed a datagram, as some bootstrap lists do, are fetched over TCP.
                 .socketChannelFactory(NioSocketChannel::new)
-                // A port of its own for each resolution: one more thing that a forger has to guess (RFC 5452 §9.2).
+                // A new source port for each resolution makes forgery harder (RFC 5452 §9.2).
                 .datagramChannelStrategy(DnsNameResolverChannelStrategy.ChannelPerResolution)
                 .queryTimeoutMillis(settings.queryTimeoutMs())
                 .maxQueriesPerResolve(QUERIES_MAX)
-                // Names of lists are complete.
+                // The names in bootstrap lists are fully qualified.
                 .searchDomains(List.of())
                 .ndots(1);
         if (!settings.servers().isEmpty()) {
@@ -67,10 +70,10 @@ final class DnsLookups implements AutoCloseable {
     }
 
     /**
-     * Asks.
+     * Starts a query.
      *
-     * @param answer called on the event loop, perhaps before this returns; not when the future was cancelled before
-     * @return to cancel
+     * @param answer called on the event loop, possibly before this method returns, unless the future is cancelled first
+     * @return a future by which the query can be cancelled
      */
     Future<?> ask(DnsaddrOutput.Lookup lookup, Consumer<? super DnsaddrInput> answer) {
         if (system != null && lookup.kind() != DnsaddrOutput.Kind.TXT) {
@@ -122,7 +125,7 @@ final class DnsLookups implements AutoCloseable {
                 : new DnsaddrInput.Addresses(lookup.lookup(), ips);
     }
 
-    /** The strings of a TXT record, joined: an address of more than 255 bytes takes several. */
+    /** Returns the concatenated strings of a TXT record. An address above 255 bytes needs several. */
     private static String text(ByteBuf content) {
         StringBuilder text = new StringBuilder();
         while (content.isReadable()) {
@@ -132,7 +135,7 @@ final class DnsLookups implements AutoCloseable {
         return text.toString();
     }
 
-    /** In a few words: Netty's own repeat the question at length. */
+    /** Returns a short reason, because Netty's messages repeat the whole query. */
     private static String reason(Throwable cause) {
         Throwable root = cause;
         while (root.getCause() != null) {

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** One address being resolved: drives its machine on the event loop. */
+/** The resolution of one address. It drives a {@link DnsaddrMachine} on the event loop. */
 final class DnsResolution implements Env<DnsaddrOutput> {
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -49,7 +49,7 @@ final class DnsResolution implements Env<DnsaddrOutput> {
         }
     }
 
-    /** Nobody wants to know any more. */
+    /** Cancels the outstanding queries. */
     void cancel() {
         feed(new DnsaddrInput.Cancel());
         if (tick != null) {
@@ -57,7 +57,7 @@ final class DnsResolution implements Env<DnsaddrOutput> {
         }
     }
 
-    /** The resolver is being closed. */
+    /** Fails the resolution, because the resolver is being closed. */
     void close() {
         cancel();
         result.complete(new DnsaddrOutput.Done(List.of(), List.of("the resolver is closed")));
@@ -82,7 +82,8 @@ final class DnsResolution implements Env<DnsaddrOutput> {
     }
 
     private void look(DnsaddrOutput.Lookup lookup) {
-        // Not at once: an answer from a cache would reach the machine while its outputs are being performed.
+        // The response is queued, because a cached one would otherwise reach the machine while its outputs are being
+        // performed.
         Future<?> question = lookups.ask(
                 lookup,
                 answer -> loop.execute(() -> {

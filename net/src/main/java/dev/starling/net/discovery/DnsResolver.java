@@ -18,15 +18,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the addresses behind {@code /dnsaddr}, {@code /dns}, {@code /dns4} and {@code /dns6}, of bootstrap lists for one.
- * Safe to use from any thread.
+ * Resolves {@code /dnsaddr}, {@code /dns}, {@code /dns4} and {@code /dns6} addresses, such as those of bootstrap lists.
+ * This class is thread-safe.
  */
 public final class DnsResolver implements AutoCloseable {
     private final @Nullable EventLoopGroup owned;
     private final EventLoop loop;
     private final DnsSettings settings;
     private final DnsLookups lookups;
-    /** Touched on the loop only. */
+    /** Accessed only on the event loop. */
     private final Set<DnsResolution> running = new LinkedHashSet<>();
 
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -38,21 +38,21 @@ public final class DnsResolver implements AutoCloseable {
         lookups = new DnsLookups(loop, settings);
     }
 
-    /** With a daemon thread of its own. */
+    /** Opens a resolver with its own daemon thread. */
     public static DnsResolver open(DnsSettings settings) {
         EventLoopGroup group = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("starling-dns", true), NioIoHandler.newFactory());
         return new DnsResolver(group, group.next(), settings);
     }
 
-    /** On a loop of somebody else, which must be one of NIO and is left open. */
+    /** Returns a resolver on an existing NIO event loop, which stays open when the resolver is closed. */
     public static DnsResolver on(EventLoop loop, DnsSettings settings) {
         return new DnsResolver(null, loop, settings);
     }
 
     /**
-     * Resolves one address; one without a name stands for itself. The future never fails: what could not be found stands
-     * among the problems. Cancelling it abandons the questions.
+     * Resolves an address. One without a name resolves to itself. The future never fails, because its result lists the
+     * problems. Cancelling it abandons the queries.
      */
     public CompletableFuture<DnsaddrOutput.Done> resolve(Multiaddr address) {
         CompletableFuture<DnsaddrOutput.Done> result = new CompletableFuture<>();
@@ -94,7 +94,7 @@ public final class DnsResolver implements AutoCloseable {
         running.remove(resolution);
     }
 
-    /** Ends what is under way, with what has been found, and the thread. Idempotent. */
+    /** Ends the running resolutions and stops the resolver's own thread. Further calls have no effect. */
     @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) {

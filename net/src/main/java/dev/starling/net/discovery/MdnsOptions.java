@@ -7,37 +7,38 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Where multicast DNS is spoken.
+ * The interfaces and the port on which multicast DNS runs.
  *
- * @param interfaces names such as {@code eth0}; empty for all that multicast, are up and connect more than two machines
- * @param ipv4 whether 224.0.0.251 is joined
- * @param ipv6 whether ff02::fb is joined
- * @param port 5353, or for tests another
- * @param scanNs how often the interfaces are looked at
+ * @param interfaces names such as {@code eth0}, or empty for all interfaces that are up, support multicast and are not
+ *     point-to-point
+ * @param ipv4 whether to join 224.0.0.251
+ * @param ipv6 whether to join ff02::fb
+ * @param port 5353, or another port in tests
+ * @param scanNs the interval for checking the interfaces
  */
 public record MdnsOptions(Set<String> interfaces, boolean ipv4, boolean ipv6, int port, long scanNs) {
-    /** The port of multicast DNS. */
+    /** The standard port of multicast DNS. */
     public static final int PORT = 5353;
 
-    /** All interfaces but loopback, both families. */
+    /** The default options: all interfaces except loopback, with both address families. */
     public static final MdnsOptions DEFAULT = new MdnsOptions(Set.of(), true, true, PORT, 10_000_000_000L);
 
     public MdnsOptions {
         interfaces = Set.copyOf(interfaces);
         if (port < 1 || port > 65535) {
-            throw new IllegalArgumentException("a port lies in 1…65535, not " + port);
+            throw new IllegalArgumentException("a port must be between 1 and 65535, not " + port);
         }
     }
 
-    /** On these interfaces only, loopback if it is named. */
+    /** Returns a copy that uses only these interfaces, which may include loopback. */
     public MdnsOptions interfaces(Set<String> names) {
         return new MdnsOptions(names, ipv4, ipv6, port, scanNs);
     }
 
     /**
-     * On this machine only: nothing leaves it.
+     * Returns a copy that uses only loopback, so that nothing leaves this machine.
      *
-     * @throws IllegalStateException when the machine has no loopback interface
+     * @throws IllegalStateException if the machine has no loopback interface
      */
     public MdnsOptions loopback() {
         try {
@@ -51,11 +52,11 @@ public record MdnsOptions(Set<String> interfaces, boolean ipv4, boolean ipv6, in
             // Few systems have a route for IPv6 multicast on loopback.
             return new MdnsOptions(names, true, false, port, scanNs);
         } catch (SocketException e) {
-            throw new IllegalStateException("this machine does not tell its interfaces: " + e.getMessage(), e);
+            throw new IllegalStateException("cannot list the network interfaces: " + e.getMessage(), e);
         }
     }
 
-    /** In another port's group, so that tests and whatever else runs here do not hear each other. */
+    /** Returns a copy with another port, which separates tests from other programs on this machine. */
     public MdnsOptions port(int value) {
         return new MdnsOptions(interfaces, ipv4, ipv6, value, scanNs);
     }

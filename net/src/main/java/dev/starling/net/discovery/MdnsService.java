@@ -14,8 +14,8 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /**
- * A peer in the multicast DNS of this machine's interfaces, with sockets and a thread of its own. Interfaces that come and go
- * are noticed within {@link MdnsOptions#scanNs()}. Safe to use from any thread.
+ * Runs multicast DNS for one peer, with its own sockets and thread. It notices added and removed interfaces within
+ * {@link MdnsOptions#scanNs()}. This class is thread-safe.
  */
 public final class MdnsService implements LocalDiscovery {
     private final UdpDatagrams datagrams;
@@ -27,10 +27,10 @@ public final class MdnsService implements LocalDiscovery {
     }
 
     /**
-     * Begins.
+     * Starts the service.
      *
-     * @param events peers found and lost, on the service's thread; must not block
-     * @param warnings a sentence for people where an interface cannot be used; on the service's thread
+     * @param events called on the service's thread when a peer is found or lost; it must not block
+     * @param warnings called on the service's thread with a message if an interface cannot be used
      */
     public static MdnsService open(
             PeerId self,
@@ -53,12 +53,15 @@ public final class MdnsService implements LocalDiscovery {
         return search.counters();
     }
 
-    /** Where it speaks, such as {@code eth0/ipv4}. */
+    /** Returns the active interfaces and families, such as {@code eth0/ipv4}. */
     public List<String> links() {
         return search.links();
     }
 
-    /** Says goodbye and closes the sockets; returns when that is done, or at once on the service's thread. Idempotent. */
+    /**
+     * Sends the goodbye records and closes the sockets. It waits for that, unless it is called on the service's thread.
+     * Further calls have no effect.
+     */
     @Override
     public void close() {
         search.close();

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Addresses of names as the system finds them, for other programs of this machine, too: the hosts file, its own name, search
- * domains, what containers and local networks add. The system's call blocks, so it has threads of its own.
+ * Resolves names with the system's resolver, so that the hosts file, search domains and container names work as they do
+ * for other programs. That call blocks, so it runs in a thread pool.
  */
 final class SystemNames implements AutoCloseable {
     private static final int THREADS_MAX = 8;
@@ -39,9 +39,9 @@ final class SystemNames implements AutoCloseable {
     }
 
     /**
-     * Asks for addresses of one family.
+     * Looks up the addresses of one family.
      *
-     * @param answer called on the loop, unless the future was cancelled before
+     * @param answer called on the event loop, unless the future is cancelled first
      */
     Future<?> ask(DnsaddrOutput.Lookup lookup, Consumer<? super DnsaddrInput> answer) {
         Promise<DnsaddrInput> asked = loop.newPromise();

@@ -1,14 +1,7 @@
 /**
- * Discovery on real sockets: multicast DNS, a socket for each interface and family, and questions to the domain name
- * system.
- *
- * <pre>
- *   {@link dev.starling.net.discovery.MdnsService}, a UDP loop            {@link dev.starling.net.discovery.DnsResolver}, an event loop of Netty
- *
- *   every 10 s: which networks? ─► join, leave, tell     resolve(address) ─► DnsaddrMachine
- *   224.0.0.251:5353, ff02::fb    ◄► MdnsMachine              │  Lookup ──► UDP, TCP when truncated ──► name servers
- *   Found, Lost                   ─► events                   └► future: addresses and problems
- * </pre>
+ * Discovery on real sockets. {@link dev.starling.net.discovery.MdnsService} runs multicast DNS with one socket per
+ * interface and address family, and checks the interfaces every 10 s. {@link dev.starling.net.discovery.DnsResolver}
+ * resolves the names in multiaddrs on a Netty event loop, over UDP and, for truncated responses, TCP.
  */
 @NullMarked
 package dev.starling.net.discovery;

@@ -18,9 +18,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A folder of this machine into which files are taken. Until all is there it stands under {@code NAME.part}, with {@code NAME.part.has} beside it; an attempt that was
- * broken off goes on from these. Nothing that exists is replaced. Names that the file system cannot hold are changed, and
- * {@link Store.Part#reportChanges} reports each change.
+ * Saves a download in a local folder. Until it is complete, the data is in {@code NAME.part} and its record in
+ * {@code NAME.part.has}, from which an interrupted download resumes. Existing files are never replaced. Names that the
+ * file system cannot hold are changed, and {@link Store.Part#reportChanges} reports each change. Instances are
+ * immutable, and their methods block on the disk.
  */
 public final class DownloadFolder implements Store {
     private final Path folder;
@@ -37,20 +38,27 @@ public final class DownloadFolder implements Store {
         this.links = links;
     }
 
-    /** Saves under the sender's name, without its directory part, its leading dots and what the file system refuses. */
+    /**
+     * Returns a store that saves into a folder under the sender's name, without its directory part, its leading dots
+     * and the characters that the file system refuses.
+     */
     public static DownloadFolder of(Path folder, String offered) {
         String portable = SafeNames.topLevel(offered, NameRules.STRICTEST);
         String name = portable.equals(offered) ? portable : SafeNames.topLevel(offered, NameRules.probe(folder));
         return new DownloadFolder(folder, name, offered, Map.of());
     }
 
-    /** Exactly there, whatever the sender calls it. */
+    /**
+     * Returns a store that saves at exactly this path, whatever name the sender uses.
+     *
+     * @throws PeerException with {@code STORAGE} if the path is a root directory
+     */
     public static DownloadFolder at(Path target) {
         Path whole = UserPaths.absolute(target);
         Path parent = whole.getParent();
         Path last = whole.getFileName();
         if (parent == null || last == null) {
-            throw new PeerException(PeerException.Code.STORAGE, target + " is no place for a file");
+            throw new PeerException(PeerException.Code.STORAGE, target + " is not a valid path for a file");
         }
         return new DownloadFolder(parent, last.toString(), last.toString(), Map.of());
     }
@@ -64,27 +72,27 @@ public final class DownloadFolder implements Store {
         return new DownloadFolder(folder, name, offered, Map.copyOf(targets));
     }
 
-    /** Where it will be. */
+    /** Returns the path of the completed download. */
     public Path target() {
         return folder.resolve(name);
     }
 
-    /** Whether something is there already. */
+    /** Returns whether the target already exists. */
     public boolean exists() {
         return Files.exists(target(), LinkOption.NOFOLLOW_LINKS);
     }
 
-    /** Whether an earlier attempt has left a part. */
+    /** Returns whether an earlier attempt has left a partial download. */
     public boolean begun() {
         return Files.exists(WorkingFiles.part(target()), LinkOption.NOFOLLOW_LINKS);
     }
 
-    /** Whether something stands where this would be on its way, and is nothing that it could go on with. */
+    /** Returns whether the names of the working files are taken by something that this download cannot resume. */
     public boolean inTheWay(Listing listing) {
         return WorkingFiles.exist(target()) && !WorkingFiles.belongTo(target(), listing, listing.pieceBytes());
     }
 
-    /** The same under a name that is free: {@code photo (2).jpg}. */
+    /** Returns a store with the first free numbered name, such as {@code photo (2).jpg}. */
     public DownloadFolder beside() {
         return beside(DownloadFolder::exists);
     }
@@ -100,7 +108,10 @@ public final class DownloadFolder implements Store {
         }
     }
 
-    /** What an earlier attempt has taken counts as free: the next one goes on in it. */
+    /**
+     * Returns the free space in bytes. An earlier partial download counts as free, because the next attempt continues
+     * in it.
+     */
     @Override
     public OptionalLong free() {
         long taken = 0;

@@ -23,10 +23,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** A file or a folder of this machine, or several, to be given. */
+/**
+ * Local files and folders as the contents of a transfer. It is thread-safe, and its methods block on the disk. Close it
+ * to release the open files.
+ */
 public final class FolderContents implements Contents {
     private final Listing listing;
-    /** Where each entry of the listing is: names that are no text here have another one there. */
+    /** The local file of each entry. Its name differs from the entry's if it is not valid text. */
     private final Map<Listing.Entry, Source> places;
 
     private final int folderMode;
@@ -51,18 +54,18 @@ public final class FolderContents implements Contents {
     }
 
     /**
-     * Looks at all that is there.
+     * Lists a file, or a folder with everything in it.
      *
-     * @throws PeerException with STORAGE where something cannot be read
+     * @throws PeerException with {@code STORAGE} if anything cannot be read
      */
     public static FolderContents of(Path path) {
         return of(path, new Walk(false));
     }
 
     /**
-     * The same of what can be read in a folder; the rest is left out.
+     * Like {@link #of(Path)}, but leaves out the unreadable parts of a folder.
      *
-     * @throws PeerException with STORAGE where that is not even the folder
+     * @throws PeerException with {@code STORAGE} if the path itself cannot be read
      */
     public static FolderContents readable(Path path) {
         return of(path, new Walk(true));
@@ -88,9 +91,9 @@ public final class FolderContents implements Contents {
     }
 
     /**
-     * Several files and folders, as one folder that is called as the one they lie in.
+     * Lists several files and folders as one folder, which is named after their common parent.
      *
-     * @throws PeerException with STORAGE where something cannot be read
+     * @throws PeerException with {@code STORAGE} if anything cannot be read
      */
     public static FolderContents of(List<Path> paths) {
         if (paths.size() == 1) {
@@ -127,32 +130,36 @@ public final class FolderContents implements Contents {
         }
     }
 
-    /** Collects files, folders, and files that links lead to. */
+    /** Collects files, folders, and the files that symbolic links point to. */
     private static final class Walk extends SimpleFileVisitor<Path> {
         private final Map<String, Map.Entry<Listing.Entry, Source>> found = new TreeMap<>();
         private final Map<Path, String> folders = new HashMap<>();
         private final List<String> leftOut = new ArrayList<>();
         private final boolean leavesOut;
 
-        /** @param leavesOut whether what cannot be read is left out; otherwise nothing is given then */
+        /**
+         * Creates a visitor.
+         *
+         * @param leavesOut whether to skip unreadable entries instead of failing
+         */
         Walk(boolean leavesOut) {
             this.leavesOut = leavesOut;
         }
 
-        /** All that a folder has. */
+        /** Adds the contents of a folder. */
         Walk inside(Path folder) throws IOException {
             return inside(folder, "");
         }
 
         private Walk inside(Path folder, String path) throws IOException {
-            // Where a link was given, the folder itself: links are not followed on the way.
+            // If the user named a link, walk its target. Links within the folder are not followed.
             Path real = folder.toRealPath();
             folders.put(real, path);
             Files.walkFileTree(real, this);
             return this;
         }
 
-        /** A file or a folder with all that it has, at the top. */
+        /** Adds a file, or a folder with its contents, at the top level. */
         void beside(Path path) throws IOException {
             folders.clear();
             BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
@@ -171,7 +178,9 @@ public final class FolderContents implements Contents {
             return new FolderContents(new Listing(name, true, entries), folderMode, places, leftOut);
         }
 
-        /** Its path there; bytes that are no text become marks, by which two names may come to be the same. */
+        /**
+         * Returns a file's unique path in the listing. Undecodable bytes become U+FFFD, which can make two names equal.
+         */
         private String path(Path file) {
             String path = folders.getOrDefault(file.getParent(), "") + name(file);
             String free = path;
@@ -206,7 +215,7 @@ public final class FolderContents implements Contents {
             BasicFileAttributes real = attributes;
             if (attributes.isSymbolicLink()) {
                 if (!Files.isRegularFile(file)) {
-                    leftOut.add(path(file) + " (a link to something that is no file)");
+                    leftOut.add(path(file) + " (a link that does not point to a file)");
                     return FileVisitResult.CONTINUE;
                 }
                 real = Files.readAttributes(file, BasicFileAttributes.class);
@@ -233,7 +242,7 @@ public final class FolderContents implements Contents {
         }
     }
 
-    /** Where the files are whose paths have marks for bytes that are no text, by these paths. */
+    /** Returns the local paths of the files whose names contain undecodable bytes, by their paths in the listing. */
     Map<String, Path> renamed() {
         Map<String, Path> renamed = new HashMap<>();
         places.forEach((entry, place) -> {
@@ -248,7 +257,7 @@ public final class FolderContents implements Contents {
         return entry.path().indexOf('\uFFFD') >= 0;
     }
 
-    /** What is in the folder and cannot be given, for people. */
+    /** Returns a human-readable description of each entry that was left out. */
     public List<String> leftOut() {
         return leftOut;
     }
@@ -315,7 +324,7 @@ public final class FolderContents implements Contents {
         try {
             files.close();
         } catch (IOException e) {
-            // They were only read.
+            // The files were only read, so nothing is lost.
         }
     }
 }

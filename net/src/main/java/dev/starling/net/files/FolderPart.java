@@ -43,9 +43,11 @@ final class FolderPart implements Store.Part {
     private @Nullable Unchanged unchanged;
 
     /**
+     * Opens a download.
+     *
      * @param workingName the path from which the names of the working files are derived
      * @param links as for {@link Layout}
-     * @param notes what is already known to differ from the sender's version
+     * @param notes the known differences from the sender's version
      */
     FolderPart(
             Path target,

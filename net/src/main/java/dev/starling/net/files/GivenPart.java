@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Files that somebody has already, and gives to others. They are only read. */
+/**
+ * Complete local files that are only read, for seeding a torrent. It is thread-safe, and its methods block on the disk.
+ */
 public final class GivenPart implements Store.Part {
     private final Path root;
     private final int pieces;
@@ -36,11 +38,12 @@ public final class GivenPart implements Store.Part {
     }
 
     /**
-     * Looks whether they are there.
+     * Opens the files after checking their sizes.
      *
-     * @param path of the file, or of the folder that the listing is of
-     * @param pieces how many there are, which with padding between files is more than their bytes make
-     * @throws PeerException with STORAGE where one is missing or has another length
+     * @param path the file, or the folder that the listing describes
+     * @param listing the expected files
+     * @param pieces the number of pieces, which padding between files can make larger than the sizes suggest
+     * @throws PeerException with {@code STORAGE} if a file is missing or has a different size
      */
     public static GivenPart of(Path path, Listing listing, int pieces) {
         List<Path> paths = locate(path, listing);
@@ -105,8 +108,7 @@ public final class GivenPart implements Store.Part {
 
     @Override
     public void write(long position, byte[] from, int offset, int length) {
-        throw new PeerException(
-                PeerException.Code.STORAGE, root + " is other than the torrent says, and is not changed");
+        throw new PeerException(PeerException.Code.STORAGE, root + " differs from the torrent, and is not overwritten");
     }
 
     @Override
@@ -147,7 +149,7 @@ public final class GivenPart implements Store.Part {
         try {
             files.close();
         } catch (IOException e) {
-            // They were only read.
+            // The files were only read, so nothing is lost.
         }
     }
 }

@@ -30,7 +30,7 @@ final class Layout {
     }
 
     private static final class Folder extends Node {
-        /** By foreign name. If a file and a folder have the same name, this holds the folder. */
+        /** The children by their remote names. If a file and a folder have the same name, this holds the folder. */
         final Map<String, Node> children = new HashMap<>();
         /** The last number that was tried for each local name in use, by {@link NameRules#key}. */
         final Map<String, Integer> taken = new HashMap<>();
@@ -48,6 +48,8 @@ final class Layout {
     private final List<String> renames = new ArrayList<>();
 
     /**
+     * Computes the local paths.
+     *
      * @param links the target of each empty entry that is a symbolic link, by the entry's path
      * @throws PeerException with STORAGE for a path with an empty element, {@code .} or {@code ..}
      */

@@ -102,14 +102,22 @@ final class Modes {
         set(path, Files.isDirectory(path) ? OWNER : OWNER_READ_WRITE);
     }
 
-    /** @param mode the sender's, or 0 if it is unknown */
+    /**
+     * Sets the permissions of a file.
+     *
+     * @param mode the sender's permissions, or 0 if they are unknown
+     */
     void applyToFile(Path file, int mode) throws IOException {
         if (mode != 0) {
             set(file, mode & allowed);
         }
     }
 
-    /** @param mode the sender's, or 0 for the default. The owner keeps full access. */
+    /**
+     * Sets the permissions of a folder. The owner keeps full access.
+     *
+     * @param mode the sender's permissions, or 0 for the default
+     */
     void applyToFolder(Path folder, int mode) throws IOException {
         set(folder, ((mode == 0 ? ALL : mode) & allowed) | OWNER);
     }

@@ -10,12 +10,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Files that are used just now, so that a large one is opened once, and a hundred thousand small ones are not open at the same time. From several threads. */
+/**
+ * A bounded cache of open file channels, so that a large file is opened once and many small files are not all open at
+ * the same time. Thread-safe.
+ */
 final class OpenChannels implements AutoCloseable {
     private static final int OPEN_MAX = 32;
     private static final long TURN_NS = 100_000_000;
 
-    /** Does something with a file that stays open meanwhile. */
+    /** An operation on a file. The channel stays open while it runs. */
     interface Use {
         void with(FileChannel channel) throws IOException;
     }
@@ -67,8 +70,11 @@ final class OpenChannels implements AutoCloseable {
         giveWay();
     }
 
-    /** A virtual thread keeps its processor while it waits for a disk: on a machine with one, who reads gigabytes would stop all others. */
-    @SuppressWarnings("ThreadPriorityCheck") // no hint: virtual threads take turns in no other way
+    /**
+     * Yields now and then. A virtual thread keeps its carrier during disk I/O, so on a single core a long read would
+     * block all other threads.
+     */
+    @SuppressWarnings("ThreadPriorityCheck") // Yielding is the only means by which busy virtual threads take turns.
     private void giveWay() {
         long nowNs = System.nanoTime();
         if (nowNs - gaveWayNs > TURN_NS) {

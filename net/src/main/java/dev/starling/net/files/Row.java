@@ -3,9 +3,9 @@ package dev.starling.net.files;
 import dev.starling.transfer.Listing;
 import java.util.Arrays;
 
-/** Which files the bytes of a listing are in. */
+/** Maps a byte range of a listing to the files that contain it. */
 final class Row {
-    /** A part of one file, given by its index in the listing. */
+    /** Receives one file's part of a range. The file is given by its index in the listing. */
     interface Each<X extends Exception> {
         void part(int entry, long at, int from, int length) throws X;
     }
@@ -23,7 +23,9 @@ final class Row {
         }
     }
 
-    /** Calls for each file that has some of these bytes; {@code from} counts from the first of them. */
+    /**
+     * Calls the consumer for each file that overlaps the range. Its {@code from} is relative to the start of the range.
+     */
     <X extends Exception> void of(long position, int length, Each<X> each) throws X {
         int found = Arrays.binarySearch(starts, position);
         int number = found >= 0 ? found : -found - 2;

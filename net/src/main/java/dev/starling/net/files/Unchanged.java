@@ -8,9 +8,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/** Files that others are given as long as they stay what they were: whoever changes one would have wrong pieces given away in good faith. From several threads. */
+/**
+ * Detects changes to files that are being served, which would otherwise make the peer send corrupt pieces. Thread-safe.
+ */
 final class Unchanged {
-    /** To look at a file takes a tenth of the time that it takes to give a block of it away. */
+    /** The interval between checks of one file. A check costs a tenth as much as sending a block. */
     private static final long EVERY_NS = 100_000_000;
 
     private static final class State {
@@ -26,7 +28,11 @@ final class Unchanged {
     private final Map<Path, State> states = new HashMap<>();
     private final LongSupplier clockNs;
 
-    /** @param clockNs tells how long ago a file was looked at */
+    /**
+     * Records the current state of the files.
+     *
+     * @param clockNs the monotonic clock that spaces the checks
+     */
     Unchanged(Iterable<Path> files, LongSupplier clockNs) throws IOException {
         this.clockNs = clockNs;
         for (Path file : files) {
@@ -35,9 +41,9 @@ final class Unchanged {
     }
 
     /**
-     * Looks at a file again, unless that was done just now.
+     * Checks a file, unless it was checked recently.
      *
-     * @throws PeerException with STORAGE where it is no longer what it was
+     * @throws PeerException with STORAGE if the file has changed
      */
     void check(Path file) {
         State state = states.get(file);

@@ -134,7 +134,7 @@ final class WorkingFiles implements Closeable {
         if (begun && all.limit() > HEAD_BYTES) {
             throw new PeerException(
                     PeerException.Code.STORAGE,
-                    part + " is of another download, or of another version, and is not replaced; remove it, or save"
+                    part + " belongs to another download or another version, and is not replaced; remove it, or save"
                             + " somewhere else");
         }
         deleteTree(part);
@@ -196,11 +196,15 @@ final class WorkingFiles implements Closeable {
         }
     }
 
-    /** @throws PeerException with STORAGE if something has taken the target's name since the download began */
+    /**
+     * Checks that the target does not exist.
+     *
+     * @throws PeerException with STORAGE if something has taken the target's name since the download began
+     */
     static void checkVacant(Path target) {
         if (Files.exists(target, NOFOLLOW_LINKS)) {
             throw new PeerException(
-                    PeerException.Code.STORAGE, target + " has come to be meanwhile, and is not replaced");
+                    PeerException.Code.STORAGE, target + " was created during the download, and is not replaced");
         }
     }
 

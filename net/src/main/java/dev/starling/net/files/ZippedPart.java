@@ -23,7 +23,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** A folder that comes as a zip file, which is unpacked when it is complete. The zip file and the unpacked files both lie in {@code NAME.part}. */
+/**
+ * A folder that arrives as a zip file and is unpacked when it is complete. The zip file and the unpacked files are both
+ * in {@code NAME.part}.
+ */
 final class ZippedPart implements Store.Part {
     private static final int FILES_MAX = 1_000_000;
     /** Files may grow a little between being counted and being packed. */
@@ -44,8 +47,10 @@ final class ZippedPart implements Store.Part {
     private volatile boolean complete;
 
     /**
-     * @param contentBytes of all files, as the sender has said: what is more was not agreed on
-     * @param notes what is already known to differ from the sender's version
+     * Creates the working files.
+     *
+     * @param contentBytes the total size that the sender announced; unpacking fails if the files are much larger
+     * @param notes the known differences from the sender's version
      */
     ZippedPart(Path target, long zipBytes, long contentBytes, List<String> notes) throws IOException {
         this.target = target;
@@ -166,7 +171,7 @@ final class ZippedPart implements Store.Part {
             for (int count = in.read(block); count >= 0; count = in.read(block)) {
                 left -= count;
                 if (left < 0) {
-                    throw new IOException("there is far more in it than the sender has said");
+                    throw new IOException("its content is much larger than the sender announced");
                 }
                 out.write(block, 0, count);
             }

@@ -1,5 +1,17 @@
 /**
- * Files and folders of this machine, as {@link dev.starling.transfer.Transfers} gives and takes them.
+ * The local file system as the source and destination of a transfer.
+ *
+ * <p>{@link dev.starling.net.files.FolderContents} reads the files that {@link dev.starling.transfer.Transfers} sends,
+ * and {@link dev.starling.net.files.DownloadFolder} saves the files that it receives.
+ *
+ * <pre>{@code
+ * dev.starling.wormhole.Code code = dev.starling.wormhole.Code.typed("7-crossover-clockwork");
+ * try (Getting getting = Transfers.on(peer).get(code, options -> {})) {
+ *     if (getting.offered() instanceof Offered.Files files) {
+ *         System.out.println(getting.take(DownloadFolder.of(Path.of("downloads"), files.name())));
+ *     }
+ * }
+ * }</pre>
  */
 @NullMarked
 package dev.starling.net.files;

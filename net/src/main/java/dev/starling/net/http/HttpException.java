@@ -1,6 +1,6 @@
 package dev.starling.net.http;
 
-/** An HTTP message that is not taken: the status to answer a request with, and why, for people. */
+/** An invalid or rejected HTTP message, with the status code for the response and a human-readable reason. */
 public final class HttpException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -138,7 +138,7 @@ public final class HttpExchange implements AutoCloseable {
                 Duration timeout = withinRequestTimeout ? connection.requestTimeLeft() : ServerConnection.IDLE_TIMEOUT;
                 int count = connection.read(into, offset, (int) Math.min(unreadBytes, length), timeout);
                 if (count < 0) {
-                    throw new IOException("it broke off " + unreadBytes + " bytes before its end");
+                    throw new IOException("the request body was cut off " + unreadBytes + " bytes before its end");
                 }
                 unreadBytes -= count;
                 return count;

@@ -212,7 +212,11 @@ public final class HttpFetcher implements AutoCloseable {
         return connection.readNBytes(question.bytesMax());
     }
 
-    /** @param keepBody whether a later range may be read from the rest of the body */
+    /**
+     * Returns a connection to the pool, or closes it.
+     *
+     * @param keepBody whether a later range may be read from the rest of the body
+     */
     private void release(HttpConnection connection, TcpConnector connector, HttpUrl url, boolean keepBody) {
         try {
             boolean inBody = keepBody && !connection.isAtEnd();

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The start line and the header fields of an HTTP/1.x request or response (RFC 9112 §2 to §5).
  *
  * @param line the first line
- * @param headers values by name in lower case, in order of coming
+ * @param headers the values by lower-case name, in order of arrival
  */
 public record HttpHead(String line, Map<String, List<String>> headers) {
     public static final int LINE_BYTES_MAX = 4096;
@@ -49,7 +49,7 @@ public record HttpHead(String line, Map<String, List<String>> headers) {
         return collector.head();
     }
 
-    /** All values of a header, split at commas, without blanks around them. */
+    /** Returns all values of a header, split at commas and stripped. */
     public List<String> tokens(String name) {
         List<String> tokens = new ArrayList<>();
         for (String value : headers.getOrDefault(name, List.of())) {
@@ -60,12 +60,12 @@ public record HttpHead(String line, Map<String, List<String>> headers) {
         return tokens;
     }
 
-    /** Whether a header's values name a token, in upper or lower case. */
+    /** Tests whether a header contains a token, ignoring case. */
     public boolean has(String name, String token) {
         return tokens(name).stream().anyMatch(token::equalsIgnoreCase);
     }
 
-    /** The value of a header that has exactly one; empty otherwise. */
+    /** Returns the value of a header that occurs exactly once, and the empty string otherwise. */
     public String only(String name) {
         List<String> values = headers.getOrDefault(name, List.of());
         return values.size() == 1 ? values.getFirst() : "";

@@ -31,7 +31,7 @@ public final class RequestGuard {
         this.foreignOrigins = foreignOrigins;
     }
 
-    /** For a server on loopback that only its own page may use. */
+    /** Returns a guard for a server on loopback that only its own page may use. */
     public static RequestGuard forLoopback(int port) {
         Set<String> names = Set.of("localhost", "127.0.0.1", "[::1]");
         return new RequestGuard(
@@ -40,7 +40,10 @@ public final class RequestGuard {
                 origin -> false);
     }
 
-    /** For a server that people reach by an IP address or by a name of their local network, and that only its own page may use. */
+    /**
+     * Returns a guard for a server that people reach by an IP address or a local name, and that only its own page may
+     * use.
+     */
     public static RequestGuard forLocalNetwork() {
         return forLocalNetwork(Set.of());
     }
@@ -58,10 +61,10 @@ public final class RequestGuard {
     }
 
     /**
-     * For a server that other sites may use too.
+     * Returns a guard for a server that other sites may use too.
      *
-     * @param origins the sites that the user has allowed, or {@code *} for all; their names are also accepted as the host, because a
-     *     reverse proxy passes its own name on
+     * @param origins the sites that the user has allowed, or {@code *} for all; their names are also accepted as the
+     *     host, because a reverse proxy passes its own name on
      * @param peers tests whether an origin belongs to a trusted peer
      */
     public static RequestGuard forOrigins(Set<String> origins, Predicate<String> peers) {

@@ -18,7 +18,7 @@ final class ServerConnection implements AutoCloseable {
 
     static final Duration LINGER_TIMEOUT = Duration.ofSeconds(1);
 
-    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(120);
+    private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(2);
     private static final int READ_BYTES = 16 << 10;
     /** Longer writes are split, so that the write timeout measures progress. */
     private static final int WRITE_BYTES = 256 << 10;

@@ -97,7 +97,8 @@ public record TcpConnector(
     private static PeerException forbidden(String host, InetAddress address) {
         return new PeerException(
                 PeerException.Code.BAD_ADDRESS,
-                host + " is " + address.getHostAddress() + ", a private address, which is asked with --private only");
+                host + " is " + address.getHostAddress()
+                        + ", a private address, which is contacted only with --private");
     }
 
     private static List<InetAddress> resolve(String host) throws UnknownHostException {

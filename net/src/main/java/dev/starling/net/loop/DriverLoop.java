@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** A loop as one driver's peers see it: once the driver is closed, nothing of theirs runs there any more. */
+/** One driver's view of a shared event loop. After the driver is closed, none of its tasks or timers run. */
 public final class DriverLoop implements LinkLoop {
     /** The driver whose tasks run on the loop. */
     public interface Owner {
@@ -35,7 +35,7 @@ public final class DriverLoop implements LinkLoop {
         io = loop.io();
     }
 
-    /** The thread's own queue, for work that is to be done even when the driver is closing. */
+    /** Returns Netty's loop, for work that must run even while the driver is closing. */
     public EventLoop io() {
         return io;
     }
@@ -45,7 +45,7 @@ public final class DriverLoop implements LinkLoop {
         submit(() -> run(task));
     }
 
-    /** Runs work of our own; false where the thread has ended. */
+    /** Queues an internal task. Returns false if the thread has ended. */
     public boolean submit(Runnable task) {
         try {
             io.execute(task);
@@ -67,11 +67,11 @@ public final class DriverLoop implements LinkLoop {
     }
 
     /**
-     * Counts down when whatever this loop had begun before is done, and the kernel has been asked for events since: the
-     * JDK's channels let go of a closed socket only then.
+     * Counts the latch down after the queued tasks have run and the loop has polled for I/O again. The JDK releases a
+     * closed socket only then.
      */
     public void round(CountDownLatch done) {
-        // A task set for later, even for now, is run in another round than the one that sets it.
+        // A scheduled task, even one without delay, runs in a later iteration of the loop.
         if (!submit(() -> io.schedule(done::countDown, 0, TimeUnit.NANOSECONDS))) {
             done.countDown();
         }
@@ -108,8 +108,8 @@ public final class DriverLoop implements LinkLoop {
     }
 
     /**
-     * One entry in the loop's queue at most. A moment that only moves later, as an idle timeout does with each packet,
-     * does not touch the queue: the entry comes too early and sets itself again.
+     * A timer with at most one entry in the loop's queue. Postponing it, as an idle timeout does for each packet,
+     * leaves the queue alone: the entry fires early and reschedules itself.
      */
     private final class LoopTimer implements Timer, Runnable {
         private final Runnable task;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The event loops of a world: daemon threads named {@code starling-io-N}, each started when it is first needed. Thread-safe. */
 public final class EventLoops implements AutoCloseable {
-    /** The number of loops that a world has unless its options say otherwise. */
+    /** The default number of loops in a world. */
     public static final int DEFAULT_COUNT = Math.min(Runtime.getRuntime().availableProcessors(), 8);
 
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
@@ -58,7 +58,7 @@ public final class EventLoops implements AutoCloseable {
         } catch (RuntimeException e) {
             throw new PeerException(
                     PeerException.Code.CANNOT_BIND,
-                    "cannot begin to watch sockets: " + BindErrors.reason(e)
+                    "cannot start an event loop: " + BindErrors.reason(e)
                             + "; a loop needs three file descriptors (see: ulimit -n)",
                     e);
         }
@@ -79,7 +79,7 @@ public final class EventLoops implements AutoCloseable {
         return Pool.BUFFERS;
     }
 
-    /** One for the process: its chunks outlive worlds. */
+    /** The buffer pool of the process. Its chunks outlive worlds. */
     private static final class Pool {
         private static final int PAGE_BYTES = 8192;
         /** No heap arenas: sockets need direct buffers, and nothing else is allocated here. */
@@ -108,7 +108,8 @@ public final class EventLoops implements AutoCloseable {
         }
         for (EventLoop loop : running) {
             if (loop.inEventLoop()) {
-                throw new IllegalStateException("a loop cannot wait for its own end; close from another thread");
+                throw new IllegalStateException(
+                        "an event loop cannot wait for its own termination; close from another thread");
             }
             loop.shutdownGracefully(0, SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         }

@@ -3,16 +3,16 @@ package dev.starling.net.loop;
 import dev.starling.peer.PeerException;
 import io.netty.util.Version;
 
-/** What has to be true of Netty before it is used. */
+/** Checks Netty's version and configures it before its first use. */
 public final class NettyCheck {
     private static final String MACHINE_ID = "io.netty.machineId";
 
     private NettyCheck() {}
 
     /**
-     * Refuses a Netty before 4.2, which a framework beside us may have put on the class path.
+     * Rejects a Netty older than 4.2, which another framework may have put on the class path.
      *
-     * @throws PeerException UNSUPPORTED
+     * @throws PeerException with UNSUPPORTED
      */
     public static void run() {
         try {
@@ -25,9 +25,8 @@ public final class NettyCheck {
                     e);
         }
         if (System.getProperty(MACHINE_ID) == null) {
-            // Part of an id that nobody here reads. Netty would ask the network interfaces for it, and complain on
-            // stderr
-            // where there is none but loopback.
+            // The machine id is part of channel ids, which Starling does not use. Netty would derive it from the
+            // network interfaces, and warn on stderr if there is only loopback.
             System.setProperty(MACHINE_ID, "00:00:00:00:00:01");
         }
     }

@@ -70,7 +70,7 @@ public enum Transport {
             return new EpollSocketChannel(family);
         }
 
-        // IPv6 only, so that a peer can listen on both families at one port; the JDK cannot say that.
+        // Sets IPV6_V6ONLY so that a peer can listen on both families at one port. The JDK lacks this option.
         @Override
         public ServerSocketChannel server(SocketProtocolFamily family) {
             EpollServerSocketChannel channel = new EpollServerSocketChannel(family);
@@ -86,26 +86,26 @@ public enum Transport {
         }
     };
 
-    /** Whether several sockets of one user may have one port, as on Linux and macOS. */
+    /** Whether SO_REUSEPORT is available, as on Linux and macOS. */
     public static final boolean SHARES_PORTS = sharesPorts();
 
     /** Linux: level IPPROTO_IPV6, option 26. */
     private static final IntegerUnixChannelOption IPV6_V6ONLY = new IntegerUnixChannelOption("IPV6_V6ONLY", 41, 26);
 
-    /** Linux: level SOL_SOCKET, option 15; Netty knows it by name for sockets that listen only. */
+    /** Linux: level SOL_SOCKET, option 15. Netty's own constant applies only to listening sockets. */
     private static final IntegerUnixChannelOption SO_REUSEPORT =
             new IntegerUnixChannelOption("SO_REUSEPORT_OF_ALL", 1, 15);
 
     public abstract IoHandlerFactory handlers();
 
-    /** A new socket, neither bound nor registered. */
+    /** Creates a socket that is neither bound nor registered. */
     public abstract SocketChannel channel(SocketProtocolFamily family);
 
     public abstract ServerSocketChannel server(SocketProtocolFamily family);
 
     public abstract DatagramChannel datagrams(SocketProtocolFamily family);
 
-    /** Lets others that say so, too, have the same port. */
+    /** Sets SO_REUSEPORT on a socket. */
     public abstract void share(Channel socket);
 
     private static boolean sharesPorts() {
@@ -117,8 +117,8 @@ public enum Transport {
     }
 
     /**
-     * Epoll where this Linux has it and the process may load native code ({@code --enable-native-access}); a library
-     * that went ahead without would make the JVM warn on stderr.
+     * Returns epoll if it is available and the process may load native code ({@code --enable-native-access}). Without
+     * that permission, loading it would make the JVM warn on stderr.
      */
     public static Transport best(boolean epollWanted) {
         boolean permitted = epollWanted && NativeAccess.isEnabledFor(Epoll.class);

@@ -34,8 +34,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page for people of the same network: in any browser they fetch what is given, and leave files of their own. Whoever has the code comes in. Nothing is
- * enciphered, since browsers do that only with names that authorities know: whoever can listen to the network can read along.
+ * A web page through which any browser on the local network downloads the offered files and uploads its own. A short
+ * code controls access. The traffic is not encrypted, because browsers require a publicly certified name for TLS, so an
+ * eavesdropper on the network can read it.
  */
 public final class FilePage implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 256;
@@ -43,7 +44,7 @@ public final class FilePage implements AutoCloseable {
     private static final int CODE_BYTES_MAX = 1000;
     private static final int PEOPLE_MAX = 1000;
     private static final int PARTS_MAX = 100;
-    /** So many wrong codes of one address, and of all: with two words one in 65,536 is right. */
+    /** The limits on wrong codes, for one address and in total. A code of two words has 65,536 possibilities. */
     private static final int GUESSES_OF_ONE_MAX = 10;
 
     private static final int GUESSES_MAX = 100;
@@ -55,31 +56,31 @@ public final class FilePage implements AutoCloseable {
             "css", "text/css; charset=utf-8",
             "svg", "image/svg+xml");
 
-    /** Told what happens, from many threads. */
+    /** Receives the page's events, on many threads. */
     public interface Watch {
-        /** Somebody came in with the code. */
+        /** Called when a visitor has entered the right code. */
         void entered(String who);
 
-        /** Somebody has fetched one file, or all as one. */
+        /** Called when a visitor has downloaded a file or the zip archive. */
         void gave(String what, long bytes, String who);
 
-        /** Somebody has all that there is now. */
+        /** Called when a visitor has downloaded everything. */
         void hasAll(String who);
 
-        /** Somebody has left a file. */
+        /** Called when a visitor has uploaded a file. */
         void took(String where, long bytes, String who);
 
-        /** Something did not go as it was meant to, for people. */
+        /** Reports a problem in human-readable form. */
         void problem(String what);
     }
 
     /**
-     * Where to listen, and for whom.
+     * The settings of a page.
      *
-     * @param host an address of this machine; {@code 0.0.0.0} for all
-     * @param port 0 for any that is free
-     * @param from what this machine is called
-     * @param into the folder for what people leave
+     * @param host the local address to listen on; {@code 0.0.0.0} for all
+     * @param port the port, or 0 for any free one
+     * @param from the name of this machine, which the page shows
+     * @param into the folder for uploads
      */
     public record Settings(String host, int port, String code, String from, Path into, Watch watch) {}
 
@@ -110,11 +111,11 @@ public final class FilePage implements AutoCloseable {
     }
 
     /**
-     * Begins to serve.
+     * Starts the server.
      *
-     * @param contents what is given; null for nothing
-     * @param text what everybody reads who comes in; empty for none
-     * @throws LocalServer.PortTaken when somebody else listens there
+     * @param contents the files to offer, or null for none
+     * @param text a message that every visitor sees, or the empty string
+     * @throws LocalServer.PortTaken if the port is in use
      */
     public static FilePage open(Settings settings, @Nullable Contents contents, String text) throws IOException {
         return open(settings, contents, text, Set.of());
@@ -130,12 +131,12 @@ public final class FilePage implements AutoCloseable {
         return page;
     }
 
-    /** Where it listens. */
+    /** Returns the bound port. */
     public int port() {
         return server.port();
     }
 
-    /** Whether somebody is leaving a file just now. */
+    /** Tests whether an upload is in progress. */
     public boolean isTaking() {
         return left.isTaking();
     }
@@ -169,7 +170,7 @@ public final class FilePage implements AutoCloseable {
         }
     }
 
-    // ---- what is asked for
+    // ---- routing
 
     private void answer(HttpExchange exchange) throws IOException {
         String host = exchange.header("host").orElse("");
@@ -196,7 +197,7 @@ public final class FilePage implements AutoCloseable {
             String[] names = path.split("/", -1);
             Person person = people.get(names[2]);
             if (person == null || names.length < 4) {
-                say(exchange, 403, "the page was opened anew; say the code again");
+                say(exchange, 403, "The page was restarted. Enter the code again.");
             } else if (names[3].equals("leave")) {
                 left.answer(exchange, target.query(), person);
             } else if (reads) {
@@ -218,7 +219,8 @@ public final class FilePage implements AutoCloseable {
     private static void onlyRead(HttpExchange exchange) throws IOException {
         Map<String, String> headers = headers("text/plain; charset=utf-8");
         headers.put("Allow", "GET, HEAD");
-        exchange.respond(405, headers, Bytes.utf8("this is to be read").toArray());
+        exchange.respond(
+                405, headers, Bytes.utf8("only GET and HEAD are allowed").toArray());
     }
 
     static Map<String, String> headers(String type) {
@@ -235,7 +237,7 @@ public final class FilePage implements AutoCloseable {
         return headers;
     }
 
-    /** Names have letters alone, so that no path leads elsewhere. */
+    /** Serves a static resource. Names consist of letters only, which rules out path traversal. */
     private static void file(HttpExchange exchange, String name) throws IOException {
         byte[] file = null;
         if (name.matches("[a-z]{1,20}\\.(html|js|css|svg)")) {
@@ -244,38 +246,41 @@ public final class FilePage implements AutoCloseable {
             }
         }
         if (file == null) {
-            say(exchange, 404, "there is nothing here");
+            say(exchange, 404, "not found");
         } else {
             exchange.respond(
                     200, headers(TYPES.getOrDefault(name.substring(name.lastIndexOf('.') + 1), "text/plain")), file);
         }
     }
 
-    /** A code as people type it; the header is one that a stranger's page cannot send without our leave. */
+    /**
+     * Checks a typed code. The custom header prevents cross-site requests, because another site cannot send it without
+     * a CORS preflight.
+     */
     private void enter(HttpExchange exchange) throws IOException {
         if (!exchange.method().equals("POST") || exchange.header("x-starling").isEmpty()) {
-            say(exchange, 400, "the code is said by the page itself");
+            say(exchange, 400, "enter the code on the page");
             return;
         }
         if (exchange.bodyBytes() > CODE_BYTES_MAX) {
-            say(exchange, 413, "a code is shorter");
+            say(exchange, 413, "the code is too long");
             return;
         }
         InetAddress address = exchange.remote().getAddress();
         int status = guess(address, new String(exchange.body().readAllBytes(), StandardCharsets.UTF_8));
         if (status == 429) {
-            say(exchange, 429, "Too many wrong codes came from here. Whoever serves this page can begin anew.");
+            say(exchange, 429, "Too many wrong codes came from this address. Ask the sender to restart the page.");
             return;
         }
         if (status == 403) {
             say(exchange, 403, "That is not the code.");
             return;
         }
-        // Who opens the page anew says by which key he was here: he is not somebody else, and has what he has.
+        // After a reload, the browser sends its earlier key, so that the visitor keeps the download progress.
         Person person = people.get(exchange.header("x-starling").orElse(""));
         if (person == null) {
             if (people.size() >= PEOPLE_MAX) {
-                say(exchange, 503, "too many people are here");
+                say(exchange, 503, "the page has too many visitors");
                 return;
             }
             person = new Person(Token.random(), address.getHostAddress(), given.files());
@@ -288,7 +293,7 @@ public final class FilePage implements AutoCloseable {
         }
     }
 
-    /** One after the other: many at once are no more guesses. */
+    /** Checks one guess. Guesses are serialized, so parallel requests cannot exceed the limits. */
     private synchronized int guess(InetAddress address, String said) {
         if (guesses.getOrDefault(address, 0) >= GUESSES_OF_ONE_MAX || allGuesses >= GUESSES_MAX) {
             return 429;
@@ -302,30 +307,32 @@ public final class FilePage implements AutoCloseable {
                             + " wrong codes and is locked out; restart the command to admit it again");
         }
         if (++allGuesses == GUESSES_MAX) {
-            settings.watch().problem("too many wrong codes: nobody else gets in");
+            settings.watch().problem("too many wrong codes; no more visitors are admitted");
         }
         return 403;
     }
 
-    /** Capitals, spaces and other dashes are no other code. */
+    /** Normalizes case, spaces and dashes. */
     private static String plain(String code) {
         return Texts.pasted(code).toLowerCase(Locale.ROOT).replaceAll("[\\s\u2010-\u2015_-]+", "-");
     }
 
-    /** Frees the port, and ends what is under way. What people have begun to leave stays, to be gone on with. */
+    /** Frees the port and aborts the transfers in progress. Partial uploads remain, so that they can be resumed. */
     @Override
     public void close() {
         server.close();
         left.close();
     }
 
-    /** Somebody who has said the code, in one browser. */
+    /** One browser that has entered the code. */
     static final class Person {
         final String key;
         final String who;
         private final int files;
         private final BitSet whole = new BitSet();
-        /** Of files that he has not whole: where each part begins, and where it ends. Some browsers fetch several at once. */
+        /**
+         * The downloaded ranges of each incomplete file, from start to end. Some browsers fetch several ranges at once.
+         */
         private final Map<Integer, NavigableMap<Long, Long>> parts = new HashMap<>();
 
         private boolean told;
@@ -336,7 +343,7 @@ public final class FilePage implements AutoCloseable {
             this.files = files;
         }
 
-        /** He has a part of a file; whether that makes it whole. */
+        /** Records a downloaded range, and returns whether it completes the file. */
         synchronized boolean has(int file, long from, long to, long bytes) {
             if (whole.get(file)) {
                 return false;
@@ -368,7 +375,7 @@ public final class FilePage implements AutoCloseable {
             parts.clear();
         }
 
-        /** Whether he has all now, once. */
+        /** Returns true once, when the visitor has downloaded all files. */
         synchronized boolean tellsAll() {
             boolean first = !told && whole.cardinality() == files;
             told |= first;

@@ -24,10 +24,10 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** What is to be fetched on a {@link FilePage}: each file by itself, from any place on, or all as one zip file. */
+/** Serves the downloads of a {@link FilePage}: single files with range requests, or all files as one zip archive. */
 final class GivenFiles {
     private static final int BUFFER_BYTES = 256 << 10;
-    /** What the page names; the zip file has all. */
+    /** The number of files that the page lists. The zip archive contains all of them. */
     private static final int SHOWN_MAX = 1000;
 
     private static final Pattern RANGE = Pattern.compile("bytes=([0-9]{0,18})-([0-9]{0,18})");
@@ -58,7 +58,9 @@ final class GivenFiles {
         return files.size();
     }
 
-    /** For the page: a line about all, and one for each file; values are encoded as in a query. */
+    /**
+     * Returns the listing for the page's script: a summary line, then one line per file, each encoded as a URL query.
+     */
     String list(Person person, String from, String text) {
         StringBuilder lines = new StringBuilder();
         Listing all = contents == null ? null : contents.listing();
@@ -86,7 +88,7 @@ final class GivenFiles {
         } else if (all != null && which.matches("[0-9]{1,7}") && Integer.parseInt(which) < files.size()) {
             file(exchange, all, Integer.parseInt(which), person);
         } else {
-            FilePage.say(exchange, 404, "there is nothing here");
+            FilePage.say(exchange, 404, "not found");
         }
     }
 
@@ -124,7 +126,8 @@ final class GivenFiles {
         if (exchange.method().equals("HEAD")) {
             return;
         }
-        // Who breaks off and goes on asks for what he has not. The last byte counts once he has said that all is there.
+        // A resumed download requests only the missing bytes. The last byte counts only after the browser has confirmed
+        // delivery.
         copy(
                 all,
                 file.entry,
@@ -138,7 +141,10 @@ final class GivenFiles {
         }
     }
 
-    /** What is wanted of so many bytes; null for what is not there. One that is none, or several, means all. */
+    /**
+     * Parses a Range header. Returns null if the range is unsatisfiable, and the whole file if the header is invalid or
+     * has several ranges.
+     */
     private static @Nullable Part part(String range, long bytes) {
         Matcher wanted = RANGE.matcher(range);
         if (!wanted.matches() || (wanted.group(1).isEmpty() && wanted.group(2).isEmpty())) {
@@ -153,7 +159,10 @@ final class GivenFiles {
         return from >= to ? null : new Part(from, to);
     }
 
-    /** The last bytes leave only if nothing has changed meanwhile: a download that breaks off is better than a wrong one. */
+    /**
+     * Copies a range. The last bytes are sent only if the file is unchanged, because an aborted download is better than
+     * a corrupt one.
+     */
     private void copy(Contents all, Listing.Entry entry, long at, long bytes, OutputStream out, LongConsumer leaving)
             throws IOException {
         byte[] buffer = new byte[(int) Math.min(BUFFER_BYTES, Math.max(1, bytes))];
@@ -163,7 +172,7 @@ final class GivenFiles {
             done += count;
             Optional<String> changed = done == bytes ? all.changed(entry) : Optional.empty();
             if (changed.isPresent()) {
-                throw new PeerException(PeerException.Code.STORAGE, changed.get() + ": it was not given whole");
+                throw new PeerException(PeerException.Code.STORAGE, changed.get() + ": the download was aborted");
             }
             leaving.accept(done);
             out.write(buffer, 0, count);
@@ -172,10 +181,10 @@ final class GivenFiles {
 
     private void zip(HttpExchange exchange, Contents all, Person person) throws IOException {
         Listing listing = all.listing();
-        // Closed only where all of it is there: a browser takes an end for the end.
+        // The stream is closed only on success, because a browser treats a clean end as a complete download.
         ZipOutputStream zip = new ZipOutputStream(
                 new BufferedOutputStream(exchange.respondChunked(headers(listing.name() + ".zip")), BUFFER_BYTES));
-        // What people send is mostly packed already, and the network is near.
+        // Most files are already compressed, and the local network is fast.
         zip.setLevel(Deflater.NO_COMPRESSION);
         String root = listing.folder() ? listing.name() + "/" : "";
         long at = 0;

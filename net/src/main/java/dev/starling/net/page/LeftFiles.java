@@ -19,28 +19,31 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What people leave on a {@link FilePage}. The page asks how much of a file is there, and sends the rest; so it goes on by itself where a phone has lost
- * the network for a while. Nothing that exists is replaced.
+ * Receives the uploads of a {@link FilePage}. The page's script asks how much of a file has arrived and sends the rest,
+ * so an upload resumes after a phone loses the network. Existing files are never replaced.
  */
 final class LeftFiles implements AutoCloseable {
     private static final int BUFFER_BYTES = 256 << 10;
     private static final int NAME_CHARS_MAX = 1000;
     private static final int AT_ONCE_MAX = 100;
 
-    /** Who leaves what: a file of the same name, length and time from the same machine is the same one. */
+    /** Identifies an upload by the client's address and the file's name, length and modification time. */
     private record Which(String who, String name, long bytes, long modifiedMs) {}
 
-    /** A file that is coming. */
+    /** An incomplete upload. */
     private static final class Coming {
         final Store.Part part;
         final int pieceBytes;
         final Path target;
-        /** Written by whoever has the lock of this; a phone that comes back asks while its old connection still has that. */
+        /**
+         * The number of bytes received. It is written under this object's lock, but a reconnecting phone reads it while
+         * its old connection still holds the lock.
+         */
         volatile long done;
-        /** The connection by which it comes; the last one counts. */
+        /** The request that carries the data. A newer one replaces it. */
         @Nullable
         HttpExchange by;
-        /** Nothing more is written here: it is there as a whole, or has to be begun anew. */
+        /** Whether the upload has completed or failed. */
         volatile boolean ended;
 
         Coming(Store.Part part, Listing listing, Path target) {
@@ -54,7 +57,7 @@ final class LeftFiles implements AutoCloseable {
     private final Path into;
     private final Watch watch;
     private final Map<Which, Coming> coming = new LinkedHashMap<>();
-    /** What has come, and where: who has not heard that asks again. */
+    /** The completed uploads and their paths, for a client that missed the response and retries. */
     private final Map<Which, Path> there = new HashMap<>();
 
     private boolean closed;
@@ -69,7 +72,7 @@ final class LeftFiles implements AutoCloseable {
         long bytes = number(query, "bytes");
         long modifiedMs = number(query, "modified");
         if (name.isEmpty() || name.length() > NAME_CHARS_MAX || bytes < 0) {
-            FilePage.say(exchange, 400, "a file has a name and a length");
+            FilePage.say(exchange, 400, "an upload needs a name and a length");
             return;
         }
         Which which = new Which(person.who, name, bytes, Math.max(0, modifiedMs));
@@ -98,7 +101,7 @@ final class LeftFiles implements AutoCloseable {
 
     private synchronized @Nullable String taken(Which which) {
         Path where = there.get(which);
-        // Moved away since: whoever leaves it again means it.
+        // If the file has been moved away, the repeated upload is intended.
         return where != null && Files.exists(where) ? String.valueOf(where.getFileName()) : null;
     }
 
@@ -127,12 +130,12 @@ final class LeftFiles implements AutoCloseable {
         return begun;
     }
 
-    /** What somebody has broken off longest ago makes room; it stays beside its place, and is gone on with from there. */
+    /** Evicts the oldest idle upload. Its partial file remains, so it can still be resumed. */
     private void setAside() {
         Map.Entry<Which, Coming> idle = coming.entrySet().stream()
                 .filter(one -> one.getValue().by == null)
                 .findFirst()
-                .orElseThrow(() -> new PeerException(PeerException.Code.STORAGE, "too many files are coming at once"));
+                .orElseThrow(() -> new PeerException(PeerException.Code.STORAGE, "too many uploads are in progress"));
         ends(idle.getKey(), idle.getValue());
     }
 
@@ -169,7 +172,10 @@ final class LeftFiles implements AutoCloseable {
         }
     }
 
-    /** Where it is, once all has come. What cannot be written is looked at anew when it is asked for again. */
+    /**
+     * Receives the rest of a file and returns its path. After a write error, the next request starts from the state on
+     * disk.
+     */
     private String whole(HttpExchange exchange, Which which, Coming file) throws IOException {
         try {
             write(exchange.body(), file, which.bytes);
@@ -183,7 +189,7 @@ final class LeftFiles implements AutoCloseable {
         }
     }
 
-    /** He may have begun anew before the old connection has noticed. */
+    /** Closes the previous connection of an upload, which may not have timed out yet when the client reconnects. */
     private synchronized void takeOver(Coming file, HttpExchange exchange) {
         HttpExchange before = file.by;
         file.by = exchange;
@@ -228,7 +234,7 @@ final class LeftFiles implements AutoCloseable {
         }
     }
 
-    /** What has come stays beside the place of the file, as {@code NAME.part}. */
+    /** Ends all uploads. The data received so far remains as {@code NAME.part}. */
     @Override
     public void close() {
         Map<Which, Coming> all;
@@ -237,7 +243,7 @@ final class LeftFiles implements AutoCloseable {
             all = Map.copyOf(coming);
         }
         all.forEach((which, file) -> {
-            // Its connection is closed: who writes is done at once.
+            // The upload's connection is closed, so its writer releases the lock promptly.
             synchronized (file) {
                 ends(which, file);
             }

@@ -1,4 +1,6 @@
-/** A page on which people of the same network fetch files and leave some ({@code starling send --page}). */
+/**
+ * The web page through which browsers on the local network download and upload files ({@code starling send --page}).
+ */
 @NullMarked
 package dev.starling.net.page;
 

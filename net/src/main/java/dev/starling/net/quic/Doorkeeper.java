@@ -9,11 +9,15 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Who may begin a handshake at a listening socket: so many at a time, and so many of one address. When there are many, further ones
- * have to prove their address before anything is computed for them. On the socket's loop.
+ * Admission control for handshakes on a listening socket, with a total limit and a limit per address. Under load,
+ * clients must validate their address with a Retry before the server does any cryptography. Confined to the socket's
+ * loop.
  */
 final class Doorkeeper implements QuicTokenHandler {
-    /** A sender's address may be forged: so many of an address's places go to those who have not proven it. */
+    /**
+     * The number of handshakes per address that may be unvalidated. It is limited because a source address can be
+     * spoofed.
+     */
     private static final int UNPROVEN_PER_IP = 8;
 
     private final QuicOptions options;
@@ -28,12 +32,12 @@ final class Doorkeeper implements QuicTokenHandler {
         this.clock = clock;
     }
 
-    /** Whoever has one address of IPv6 has its whole /64. */
+    /** Returns the key for the per-address limit. An IPv6 host controls its whole /64. */
     private static IpAddress place(IpAddress ip) {
         return ip.v4() ? ip : ip.prefix();
     }
 
-    /** Counts a handshake that has begun, until {@link #over}; false, and not counted, where there are too many. */
+    /** Counts a new handshake until {@link #over}. Returns false, without counting, if a limit is reached. */
     boolean admits(IpAddress from) {
         int own = byIp.getOrDefault(place(from), 0);
         if (handshakes >= options.handshakesMax() || own >= options.handshakesPerIp()) {
@@ -44,7 +48,7 @@ final class Doorkeeper implements QuicTokenHandler {
         return true;
     }
 
-    /** A handshake that was admitted has ended, one way or another. */
+    /** Releases the slot of an admitted handshake that has succeeded or failed. */
     void over(IpAddress from) {
         handshakes--;
         byIp.computeIfPresent(place(from), (ip, count) -> count == 1 ? null : count - 1);

@@ -5,26 +5,31 @@ import java.util.OptionalLong;
 import java.util.SequencedMap;
 
 /**
- * Notices of ends that have overtaken the first bytes of their streams. They look like those of streams that are over, which are nearly
- * all, so the numbers that the other side has skipped or not reached are kept track of.
+ * Stores FIN notices that arrive before the first bytes of their streams. Nearly all notices for unknown streams belong
+ * to closed streams, so this class tracks the stream ids that the remote peer has skipped or not yet used.
  */
 final class EarlyEnds {
-    /** RFC 9000 §2.1: the streams of one side and kind are so far apart. */
+    /** The distance between the stream ids of one initiator and type (RFC 9000 §2.1). */
     private static final int STEP = 4;
 
     private static final long UNKNOWN = -1;
 
     private final int streamsMax;
-    /** Streams that the other side has opened and of which nothing has come, with their lengths. */
+    /** The remote peer's streams on which no data has arrived yet, with their final sizes. */
     private final SequencedMap<Long, Long> awaited = new LinkedHashMap<>();
 
     private long next;
-    /** The number after the highest of which something has come; the other side may be only so far ahead of it. */
+    /**
+     * The id after the highest one that has carried data. The stream limit bounds how far the remote peer can be ahead
+     * of it.
+     */
     private long afterOpened;
 
     /**
-     * @param first the number of the other side's first stream
-     * @param streamsMax how many it may have open
+     * Creates the tracker.
+     *
+     * @param first the id of the remote peer's first stream
+     * @param streamsMax the number of streams that it may have open
      */
     EarlyEnds(long first, int streamsMax) {
         next = first;
@@ -32,7 +37,7 @@ final class EarlyEnds {
         this.streamsMax = streamsMax;
     }
 
-    /** Of a stream that is not there. */
+    /** Records the final size of an unknown stream. */
     void endsAt(long stream, long bytes) {
         if (stream >= next && (stream - next) % STEP == 0 && (stream - afterOpened) / STEP < streamsMax) {
             reach(stream);
@@ -40,7 +45,7 @@ final class EarlyEnds {
         awaited.replace(stream, bytes);
     }
 
-    /** A stream of the other side's is there: its length, if that was told. */
+    /** Records that an inbound stream has opened, and returns its final size if a notice has arrived. */
     OptionalLong opened(long stream) {
         reach(stream);
         afterOpened = Math.max(afterOpened, stream + STEP);

@@ -7,17 +7,17 @@ import io.netty.util.UncheckedBooleanSupplier;
 import java.util.function.BooleanSupplier;
 
 /**
- * Keeps a stream from being read until its own end has left: the library forgets an end that waits when it has handed out the other
- * side's. It has no way to stop a reading that was asked for, but one that gets no buffer is tried again with the next packet, and the
- * other side answers an end.
+ * Defers reading from a stream until its FIN has been sent, because quiche drops a pending FIN once it has delivered
+ * the remote peer's. Netty cannot cancel a requested read. A read that gets no buffer is retried with the next packet,
+ * however, and the remote peer acknowledges the FIN with one.
  */
 final class EndFirst extends RecvByteBufAllocator.DelegatingHandle implements RecvByteBufAllocator.ExtendedHandle {
-    /** By which a reading is put off. */
+    /** Thrown to defer a read. */
     static final class NotYet extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         private NotYet() {
-            super("the end of this side leaves first", null, false, false);
+            super("the local FIN must be sent first", null, false, false);
         }
     }
 

@@ -14,20 +14,23 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says once more, as data, where streams have ended whose end left alone: the library may forget such an end, but never data. A notice is
- * the number of a stream and its length, eight bytes each, on the one unidirectional stream that a Starling allows.
+ * Repeats, as stream data, each FIN that was sent without data, because quiche may fail to retransmit a bare FIN but
+ * always retransmits data. A notice is a stream id and a final size of eight bytes each. Notices travel on the single
+ * unidirectional stream that Starling allows.
  */
 final class EndNotices {
-    /** By which a Starling is known: rust-libp2p allows none, and go-libp2p five. */
+    /**
+     * The unidirectional stream limit, which identifies a Starling peer: rust-libp2p allows none and go-libp2p five.
+     */
     static final int STREAMS = 1;
 
     static final int WINDOW_BYTES = 64 << 10;
 
     private static final int NOTICE_BYTES = 2 * Long.BYTES;
-    /** Nearly all ends arrive by themselves, so notices are gathered and leave together. */
+    /** The batching delay. Nearly all FINs arrive without help. */
     private static final long GATHER_NS = 100_000_000L;
 
-    /** Is told of the other side's notices. */
+    /** Receives the remote peer's notices. */
     interface Listener {
         void endsAt(long stream, long bytes);
     }
@@ -58,7 +61,7 @@ final class EndNotices {
                 in.release();
             }
 
-            // Who resets it wants to give no more notices.
+            // A reset means that the remote peer sends no more notices.
             @Override
             public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
                 context.close();
@@ -66,7 +69,7 @@ final class EndNotices {
         });
     }
 
-    /** Not for one who takes no notices, or has left a window of them unread. */
+    /** Queues a notice, unless the remote peer does not accept notices or has left a full window of them unread. */
     void add(long ended, long bytes, long nowNs) {
         boolean taken = stream != null || channel.peerAllowedStreams(QuicStreamType.UNIDIRECTIONAL) == STREAMS;
         if (taken && gathered.size() < WINDOW_BYTES) {
@@ -86,7 +89,7 @@ final class EndNotices {
         return deadlineNs;
     }
 
-    /** Lets leave what was gathered, unless the notices before them still wait. */
+    /** Sends the queued notices, unless the previous batch is still waiting. */
     void send(long nowNs) {
         if (isEmpty()) {
             return;
@@ -99,7 +102,7 @@ final class EndNotices {
         if (stream == null) {
             stream = channel.createStream(QuicStreamType.UNIDIRECTIONAL, null).getNow();
         }
-        // There is none where the connection has ended.
+        // No stream can be created after the connection has closed.
         if (stream != null) {
             writing = stream.writeAndFlush(Unpooled.wrappedBuffer(gathered.toByteArray()));
         }

@@ -10,16 +10,19 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * By which of its addresses a machine sends to somewhere.
+ * Looks up the source address that the kernel's routing table selects for a destination.
  *
- * @param source what the kernel would choose; empty where there is no way
- * @param device the name of the interface that has an address
+ * @param source returns the selected address, or empty if there is no route
+ * @param device returns the name of the interface that has an address
  */
 record Exits(
         Function<InetSocketAddress, Optional<InetAddress>> source, Function<InetAddress, Optional<String>> device) {
     static final Exits OF_THIS_MACHINE = new Exits(Exits::chosen, Exits::nameOf);
 
-    /** Whether a socket at one address gets there and is answered: that of a tunnel or of a bridge for containers leads nowhere else. */
+    /**
+     * Tests whether a socket bound to a local address can reach a destination. The address of a tunnel or a container
+     * bridge usually cannot.
+     */
     boolean leadsFrom(InetAddress own, InetSocketAddress to) {
         if (own.isLoopbackAddress() || to.getAddress().isLoopbackAddress()) {
             return own.isLoopbackAddress() == to.getAddress().isLoopbackAddress();
@@ -33,7 +36,7 @@ record Exits(
 
     private static Optional<InetAddress> chosen(InetSocketAddress to) {
         try (DatagramChannel probe = DatagramChannel.open()) {
-            // Sends nothing: the kernel only looks up the way.
+            // Connecting a UDP socket only looks up the route and sends nothing.
             probe.connect(to);
             return Optional.of(((InetSocketAddress) probe.getLocalAddress()).getAddress());
         } catch (IOException noWay) {

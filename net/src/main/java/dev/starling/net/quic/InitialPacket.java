@@ -4,9 +4,9 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The head of an Initial packet of QUIC v1 (RFC 9000 §17.2.2), by which a connection begins.
+ * The header of a QUIC v1 Initial packet (RFC 9000 §17.2.2).
  *
- * @param token lent: a view of the packet; empty where the client has none
+ * @param token a view into the packet's buffer; empty if the client has no token
  */
 record InitialPacket(byte[] destinationId, byte[] sourceId, ByteBuf token) {
     static final int VERSION_1 = 1;
@@ -17,7 +17,7 @@ record InitialPacket(byte[] destinationId, byte[] sourceId, ByteBuf token) {
     private static final int KIND = 0xc0;
     private static final int ID_BYTES_MAX = 20;
 
-    /** Null for all other packets, whole or not. */
+    /** Parses the header. Returns null for other packet types and for truncated packets. */
     static @Nullable InitialPacket of(ByteBuf packet) {
         int at = packet.readerIndex();
         int end = packet.writerIndex();
@@ -39,7 +39,7 @@ record InitialPacket(byte[] destinationId, byte[] sourceId, ByteBuf token) {
         if (at + lengthBytes > end) {
             return null;
         }
-        // RFC 9000 §16: the first two bits say how many bytes follow.
+        // The first two bits give the length of a variable-length integer (RFC 9000 §16).
         long length = packet.getByte(at) & 0x3f;
         for (int i = 1; i < lengthBytes; i++) {
             length = length << 8 | packet.getUnsignedByte(at + i);

@@ -17,27 +17,34 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /**
- * Keeps a connection alive on which nothing is said, and open the routers on its way. QUIC has a frame for it that Netty cannot send;
- * one exchange of libp2p's ping does the same. Whoever has dialed asks first, so that the other side need not.
+ * Keeps an idle connection and its NAT mappings alive. Netty cannot send QUIC's PING frame, so this class uses one
+ * libp2p ping. The dialer pings earlier than the listener, so normally only one side pings.
  */
 final class KeepAlive {
     private static final String ASKING = "\u0013/multistream/1.0.0\n\u0011/ipfs/ping/1.0.0\n";
     private static final int PING_BYTES = 32;
 
-    /** In the time after which a connection is over. */
+    /** The number of checks per idle timeout. */
     private static final int LOOKS = 6;
 
     private final LinkLoop loop;
     private final QuicChannel channel;
     private final LinkLoop.Timer timer;
     private final long periodNs;
-    /** So many looks without anything new, and it asks: the last one comes a look before the end. */
+    /**
+     * The number of checks without a received packet after which a ping is sent. The listener pings shortly before the
+     * idle timeout.
+     */
     private final int quietMax;
 
     private int quiet;
     private long received = -1;
 
-    /** @param idle after so long without a packet the connection is over */
+    /**
+     * Starts the timer.
+     *
+     * @param idle the connection's idle timeout
+     */
     KeepAlive(LinkLoop loop, QuicChannel channel, Duration idle, boolean dialed) {
         this.loop = loop;
         this.channel = channel;
@@ -78,7 +85,7 @@ final class KeepAlive {
         timer.at(Env.NEVER);
     }
 
-    /** Whatever is answered is an answer; js-libp2p wants to see it taken before the end of what it was asked. */
+    /** Discards the response. js-libp2p requires that the response is read before the request's FIN arrives. */
     private static final class Answer extends ChannelInboundHandlerAdapter {
         private static final int WHOLE_BYTES = ASKING.length() + PING_BYTES;
         private int bytes;

@@ -16,24 +16,27 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last handler before the socket for what leaves. What is sent {@link #together} costs one call of the kernel.
+ * The last outbound handler before the socket. Packets sent within {@link #together} share one system call.
  *
- * <p>It also makes up for ends of streams that the library does not send again. An end that follows the last bytes in a packet of its
- * own is forgotten when that packet is lost and those bytes have come. So it leaves {@link #COPIES} times more; whoever has got one
- * ignores the others by their number (RFC 9000 §12.3).
+ * <p>It also works around a retransmission bug in quiche: a FIN in a packet of its own is not retransmitted if that
+ * packet is lost and all the stream's data has been acknowledged. Such a packet is therefore sent {@link #COPIES} more
+ * times. The receiver discards duplicates by packet number (RFC 9000 §12.3).
  */
 final class PacketSender extends ChannelOutboundHandlerAdapter {
     static final int COPIES = 6;
 
-    /** The first copy leaves at once, each further one after a gap that begins with an eighth of the round trip, or this, and grows. */
+    /**
+     * The minimum interval between copies. The first copy is sent at once. The interval starts at an eighth of the RTT
+     * and grows.
+     */
     private static final long GAP_NS_MIN = 500_000L;
 
     private static final int GAPS_A_ROUND_TRIP = 8;
 
     private static final int GAP_GROWTH = 3;
-    /** A packet with an end alone has hardly more than an acknowledgement beside it. */
+    /** The size limit of a packet with a bare FIN, which contains little more than an ACK frame besides. */
     private static final int END_BYTES_MAX = 300;
-    /** So many may leave before it, where it has to wait, and look alike. */
+    /** The number of ACK-only packets, which look the same, that may precede a delayed FIN. */
     private static final int ACKNOWLEDGEMENTS = 4;
 
     private final QuicSocket socket;
@@ -41,17 +44,24 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
     private boolean flushAsked;
     private boolean saying;
     private long bytes;
-    /** To whom they go. */
+    /** The pending bare FINs by destination. */
     private final Map<InetSocketAddress, Ends> ends = new HashMap<>();
 
-    /** Ends that leave alone. They go before all else, so that a packet with much in it comes behind them. */
+    /**
+     * The bare FINs pending for one destination. They are sent before other data, so a large packet shows that they
+     * have been sent.
+     */
     static final class Ends {
         private int expected;
         private long gapNs;
         private int small;
         private boolean past;
 
-        /** @param more whether there is more to be sent than there is room for */
+        /**
+         * Tests whether the FINs have been sent.
+         *
+         * @param more whether the congestion window is holding back other data
+         */
         boolean haveLeft(boolean more) {
             return past || (small > 0 && !more);
         }
@@ -63,12 +73,12 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
         this.socket = socket;
     }
 
-    /** All that has left. */
+    /** Returns the number of bytes sent. */
     long bytes() {
         return bytes;
     }
 
-    /** Does something whose packets leave at its end. */
+    /** Runs an action and flushes its packets once, at the end. */
     void together(Runnable sending) {
         if (together) {
             sending.run();
@@ -86,7 +96,7 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
         }
     }
 
-    /** Says the end of a stream, whose packet is to leave again and again. */
+    /** Runs an action that sends a FIN, and repeats the resulting packet. Returns null if the FIN was sent at once. */
     @Nullable
     Ends repeatedly(InetSocketAddress to, long rttNs, Runnable end) {
         Ends leaving = ends.computeIfAbsent(to, from -> new Ends());
@@ -97,7 +107,7 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
         end.run();
         saying = false;
         if (bytes > before) {
-            // So have those that waited before it, whose streams are not read until they know.
+            // Earlier pending FINs have been sent too. Their streams are not read until they learn this.
             leaving.past = true;
             ends.remove(to);
             return null;
@@ -123,13 +133,13 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
     private void copy(DatagramPacket packet) {
         Ends leaving = ends.get(packet.recipient());
         int size = packet.content().readableBytes();
-        // The kernel cuts such a packet into several of one size.
+        // With UDP segmentation offload, the kernel splits this buffer into packets of equal size.
         int each = packet instanceof SegmentedDatagramPacket several ? several.segmentSize() : size;
         if (leaving == null || size == 0) {
             return;
         }
         if (each > END_BYTES_MAX) {
-            // Where the end is said twice, what was to be sent again leaves before it.
+            // While the FIN is being written, retransmissions can precede it.
             if (!saying) {
                 leaving.past = true;
                 ends.remove(packet.recipient());
@@ -148,7 +158,11 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
         }
     }
 
-    /** @param afterNs until it leaves */
+    /**
+     * Schedules the remaining copies.
+     *
+     * @param afterNs the delay before the next copy
+     */
     private void again(Copy copy, int times, long afterNs, long gapNs) {
         if (times == 0) {
             return;
@@ -164,7 +178,7 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
         try {
             socket.loop.io().schedule(sending, afterNs, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException over) {
-            // The world is being closed, and the connection with it.
+            // The world is closing, and the connection with it.
         }
     }
 

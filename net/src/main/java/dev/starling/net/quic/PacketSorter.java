@@ -16,14 +16,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first handler of a UDP socket. Netty has one codec for connections that are accepted and another for those that are dialed, and
- * each keeps what it is given; on one socket the connection id tells whose a packet is. All ids of ours have {@link #ID_BYTES}.
+ * The first inbound handler of a UDP socket. Netty has separate codecs for accepted and dialed connections, and each
+ * consumes every packet that it receives, so this handler routes packets by connection id. All local ids have
+ * {@link #ID_BYTES} bytes.
  */
 final class PacketSorter extends ChannelInboundHandlerAdapter {
-    /** As quinn's: 2⁶⁴ are enough for one socket, and each byte less is one more of data in each packet. */
+    /** The length that quinn uses too. It is enough for one socket, and a shorter id leaves more room for data. */
     static final int ID_BYTES = 8;
 
-    /** RFC 9000 §14.1: whoever begins shows that the path takes so much, and is not answered otherwise. */
+    /**
+     * A client pads its Initial packet to this size, and a server does not respond to smaller ones (RFC 9000 §14.1).
+     */
     private static final int INITIAL_BYTES_MIN = 1200;
 
     private static final int LONG_HEADER = 0x80;
@@ -40,11 +43,11 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
 
     private final QuicSocket socket;
     private final RetryTokens tokens;
-    /** The ids by which those whom we dial call us. */
+    /** The local connection ids of dialed connections. */
     private final LongObjectMap<Boolean> dialed = new LongObjectHashMap<>();
-    /** The same of those that have come about, by where they lead. */
+    /** The local ids of established dialed connections, by remote address. */
     private final Map<InetSocketAddress, Set<Long>> standing = new HashMap<>();
-    /** Netty's for connections that are accepted, if the socket listens; what goes on from it comes to the one for dialing. */
+    /** The server codec, if the socket listens. The client codec follows it in the pipeline. */
     private @Nullable ChannelHandlerContext accepting;
 
     PacketSorter(QuicSocket socket, RetryTokens tokens) {
@@ -56,7 +59,7 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
         accepting = codec;
     }
 
-    /** A new id for a connection that is about to be dialed. */
+    /** Allocates the id for a new dialed connection. */
     long newId() {
         while (true) {
             long id = socket.loop.random().nextLong();
@@ -66,7 +69,7 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** A connection that was dialed has come about. */
+    /** Records that a dialed connection is established. */
     void stands(long id, InetSocketAddress to) {
         standing.computeIfAbsent(to, first -> new HashSet<>()).add(id);
     }
@@ -96,8 +99,9 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * go-libp2p and rust-libp2p say after a restart that a connection is gone, in a packet with an id of chance, which Netty would give to
-     * nobody. Its end is shown to the connections that we have dialed there; the library knows their tokens.
+     * Offers a packet's trailing token to the connections dialed to its sender. After a restart, go-libp2p and
+     * rust-libp2p send a stateless reset with a random connection id, which Netty would drop. quiche knows the valid
+     * tokens.
      */
     private void offerAsReset(ChannelHandlerContext beforeDialing, DatagramPacket packet) {
         ByteBuf in = packet.content();
@@ -126,7 +130,10 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
         return in.getByte(at + LONG_ID_LENGTH_AT) == ID_BYTES && dialed.containsKey(in.getLong(at + LONG_ID_AT));
     }
 
-    /** RFC 9000 §14.1 and §5.2.2: an Initial packet, or one of another version, whose answer would be longer than itself. */
+    /**
+     * Tests for an undersized Initial packet or an undersized packet of another version, whose response would amplify
+     * traffic (RFC 9000 §14.1 and §5.2.2).
+     */
     private static boolean isTooSmallToBegin(ByteBuf in) {
         int at = in.readerIndex();
         int length = in.readableBytes();
@@ -137,8 +144,9 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * A client may bring a token that another server has given it: quinn keeps them by the server's name, which rust-libp2p says is
-     * the same for all. Netty drops such packets. A Retry tells the client to forget it (RFC 9000 §8.1.3).
+     * Responds to an unknown token with a Retry, which makes the client discard it (RFC 9000 §8.1.3). Netty would drop
+     * the packet. quinn caches tokens by server name, and rust-libp2p uses the same name for all peers, so a client may
+     * present another server's token.
      */
     private boolean sentAway(ChannelHandlerContext context, DatagramPacket packet) {
         ByteBuf in = packet.content();
@@ -157,7 +165,7 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
         return true;
     }
 
-    /** What came at once is handed on first, so that the answers to it leave at once, too. */
+    /** Delivers a burst of packets first, so that the responses are also sent as one batch. */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         socket.answering(true);
@@ -170,13 +178,13 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
         socket.answering(false);
     }
 
-    /** Of the UDP socket, such as an unreachable port: no connection's. */
+    /** Reports an error of the UDP socket, such as an unreachable port, which belongs to no connection. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         socket.failed(cause);
     }
 
-    /** Puts the sorter before its codecs. */
+    /** Builds the socket's pipeline, with this handler before the codecs. */
     void lead(ChannelHandler dialing, @Nullable ChannelHandler listening) {
         socket.channel.pipeline().addLast(socket.sender, this);
         if (listening != null) {

@@ -16,13 +16,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An address of QUIC v1: {@code /ip4|ip6/…/udp/…/quic-v1}, or that behind {@code /ip6zone/INTERFACE}.
+ * A QUIC v1 address: {@code /ip4|ip6/…/udp/…/quic-v1}, optionally prefixed with {@code /ip6zone/INTERFACE}.
  *
- * @param zone the interface of a link-local address; empty where none is named
- * @param port 0 for any, when listening
+ * @param zone the interface of a link-local address, or the empty string
+ * @param port the port; a listener may use 0 for any
  */
 record QuicAddress(IpAddress ip, String zone, int port) {
-    /** Empty for addresses of any other kind. */
+    /** Parses a multiaddr. Returns empty if it is not a QUIC v1 address. */
     static Optional<QuicAddress> of(Multiaddr address) {
         List<Component> all = new ArrayList<>(address.components());
         String zone = "";
@@ -52,7 +52,11 @@ record QuicAddress(IpAddress ip, String zone, int port) {
         return ip.v4() ? SocketProtocolFamily.INET : SocketProtocolFamily.INET6;
     }
 
-    /** @throws IllegalArgumentException where this machine has no such interface */
+    /**
+     * Returns the socket address.
+     *
+     * @throws IllegalArgumentException if this machine has no interface with the zone's name
+     */
     InetSocketAddress socket() {
         try {
             byte[] address = ip.toArray();

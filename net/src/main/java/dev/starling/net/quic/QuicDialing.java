@@ -9,12 +9,15 @@ import io.netty.handler.codec.quic.QuicChannel;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** One attempt to connect. Its socket's loop does it; others only decide the race between success, failure and cancelling. */
+/**
+ * One QUIC connection attempt. It runs on the socket's loop; other threads only take part in the race between success,
+ * failure and cancellation.
+ */
 final class QuicDialing implements Dialing {
     private enum State {
         DIALING,
         CONNECTED,
-        /** On its way to the home loop. */
+        /** The failure is queued on the host's event loop. */
         FAILING,
         OVER
     }
@@ -41,17 +44,17 @@ final class QuicDialing implements Dialing {
         return state.get() != State.DIALING;
     }
 
-    /** The channel that is tried; on its loop. */
+    /** Sets the attempt's channel. Called on its loop. */
     void under(QuicChannel made) {
         channel = made;
     }
 
-    /** The handshake is over; false when nobody wants its connection any more. */
+    /** Marks the handshake as complete. Returns false if the attempt was cancelled or has failed. */
     boolean connected() {
         return state.compareAndSet(State.DIALING, State.CONNECTED);
     }
 
-    /** On any thread; the first word counts. */
+    /** Fails the attempt. Any thread may call this, and only the first outcome counts. */
     void failed(Fault fault, String reason) {
         if (!state.compareAndSet(State.DIALING, State.FAILING)) {
             return;

@@ -27,11 +27,11 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A QUIC connection from the end of its handshake on, and the one handler of its channel. Its streams are {@link QuicStreams}; no
- * bytes pass through the link itself: {@link LinkHandler#received} only says that there is something to be asked for.
+ * An established QUIC connection, and the only handler of its channel. {@link QuicStreams} carries the data. No bytes
+ * pass through the link itself: {@link LinkHandler#received} only signals that there are events to poll.
  */
 final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink {
-    /** What {@code Connection.muxer} says: libp2p has no protocol id for streams that a transport has of its own. */
+    /** The value of {@code Connection.muxer}. libp2p has no protocol id for a transport's native multiplexing. */
     private static final String MUXER = "/quic-v1";
 
     private static final ByteBuffer LOOK = ByteBuffer.allocate(1).asReadOnlyBuffer();
@@ -45,7 +45,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     private @Nullable QuicStreams streams;
     private @Nullable KeepAlive keepAlive;
     private boolean dialed;
-    /** The other side has opened its stream of {@link EndNotices}. */
+    /** Whether the remote peer has opened its stream of {@link EndNotices}. */
     private boolean noticing;
 
     private boolean reading = true;
@@ -70,7 +70,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         return socket.transport.options();
     }
 
-    /** Asks whom it serves. */
+    /** Starts the link and obtains its handler from the acceptor. */
     void begin(LinkAcceptor acceptor, boolean dialed) {
         this.dialed = dialed;
         counts().open.increment();
@@ -104,9 +104,12 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         return remoteAddress;
     }
 
-    // ---- what happens
+    // ---- events
 
-    /** RFC 9000 §2.1: the lowest bit of a stream's number says who has opened it. */
+    /**
+     * Returns the id of the remote peer's first stream. The lowest bit of an id identifies the initiator (RFC 9000
+     * §2.1).
+     */
     long theirFirstStream() {
         return dialed ? 1 : 0;
     }
@@ -115,12 +118,12 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         return socket.bursts();
     }
 
-    /** Its streams want to send more than there is room for. */
+    /** Registers this link as blocked by congestion or flow control. */
     void hold() {
         socket.hold(this);
     }
 
-    /** There may be room again. */
+    /** Resumes sending, because the window may have opened. */
     void push() {
         QuicStreams present = streams;
         if (present != null && !inactive) {
@@ -128,7 +131,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         }
     }
 
-    /** Does something after whatever the socket has at present, whose answers would go along. */
+    /** Runs an action after the socket's current burst of input, so that its packets are batched with the responses. */
     void afterwards(Runnable sending) {
         socket.afterwards(() -> {
             if (!inactive) {
@@ -157,7 +160,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         socket.thirsty(stream);
     }
 
-    /** There is something to tell; soon, and never inside of what is being done. */
+    /** Schedules a notification of the handler. It never runs within the current call. */
     void announce() {
         if (!announced && !inactive) {
             announced = true;
@@ -189,7 +192,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         }
         if (stream.type() == QuicStreamType.UNIDIRECTIONAL) {
             if (noticing) {
-                // The library keeps something of each that was ended, and allows another.
+                // quiche retains state for each closed stream and would then allow another one.
                 end(Fault.ABORTED, "the other side has opened a second unidirectional stream", "one is allowed");
                 return;
             }
@@ -220,12 +223,12 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         try {
             return new String(close.reason(), StandardCharsets.UTF_8);
         } catch (NullPointerException none) {
-            // The library's event copies its reason also where there is none.
+            // Netty's event copies the reason even if it is null.
             return "";
         }
     }
 
-    /** What the library says of a connection that it has given up, or of one packet; the channel's end follows where it is over. */
+    /** Records an error of the connection or of one packet. If the connection has failed, the channel closes next. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (ending == null) {
@@ -233,7 +236,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         }
     }
 
-    // ---- the link
+    // ---- Link
 
     @Override
     public void write(ByteBuffer data) {
@@ -287,7 +290,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
             boolean late = channel.isTimedOut();
             ending = late ? Fault.TIMEOUT : Fault.RESET;
             String closed = "the connection was closed" + (endReason.isEmpty() ? "" : " after " + endReason);
-            endReason = late ? "nothing came for " + options().idle().toSeconds() + " s" : closed;
+            endReason = late ? "nothing was received for " + options().idle().toSeconds() + " s" : closed;
         }
         inactive = true;
         KeepAlive timer = keepAlive;

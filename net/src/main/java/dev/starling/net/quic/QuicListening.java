@@ -5,7 +5,7 @@ import dev.starling.net.tcp.InterfaceAddresses;
 import dev.starling.peer.link.Listening;
 import java.util.List;
 
-/** A bound UDP port at which QUIC connections are accepted. */
+/** A bound UDP port that accepts QUIC connections. */
 record QuicListening(QuicTransport transport, QuicSocket socket, QuicAddress wanted) implements Listening {
     @Override
     public List<Multiaddr> addresses() {
@@ -26,7 +26,7 @@ record QuicListening(QuicTransport transport, QuicSocket socket, QuicAddress wan
         return wanted.ip().isAny();
     }
 
-    /** Connections live on the port at which they came in: it is free with the last of them. */
+    /** Stops accepting. Accepted connections keep using the port, so it is released when the last one closes. */
     @Override
     public void close() {
         transport.close(socket);

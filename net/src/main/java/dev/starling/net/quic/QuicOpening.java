@@ -9,19 +9,22 @@ import io.netty.channel.socket.DatagramPacket;
 import java.net.InetSocketAddress;
 
 /**
- * Lets somebody in who dials us at this moment (libp2p, DCUtR): packets without meaning leave the port at which we listen for the one he
- * dials from, and our router takes his for an answer. His connection comes as all others do.
+ * The listener's side of a QUIC hole punch (libp2p DCUtR). It sends random packets from the listening port to the
+ * dialer's address, so that the local NAT admits the dialer's packets. The connection is then accepted as usual.
  */
 final class QuicOpening implements Dialing {
-    /** As few as will do: nobody has answered from there yet. */
+    /** The packets are small because the destination has not been validated. */
     private static final int PACKET_BYTES = 8;
 
-    /** RFC 7983 gives no protocol this first byte: whoever gets one throws it away. */
+    /** RFC 7983 assigns this first byte to no protocol, so receivers drop the packet. */
     private static final int NO_PROTOCOL = 4;
 
     private static final long GAP_NS_MIN = 10_000_000L;
     private static final long GAP_NS_MAX = 200_000_000L;
-    /** Who comes late finds the router open: its mapping lives for 30 s and more. */
+    /**
+     * Packets are frequent only during this first period. A late dialer still gets through, because a NAT mapping lasts
+     * at least 30 s.
+     */
     private static final long OFTEN_NS = 1_000_000_000L;
 
     private static final int SELDOM = 5;
@@ -44,7 +47,7 @@ final class QuicOpening implements Dialing {
         endNs = socket.loop.nowNs() + WITHIN_NS;
     }
 
-    /** On the socket's loop. */
+    /** Sends one packet and schedules the next. Called on the socket's loop. */
     void send() {
         long nowNs = socket.loop.nowNs();
         if (over || !socket.channel.isActive()) {
@@ -52,7 +55,9 @@ final class QuicOpening implements Dialing {
         }
         if (nowNs >= endNs) {
             over = true;
-            socket.transport.home().execute(() -> failure.failed(Fault.TIMEOUT.code, "nobody came from " + address));
+            socket.transport
+                    .home()
+                    .execute(() -> failure.failed(Fault.TIMEOUT.code, "no connection arrived from " + address));
             return;
         }
         byte[] noise = new byte[PACKET_BYTES];

@@ -3,20 +3,21 @@ package dev.starling.net.quic;
 import java.time.Duration;
 
 /**
- * The limits of a peer's QUIC.
+ * The limits of a peer's QUIC transport.
  *
- * @param streamBytes what the other side may send on a stream before it is read; grows for a stream that is read quickly
- * @param connectionBytes the same for all streams of a connection together; it bounds what a stranger can make us hold
- * @param unreadBytes what of a stream is handed to the application before it reads
- * @param unsentBytes what is taken from the application for a stream before it can be sent
- * @param inboundStreams streams that the other side may have open, as in go-libp2p and rust-libp2p
- * @param abandonedMax streams that did not end in order, of each of which Netty keeps an object until the connection ends: with so many
- *     it ends once its streams have, with twice as many at once
- * @param idle after so long without a packet the connection is over; the other side may want less
- * @param handshake how long a handshake may take
- * @param handshakesMax handshakes of strangers at a time
- * @param handshakesPerIp those of one IP address
- * @param retryFrom with so many of them under way, further ones have to prove their address first (RFC 9000 §8.1.2)
+ * @param streamBytes the initial flow-control window of a stream; it grows for a stream that is read quickly
+ * @param connectionBytes the flow-control window of a connection, which bounds the memory that an untrusted peer can
+ *     occupy
+ * @param unreadBytes the bytes of a stream that are delivered before the application reads them
+ * @param unsentBytes the size of a stream's send buffer
+ * @param inboundStreams the number of streams that the remote peer may have open, as in go-libp2p and rust-libp2p
+ * @param abandonedMax the limit on streams that did not close cleanly, for each of which Netty retains an object; at
+ *     this number the connection closes gracefully, and at twice this number immediately
+ * @param idle the idle timeout; the remote peer may negotiate a shorter one
+ * @param handshake the handshake timeout
+ * @param handshakesMax the limit on concurrent inbound handshakes
+ * @param handshakesPerIp the same limit for one IP address
+ * @param retryFrom the number of concurrent handshakes from which clients must validate their address (RFC 9000 §8.1.2)
  */
 record QuicOptions(
         int streamBytes,

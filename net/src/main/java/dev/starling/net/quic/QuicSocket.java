@@ -44,21 +44,24 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One UDP socket with all connections over it, those that were accepted and those that were dialed. On its loop, except where said. */
+/**
+ * One UDP socket with its accepted and dialed QUIC connections. Confined to its event loop, unless a method states
+ * otherwise.
+ */
 final class QuicSocket {
-    /** Of streams: small ones stay small. */
+    /** The read buffers of streams, which stay small for streams with little data. */
     static final RecvByteBufAllocator PIECES = new AdaptiveRecvByteBufAllocator(512, 2048, 64 << 10);
 
     /**
-     * What passes wherever IPv6 does: 1280 bytes without the heads of IPv6 and UDP (RFC 8200 §5). The library can look for more, but
-     * then loses the end of a stream now and then.
+     * The UDP payload that every IPv6 path carries: 1280 bytes minus the IPv6 and UDP headers (RFC 8200 §5). quiche can
+     * discover a larger MTU, but then occasionally loses a FIN.
      */
     static final int PACKET_BYTES = 1232;
 
-    /** Ethernet's 1500 likewise. */
+    /** The UDP payload of a 1500-byte Ethernet frame. */
     private static final int RECEIVED_BYTES_MAX = 1452;
 
-    /** What the kernel cuts into packets, or puts together from packets, at a time. */
+    /** The size of one buffer for UDP segmentation or receive offload. */
     private static final int BURST_BYTES = 64 << 10;
 
     private static final int SEGMENTS_MAX = 53;
@@ -77,7 +80,7 @@ final class QuicSocket {
     private final Set<QuicLink> links = new LinkedHashSet<>();
     private final ArrayDeque<QuicStream> thirsty = new ArrayDeque<>();
     private final ArrayDeque<QuicLink> untold = new ArrayDeque<>();
-    /** Those that have more to send than there was room for. */
+    /** The links that are blocked by congestion or flow control. */
     private final Set<QuicLink> held = new LinkedHashSet<>();
 
     private final List<Runnable> afterwards = new ArrayList<>();
@@ -90,7 +93,11 @@ final class QuicSocket {
     private volatile boolean accepting;
     private volatile boolean closesWithLast;
 
-    /** @param acceptor for those who dial us; null for a socket that only dials */
+    /**
+     * Wraps an unbound channel.
+     *
+     * @param acceptor receives inbound connections; null for a socket that only dials
+     */
     QuicSocket(QuicTransport transport, DriverLoop loop, DatagramChannel channel, @Nullable LinkAcceptor acceptor) {
         this.transport = transport;
         this.loop = loop;
@@ -113,7 +120,7 @@ final class QuicSocket {
         }
     }
 
-    /** Binds it; on any thread but a loop's. Null, or why it could not be. */
+    /** Binds the socket and blocks, so it must not be called on an event loop. Returns the failure, or null. */
     @Nullable
     Throwable bind(InetSocketAddress at) {
         ChannelFuture registered = loop.io().register(channel).awaitUninterruptibly();
@@ -168,7 +175,7 @@ final class QuicSocket {
         connection.config().setOption(QuicChannelOption.SEGMENTED_DATAGRAM_PACKET_ALLOCATOR, segments);
     }
 
-    // ---- whom we dial
+    // ---- outbound connections
 
     void dial(QuicDialing dialing, InetSocketAddress to) {
         long id = sorter.newId();
@@ -199,7 +206,7 @@ final class QuicSocket {
         });
     }
 
-    /** Until the handshake is over. */
+    /** The handler of an outbound connection during its handshake. */
     private final class Dialed extends ChannelInboundHandlerAdapter {
         private final QuicDialing dialing;
         private final InetSocketAddress to;
@@ -216,7 +223,7 @@ final class QuicSocket {
             QuicChannel there = (QuicChannel) context.channel();
             Optional<Secured> remote = transport.tls().proven(there.sslEngine());
             if (remote.isEmpty()) {
-                dialing.failed(Fault.TLS, "it has not shown who it is");
+                dialing.failed(Fault.TLS, "the remote peer presented no certificate");
                 close(there, Unpooled.EMPTY_BUFFER);
             } else if (dialing.connected()) {
                 transport.counts().dialed.increment();
@@ -239,8 +246,8 @@ final class QuicSocket {
     }
 
     /**
-     * Closes a connection once what answers the packets at hand has left: without the end of our handshake the other side could not read
-     * the word that it closes, and would keep its half until nothing comes for long.
+     * Closes a connection after the responses to the current burst have been sent. Without the final handshake flight,
+     * the remote peer could not decrypt CONNECTION_CLOSE and would wait for its idle timeout.
      */
     void close(QuicChannel there, ByteBuf reason) {
         if (inBurst) {
@@ -258,9 +265,9 @@ final class QuicSocket {
         return link;
     }
 
-    // ---- who dials us
+    // ---- inbound connections
 
-    /** Until the handshake is over. */
+    /** The handler of an inbound connection during its handshake. */
     private final class Accepting extends ChannelInboundHandlerAdapter {
         private final LinkAcceptor served;
         private @Nullable IpAddress counted;
@@ -323,10 +330,10 @@ final class QuicSocket {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            // The handshake has failed, and the connection ends by that.
+            // The handshake has failed, which closes the connection.
         }
 
-        /** Whether or not there was a connection: a channel that never became active does not become inactive. */
+        /** Cleans up after the channel. A channel that never became active fires no inactive event. */
         private void closed(QuicChannel there) {
             transport.tls().forget(there.sslEngine());
             if (counted != null) {
@@ -336,7 +343,7 @@ final class QuicSocket {
         }
     }
 
-    // ---- what comes
+    // ---- input
 
     void received(int bytes) {
         inBurst = true;
@@ -344,7 +351,7 @@ final class QuicSocket {
         transport.counts().bytesIn.add(bytes);
     }
 
-    /** On all connections. */
+    /** Returns the bytes sent on all connections since the last packet arrived. */
     long sentSinceReceived() {
         return sender.bytes() - sentBefore;
     }
@@ -371,7 +378,7 @@ final class QuicSocket {
         }
     }
 
-    /** What is sent in answer to what has come leaves at the end of that. */
+    /** Marks the start or end of the phase whose output is flushed together with the responses to a burst. */
     void answering(boolean begins) {
         answering = begins;
     }
@@ -380,7 +387,7 @@ final class QuicSocket {
         return answering;
     }
 
-    /** To be pushed again when something has come. */
+    /** Registers a link to be resumed when a packet arrives. */
     void hold(QuicLink link) {
         held.add(link);
     }
@@ -399,7 +406,7 @@ final class QuicSocket {
         }
     }
 
-    /** The socket has nothing more at present: takes what has come for streams, and tells of it. */
+    /** Ends a burst of input: reads the streams that have data, and notifies the links' handlers. */
     void endOfBurst() {
         telling = false;
         for (QuicStream next = thirsty.poll(); next != null; next = thirsty.poll()) {
@@ -425,13 +432,15 @@ final class QuicSocket {
 
     void failed(Throwable cause) {
         if (!(cause instanceof IOException)) {
-            transport.failed("a UDP socket of QUIC at " + channel.localAddress(), cause);
+            transport.failed("error on the QUIC socket at " + channel.localAddress(), cause);
         }
     }
 
-    // ---- addresses, from any thread
+    // ---- addresses (thread-safe)
 
-    /** Whether this is where to dial from: others see the port at which we listen. */
+    /**
+     * Tests whether this socket should be used to dial an address, so that the remote peer observes the listening port.
+     */
     boolean reaches(QuicAddress to) {
         InetSocketAddress bound = channel.localAddress();
         if (acceptor == null || !accepting || bound == null) {
@@ -442,7 +451,7 @@ final class QuicSocket {
                 && (own.ip().isAny() || Exits.OF_THIS_MACHINE.leadsFrom(bound.getAddress(), to.socket()));
     }
 
-    /** Our end of a connection; for a socket at all addresses the one that leads there. */
+    /** Returns the local address of a connection. For a wildcard socket, it is the source address of the route. */
     Multiaddr localAddress(InetSocketAddress remote) {
         InetSocketAddress bound = channel.localAddress();
         if (!bound.getAddress().isAnyLocalAddress()) {
@@ -452,7 +461,7 @@ final class QuicSocket {
         return QuicAddress.of(new InetSocketAddress(own, bound.getPort())).multiaddr();
     }
 
-    // ---- the end
+    // ---- closing
 
     void gone(QuicLink link) {
         links.remove(link);
@@ -461,13 +470,13 @@ final class QuicSocket {
         closeIfUseless();
     }
 
-    /** Accepts no more; connections that exist stay, and the socket with them. */
+    /** Stops accepting. The socket stays open for its existing connections. */
     void refuse() {
         accepting = false;
         closeIfUseless();
     }
 
-    /** A socket that only dials, and only once. */
+    /** Makes this a single-use dialing socket, which closes with its connection. */
     void closesWithLast() {
         closesWithLast = true;
     }

@@ -19,19 +19,20 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream, and the one handler of its channel. What happens to it is told when {@link QuicStreams} is asked next. On its loop only.
+ * One QUIC stream, and the only handler of its channel. Its events are emitted when {@link QuicStreams} is next polled.
+ * Confined to its event loop.
  *
  * <pre>
- *   open ──Finish, sent──► half closed ─┐
- *    │ └─ end of the other side's half ─┴─ both, all consumed ─► gone
- *    └── reset by either side ─────────────────────────────────► gone
+ *   open ──local FIN sent──► half closed ─┐
+ *    │ └─ remote FIN received ────────────┴─ both, all data consumed ─► closed
+ *    └── reset by either side ────────────────────────────────────────► closed
  * </pre>
  */
 final class QuicStream extends ChannelInboundHandlerAdapter {
-    /** What still comes for a stream that nobody reads is thrown away, up to here; then the other side is told to stop. */
+    /** The data that is discarded after the application has stopped reading. Beyond this, the stream is reset. */
     private static final int UNWANTED_BYTES_MAX = 1 << 20;
 
-    /** Small pieces that are written one after the other leave in one. */
+    /** The minimum size of an output buffer, so that consecutive small writes are coalesced. */
     private static final int PIECE_BYTES = 512;
 
     private static final QuicStreamPriority FIRST = new QuicStreamPriority(0, true);
@@ -41,26 +42,26 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     private final QuicStreams all;
     private final QuicStreamChannel channel;
     private final ArrayDeque<ByteBuf> came = new ArrayDeque<>(2);
-    /** Of what came: what the application has not consumed. */
+    /** The received bytes that the application has not consumed. */
     private int unread;
 
     private boolean unwanted;
     private int thrownAway;
     private long received;
-    /** By the other side's notice. */
+    /** The final size from the remote peer's notice, or -1. */
     private long length = -1;
 
     private boolean ended;
-    /** The end has come as QUIC says it, and not by a notice alone. */
+    /** Whether the FIN has arrived through QUIC itself, and not only through a notice. */
     private boolean endRead;
 
     private boolean endTold;
     private long resetCode = NO_CODE;
 
-    /** Taken by QUIC since the application was told. */
+    /** The bytes that quiche has accepted since the last Writable event. */
     private int taken;
 
-    /** Written, and not handed over. */
+    /** The written data that has not been passed to quiche. */
     private final ArrayDeque<ByteBuf> out = new ArrayDeque<>(2);
 
     private PacketSender.@Nullable Ends leaving;
@@ -69,24 +70,26 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     private final long lostBefore;
     private boolean finishing;
     private boolean endSaid;
-    /** As long as it is not sure the library's stream is kept, so that the end can be said again. */
+    /**
+     * Whether the FIN has certainly arrived. Until then the quiche stream stays open, so that the FIN can be repeated.
+     */
     private boolean endSure;
 
     private int timesSaid;
-    /** It waits in the library. */
+    /** Whether the FIN is still queued in quiche. */
     private boolean endWaits;
 
     private boolean finished;
     private boolean resetHere;
     private boolean over;
-    /** Something was read since reading was asked for. */
+    /** Whether the current read has returned data. */
     private boolean got;
 
-    /** Whether it is among those that have something to tell. */
+    /** Whether the stream is in the queue of streams with events. */
     boolean hasNews;
-    /** Whether it is among those that have something to send. */
+    /** Whether the stream is in the queue of streams with output. */
     boolean hasOutput;
-    /** Whether it is read again at the end of what the socket has at present. */
+    /** Whether the stream will be read at the end of the current burst. */
     boolean thirsty;
 
     QuicStream(QuicStreams all, QuicStreamChannel channel) {
@@ -101,7 +104,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         return channel.isLocalCreated();
     }
 
-    // ---- in
+    // ---- input
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
@@ -122,7 +125,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         endByNotice();
     }
 
-    /** The other side has said so many bytes, and its end. */
+    /** Records the final size from the remote peer's notice. */
     void endsAt(long bytes) {
         if (length < 0) {
             length = bytes;
@@ -146,7 +149,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Reads on when the socket has nothing more at present: in few large pieces instead of one for each packet. */
+    /** Defers the next read to the end of the burst, which yields a few large buffers instead of one per packet. */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         if (!thirsty && wants()) {
@@ -167,7 +170,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         thirsty = false;
     }
 
-    /** The connection is over: whatever the other side had said before is taken at once. */
+    /** Reads all remaining data at once, because the connection has closed. */
     void readAll() {
         do {
             got = false;
@@ -229,9 +232,9 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         }
     }
 
-    // ---- out
+    // ---- output
 
-    /** Keeps it until {@link #push}, so that the last bytes and the end of the stream leave together. */
+    /** Buffers data until {@link #push}, so that the last bytes and the FIN share a packet. */
     void write(ByteBuffer data) {
         int bytes = data.remaining();
         if (finishing || over || bytes == 0) {
@@ -257,7 +260,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Hands over what can leave now, and the end with the last of it. */
+    /** Passes to quiche what can be sent now, with the FIN on the last buffer. */
     void push(long nowNs) {
         for (ByteBuf next = out.peek(); next != null && !over; next = out.peek()) {
             long room = room();
@@ -278,10 +281,10 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * The end follows the last bytes, or is said again; to be called where its packet leaves within the call, unless the connection is
-     * congested. The first time may let out what was to be sent again, and the second one the end.
+     * Sends or repeats a bare FIN. The caller ensures that a packet is sent within the call unless the connection is
+     * congested. The first write may only trigger pending retransmissions, and the second one the FIN.
      *
-     * @return whether it certainly has left
+     * @return whether the FIN has certainly been sent
      */
     boolean sayEnd() {
         if (!endSaid && !over) {
@@ -294,7 +297,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         return left;
     }
 
-    /** The library forgets an end that waits when the other side's is read. */
+    /** Suspends or resumes reading. quiche drops a pending FIN when the remote peer's FIN is read. */
     private void holdReading(boolean held) {
         boolean goesOn = endWaits && !held;
         endWaits = held;
@@ -315,7 +318,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         return true;
     }
 
-    /** @return whether the library was told */
+    /** Writes the FIN once, and returns whether quiche accepted it. */
     private boolean sayOnce() {
         all.handing(0);
         ChannelFuture saying = channel.write(all.end());
@@ -326,11 +329,12 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
             return true;
         }
         if (!saying.isDone()) {
-            // The library has let go of the stream, and Netty would wait for ever.
+            // quiche has released the stream, and Netty would wait forever.
             channel.close();
         }
         if (channel.isActive() || ended) {
-            // The other side wants no more, as go-libp2p says whenever it closes a stream; its own half goes on.
+            // The remote peer sent STOP_SENDING, as go-libp2p does whenever it closes a stream. Its own direction stays
+            // open.
             finished = true;
             all.news(this);
         } else {
@@ -343,12 +347,12 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         return timesSaid;
     }
 
-    /** Packets that the connection had lost when the stream began. */
+    /** Returns the connection's count of lost packets at the time when the stream was opened. */
     long lostBefore() {
         return lostBefore;
     }
 
-    /** Not once the library has let go of the stream. */
+    /** Returns false once quiche has released the stream. */
     boolean hasChannel() {
         return channel.isActive();
     }
@@ -361,7 +365,10 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** The library lets the other side open another stream only when it has handed out the end of this one, which may still come. */
+    /**
+     * Closes the channel if both FINs are settled. quiche raises the remote peer's stream limit only after it has
+     * delivered this stream's FIN, which may still arrive.
+     */
     private void closeIfDone() {
         if (!endRead && channel.isActive()) {
             channel.read();
@@ -374,12 +381,12 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         return sent;
     }
 
-    /** What the library said that it takes: after the last write, or after the last packet that came while it took something. */
+    /** Returns the capacity that quiche last reported, after a write or after a received packet. */
     long told() {
         return channel.bytesBeforeUnwritable();
     }
 
-    /** What the library takes at present. It says so only to who writes: where something waits, a byte of it leaves to ask. */
+    /** Returns the current capacity. quiche reports it only after a write, so one pending byte is sent as a probe. */
     long ask() {
         ByteBuf next = out.peek();
         if (next == null || all.hasUntaken()) {
@@ -391,7 +398,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         return all.hasUntaken() ? 0 : told();
     }
 
-    /** The end waits in the library until there is room. */
+    /** Records that the FIN is queued in quiche until the window opens. */
     void endLeavesWith(PacketSender.@Nullable Ends packets) {
         leaving = packets;
     }
@@ -417,7 +424,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         sent += bytes;
         endSaid = end;
         all.handing(bytes);
-        // An end goes behind what waits, which the channel's own way of ending its output would overtake.
+        // A FIN in the frame is ordered after the queued data, whereas shutdownOutput would overtake it.
         ChannelFuture taking = channel.write(end ? new DefaultQuicStreamFrame(what, true) : what);
         taking.addListener(done -> {
             finished |= end;
@@ -425,8 +432,8 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         });
         handedAt = all.handed();
         if (!taking.isDone() && (bytes == 0 || channel.bytesBeforeUnwritable() > 0)) {
-            // There is room, and yet it waits: the other side wants no more, the library has let go of the stream, and
-            // Netty would wait for ever.
+            // The write is pending despite free capacity: the remote peer sent STOP_SENDING, quiche has released the
+            // stream, and Netty would wait forever.
             channel.close();
             stopped();
         }
@@ -443,7 +450,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         all.news(this);
     }
 
-    /** The other side wants nothing more of it; where all has been said already that changes nothing. */
+    /** Handles STOP_SENDING. It has no effect if everything has been sent. */
     private void stopped() {
         if (!over && !finished && resetCode == NO_CODE) {
             resetCode = 0;
@@ -455,9 +462,9 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         return finished && unwanted && !over;
     }
 
-    // ---- the end
+    // ---- events and closing
 
-    /** Tells what has happened since it was asked last. */
+    /** Emits the events that have occurred since the last call. */
     void tell(Env<? super MuxOutput> env) {
         for (ByteBuf next = came.poll(); next != null; next = came.poll()) {
             env.out(new MuxOutput.Data(number, next.nioBuffer()));
@@ -491,7 +498,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Over at once in both directions; {@link #tell} says that it is gone. */
+    /** Resets both directions at once. The caller emits the Gone event. */
     void reset() {
         if (!over) {
             resetHere = true;
@@ -509,7 +516,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         channel.close();
     }
 
-    /** The connection is gone. */
+    /** Releases the buffers after the connection has closed. */
     void release() {
         over = true;
         drop();

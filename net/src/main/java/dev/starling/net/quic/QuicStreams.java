@@ -27,11 +27,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams of a QUIC connection in the place of a multiplexer. They are written to directly; what happens to them by itself is told
- * with the next {@link MuxInput.FromBelow}, whose bytes mean nothing else.
+ * Adapts the streams of a QUIC connection to the {@link Multiplexer} interface. Writes go directly to the streams.
+ * Their events are emitted on the next {@link MuxInput.FromBelow}, whose bytes are only a signal to poll.
  */
 final class QuicStreams implements Multiplexer {
-    /** Nothing has come for so long, and yet there is no room: then what the library says is taken as it is. */
+    /**
+     * If no packet arrives for this long while streams are blocked, the capacity that quiche reports is trusted as it
+     * is.
+     */
     private static final long STUCK_NS = 200_000_000L;
 
     private final QuicLink link;
@@ -39,16 +42,16 @@ final class QuicStreams implements Multiplexer {
     private final YamuxConfig.Streams limits;
     private final Map<Long, QuicStream> all = new LinkedHashMap<>();
     private final ArrayDeque<QuicStream> news = new ArrayDeque<>();
-    /** Opened by the other side and not told of. */
+    /** The inbound streams that have not been announced yet. */
     private final List<QuicStream> fresh = new ArrayList<>();
 
     private final ArrayDeque<Long> tokens = new ArrayDeque<>();
-    /** Streams that we neither write nor read any more, and when they are given up. */
+    /** The streams that are neither written nor read any more, with the times at which they are reset. */
     private final SequencedMap<Long, Long> lingering = new LinkedHashMap<>();
-    /** Streams that were written to or ended since the last {@link #flush}. */
+    /** The streams that were written to or finished since the last {@link #flush}. */
     private final ArrayDeque<QuicStream> outputs = new ArrayDeque<>();
 
-    /** Those whose end alone is left to be said, and waits until the library sends at once what it is given. */
+    /** The streams whose bare FIN waits until quiche can send it immediately. */
     private final List<QuicStream> ends = new ArrayList<>();
 
     private final UnsureEnds unsureEnds;
@@ -58,16 +61,16 @@ final class QuicStreams implements Multiplexer {
 
     private boolean congested;
 
-    /** Streams that have something to send and no room. */
+    /** The streams that have data but no send capacity. */
     private final Set<QuicStream> held = new LinkedHashSet<>();
 
     private long stuckNs;
 
     private final SendRoom sendRoom;
     private final Settling settling;
-    /** Handed over in all. */
+    /** The total number of bytes passed to quiche. */
     private long given;
-    /** Handed over and not taken. */
+    /** The bytes passed to quiche that it has not accepted yet. */
     private long untaken;
 
     private int ours;
@@ -80,10 +83,10 @@ final class QuicStreams implements Multiplexer {
     private @Nullable RemoteClose remoteClose;
     private boolean closed;
 
-    /** What the other side has said when it closed the connection. */
+    /** The content of the remote peer's CONNECTION_CLOSE frame. */
     record RemoteClose(boolean byApplication, long code, String reason) {
         String text() {
-            String code = byApplication ? ErrorCodes.ofConnection(this.code) : "QUIC's error " + this.code;
+            String code = byApplication ? ErrorCodes.ofConnection(this.code) : "QUIC error " + this.code;
             return "the other side has closed the connection (" + code
                     + (reason.isEmpty() ? ")" : ", \"" + reason + "\")");
         }
@@ -104,7 +107,7 @@ final class QuicStreams implements Multiplexer {
         return link.options();
     }
 
-    // ---- told by the streams
+    // ---- calls from the streams
 
     void news(QuicStream stream) {
         if (!stream.hasNews) {
@@ -126,7 +129,7 @@ final class QuicStreams implements Multiplexer {
         }
     }
 
-    /** All bytes of a stream have left, and its end is to follow: in a packet of its own, which may be lost. */
+    /** Sends a FIN after all of a stream's data has been sent. It needs a packet of its own, which may be lost. */
     void endAlone(QuicStream stream) {
         if (congested || untaken > 0 || !held.isEmpty() || !hasSentAll(stream.told())) {
             if (held.isEmpty() && ends.isEmpty()) {
@@ -158,12 +161,12 @@ final class QuicStreams implements Multiplexer {
         link.announce();
     }
 
-    /** To be written to a stream that has nothing else to say. */
+    /** Returns an empty frame with the FIN bit. */
     DefaultQuicStreamFrame end() {
         return end.frame();
     }
 
-    /** As {@link SendRoom#hasSentAll}. */
+    /** See {@link SendRoom#hasSentAll}. */
     boolean hasSentAll(long told) {
         return sendRoom.hasSentAll(told, link.sentSinceReceived());
     }
@@ -172,7 +175,7 @@ final class QuicStreams implements Multiplexer {
         return sendRoom.lostPackets();
     }
 
-    /** After what a burst has let out. */
+    /** Sends the waiting FINs after a burst has freed capacity. */
     private void sayEnds() {
         congested = false;
         while (!ends.isEmpty() && !congested && untaken == 0 && sendRoom.isForEnd()) {
@@ -183,12 +186,12 @@ final class QuicStreams implements Multiplexer {
         }
     }
 
-    /** As {@link SendRoom#of}; none while QUIC has not taken what was handed to it. */
+    /** Returns a stream's capacity (see {@link SendRoom#of}). There is none while quiche has unaccepted writes. */
     long room(long told, long handedAt) {
         return untaken > 0 ? Long.MIN_VALUE / 2 : sendRoom.of(told, handedAt, link.bursts(), !ends.isEmpty());
     }
 
-    /** There was no room: it goes on when something has come. */
+    /** Marks a stream as blocked until a packet arrives. */
     void hold(QuicStream stream, long nowNs) {
         if (held.isEmpty()) {
             stuckNs = nowNs + STUCK_NS;
@@ -197,7 +200,7 @@ final class QuicStreams implements Multiplexer {
         link.hold();
     }
 
-    /** Whether some stream has more to send than there is room for. */
+    /** Tests whether any stream is blocked. */
     boolean isFull() {
         return untaken > 0 || !held.isEmpty();
     }
@@ -212,7 +215,7 @@ final class QuicStreams implements Multiplexer {
         sendRoom.hand(Math.max(bytes, SendRoom.END_BYTES));
     }
 
-    /** QUIC has taken them, or never will. */
+    /** Records that quiche has accepted or rejected a write. */
     void answered(int bytes) {
         untaken -= bytes;
         if (untaken == 0 && !held.isEmpty()) {
@@ -228,7 +231,11 @@ final class QuicStreams implements Multiplexer {
         waiting += bytes;
     }
 
-    /** @param asWanted whether they were sent, or are not to be any more */
+    /**
+     * Accounts for bytes that have left the send buffer.
+     *
+     * @param asWanted whether they were sent or discarded on purpose
+     */
     void taken(int bytes, boolean asWanted) {
         waiting -= bytes;
         if (asWanted) {
@@ -255,9 +262,9 @@ final class QuicStreams implements Multiplexer {
         link.announce();
     }
 
-    // ---- told by the connection
+    // ---- calls from the connection
 
-    /** The other side has opened a stream. */
+    /** Registers a stream that the remote peer has opened. */
     void accepted(QuicStreamChannel stream) {
         QuicStream made = prepare(stream);
         earlyEnds.opened(made.number).ifPresent(made::endsAt);
@@ -265,7 +272,7 @@ final class QuicStreams implements Multiplexer {
         link.announce();
     }
 
-    /** The other side has given notice of an end. */
+    /** Handles a FIN notice from the remote peer. */
     void endsAt(long stream, long bytes) {
         QuicStream one = all.get(stream);
         if (one == null) {
@@ -287,7 +294,7 @@ final class QuicStreams implements Multiplexer {
         return made;
     }
 
-    /** Lets leave what was written since it was called last. */
+    /** Sends the data that was written since the last call. */
     void flush(long nowNs) {
         long givenBefore = given;
         long sentBefore = link.sender().bytes();
@@ -300,10 +307,10 @@ final class QuicStreams implements Multiplexer {
         }
     }
 
-    /** Something has come, an acknowledgement perhaps: who had no room tries again. */
+    /** Retries the blocked streams, because a packet has arrived that may contain an acknowledgement. */
     void push(long nowNs) {
         if (!ends.isEmpty()) {
-            // Not one whose reader stalls: what is handed over for it would stand before all others.
+            // A stream with a stalled reader is not probed, because its write would block all others.
             QuicStream asked =
                     held.stream().filter(one -> one.told() > 0).findFirst().orElse(ends.getFirst());
             sendRoom.measure(asked::ask);
@@ -328,7 +335,7 @@ final class QuicStreams implements Multiplexer {
         end.release();
     }
 
-    // ---- the machine
+    // ---- Multiplexer
 
     @Override
     public void handle(MuxInput input, Env<? super MuxOutput> env) {
@@ -415,7 +422,7 @@ final class QuicStreams implements Multiplexer {
             Future<QuicStreamChannel> made = channel.createStream(QuicStreamType.BIDIRECTIONAL, null);
             QuicStreamChannel stream = made.getNow();
             if (stream == null) {
-                // The connection has ended and we are about to hear of it.
+                // The connection has closed, and its event follows.
                 return;
             }
             QuicStream one = prepare(stream);
@@ -457,10 +464,13 @@ final class QuicStreams implements Multiplexer {
         }
     }
 
-    /** QUIC forgets what is under way when it closes: that has to have come before. */
+    /**
+     * Closes the connection when that is due. QUIC discards data in flight on close, so a graceful close waits until it
+     * has been acknowledged.
+     */
     private void leaveIfDone(Env<? super MuxOutput> env) {
         if (abandoned > 2 * options().abandonedMax() && !closed) {
-            // The other side keeps one stream open, and goes on.
+            // The remote peer keeps one stream open and continues to abandon others.
             close(
                     MuxEnd.CLOSED_HERE,
                     "more than " + 2 * options().abandonedMax() + " of its streams were given up",
@@ -523,7 +533,7 @@ final class QuicStreams implements Multiplexer {
         return Math.min(Math.min(stuck, linger), Math.min(settling.deadlineNs(), again));
     }
 
-    // ---- how far the bytes are
+    // ---- delivery state
 
     @Override
     public boolean goneAway() {
@@ -555,7 +565,7 @@ final class QuicStreams implements Multiplexer {
         return waiting;
     }
 
-    /** Streams have room of their own. */
+    /** Returns 0, because each stream has its own flow control. */
     @Override
     public long roomBytes() {
         return 0;

@@ -33,18 +33,18 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS 1.3 under QUIC as libp2p has it: both sides show one certificate, whose libp2p extension names their host key. Ours has a key on
- * P-256 whatever the host key is, as the library that does the handshake signs with no Ed25519.
+ * The libp2p TLS 1.3 handshake for QUIC. Each side presents one certificate whose libp2p extension contains its host
+ * key. The local certificate always has a P-256 key, because the native library cannot sign with Ed25519.
  */
 final class QuicTls {
-    /** The security protocol as {@code Connection.security} tells it. */
+    /** The value of {@code Connection.security}. */
     static final String PROTOCOL = "/tls/1.0.0";
 
     private static final String ALPN = "libp2p";
     private static final int TICKET_KEY_BYTES = 16;
     private static final String ALIAS = "host";
 
-    /** Those that rust-libp2p takes; by itself the library takes no Ed25519. */
+    /** The algorithms that rust-libp2p accepts. BoringSSL does not accept Ed25519 by default. */
     private static final String[] SIGNATURES = {
         "ecdsa_secp256r1_sha256",
         "ecdsa_secp384r1_sha384",
@@ -57,10 +57,14 @@ final class QuicTls {
     private final LinkLoop clock;
     private final QuicSslContext client;
     private final QuicSslContext server;
-    /** Whom handshakes have shown, until they are over. */
+    /** The verified host key of each handshake in progress. */
     private final Map<SSLEngine, PublicKey> shown = new ConcurrentHashMap<>();
 
-    /** @param loop whose time and randomness are used; on it */
+    /**
+     * Creates the certificate. Called on the loop.
+     *
+     * @param loop provides the time and randomness
+     */
     QuicTls(Identity identity, LinkLoop loop) {
         clock = loop;
         HostCertificate own = HostCertificate.p256(identity, loop.random(), loop.epochMs());
@@ -90,12 +94,18 @@ final class QuicTls {
         }
     }
 
-    /** For a connection that we dial. Without a name there is no SNI and no session to be resumed, which would prove nobody. */
+    /**
+     * Returns the engine for an outbound connection. It has no server name, so there is no SNI and no session
+     * resumption, which would not authenticate the peer.
+     */
     QuicSslEngine dialing(ByteBufAllocator buffers) {
         return client.newEngine(buffers);
     }
 
-    /** Whoever resumes a session shows no certificate: with a key for each connection no ticket of an earlier one is understood. */
+    /**
+     * Returns the engine for an inbound connection. A resumed session has no certificate, so each connection gets a new
+     * ticket key that invalidates earlier tickets.
+     */
     QuicSslEngine accepting(ByteBufAllocator buffers, RandomGenerator random) {
         byte[][] parts = new byte[3][TICKET_KEY_BYTES];
         for (byte[] part : parts) {
@@ -105,7 +115,7 @@ final class QuicTls {
         return server.newEngine(buffers);
     }
 
-    /** Who is at the other end of a handshake that is over; empty where nobody has shown a certificate. */
+    /** Returns the authenticated peer of a completed handshake, or empty if it presented no certificate. */
     Optional<Secured> proven(@Nullable SSLEngine engine) {
         PublicKey key = engine == null ? null : shown.remove(engine);
         if (key == null) {
@@ -115,7 +125,7 @@ final class QuicTls {
         return Optional.of(new Secured(key, id, Optional.empty(), PROTOCOL));
     }
 
-    /** The handshake has failed. */
+    /** Discards the state of a handshake. */
     void forget(@Nullable SSLEngine engine) {
         if (engine != null) {
             shown.remove(engine);
@@ -124,7 +134,7 @@ final class QuicTls {
 
     private void check(X509Certificate[] chain, SSLEngine engine) throws CertificateException {
         if (chain.length != 1) {
-            throw new CertificateException("a peer shows one certificate, not " + chain.length);
+            throw new CertificateException("a peer must present one certificate, not " + chain.length);
         }
         try {
             RemoteCertificate certificate =
@@ -135,7 +145,7 @@ final class QuicTls {
         }
     }
 
-    /** The key as the native library reads it. */
+    /** The private key in the form that the native library reads. */
     private static final class CertificateKey implements PrivateKey {
         private static final long serialVersionUID = 1;
         private final transient Bytes pkcs8;
@@ -160,7 +170,7 @@ final class QuicTls {
         }
     }
 
-    /** One certificate for whoever asks. */
+    /** Presents the same certificate to every peer. */
     private static final class Keys extends X509ExtendedKeyManager {
         private final X509Certificate certificate;
         private final PrivateKey key;
@@ -212,7 +222,7 @@ final class QuicTls {
         }
     }
 
-    /** A certificate counts by its libp2p extension alone. */
+    /** Trusts a certificate solely by its libp2p extension. */
     private final class Trust extends X509ExtendedTrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
@@ -249,7 +259,7 @@ final class QuicTls {
         }
 
         private static CertificateException noSocket() {
-            return new CertificateException("whose certificate it is can only be told by the handshake's engine");
+            return new CertificateException("certificates can be verified only with the handshake's SSLEngine");
         }
 
         @Override

@@ -36,23 +36,24 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * QUIC for one peer: a socket for each address on which it listens, and one for each family of addresses from which it only dials. It
- * dials from where it listens, so that routers let in at that port whom others send there. Safe to use from any thread.
+ * The QUIC transport of one peer. It has a socket for each listen address, and a dialing socket for each address family
+ * without a listener. It dials from the listening port, so that the NAT mapping for that port stays usable for inbound
+ * connections. Thread-safe.
  */
 public final class QuicTransport implements Transport, AutoCloseable {
     private final SocketLinks links;
     private final Identity identity;
     private final QuicOptions options;
     private final LongAdder refused = new LongAdder();
-    /** All that are open. */
+    /** All open sockets. */
     private final List<QuicSocket> sockets = new ArrayList<>();
-    /** Those among them that only dial. */
+    /** The sockets that only dial. */
     private final Map<SocketProtocolFamily, QuicSocket> dialing = new EnumMap<>(SocketProtocolFamily.class);
     /** Guards {@link #dialing}. Not a monitor, because binding waits, which would pin a virtual thread on JDK 21. */
     private final Lock dialingLock = new ReentrantLock();
 
     private @Nullable QuicTls tls;
-    /** With a key of its own, which is made when it is first needed. */
+    /** The transport for anonymous dials. It has a throwaway identity and is created on first use. */
     private @Nullable QuicTransport unnamed;
 
     private boolean closed;
@@ -64,10 +65,10 @@ public final class QuicTransport implements Transport, AutoCloseable {
     }
 
     /**
-     * The transport of one peer.
+     * Opens the transport of one peer.
      *
-     * @param links whose loops and counters it shares; closed after it
-     * @throws PeerException UNSUPPORTED where the native library is missing, or may not be loaded
+     * @param links provides the event loops and counters; it must be closed after this transport
+     * @throws PeerException with UNSUPPORTED if the native library is missing or may not be loaded
      */
     public static QuicTransport open(SocketLinks links, Identity identity) {
         return open(links, identity, QuicOptions.DEFAULT);
@@ -94,7 +95,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
                 + "; add io.netty:netty-codec-native-quic with its classifier";
     }
 
-    /** Whether an address is one of QUIC v1; loads nothing. */
+    /** Tests whether an address is a QUIC v1 address, without loading the native library. */
     public static boolean isQuic(Multiaddr address) {
         return QuicAddress.of(address).isPresent();
     }
@@ -119,7 +120,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
         refused.increment();
     }
 
-    /** Made for the first socket, and shared by all. */
+    /** Returns the TLS context, which all sockets share. */
     synchronized QuicTls tls() {
         QuicTls made = tls;
         if (made == null) {
@@ -134,7 +135,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
         return QuicAddress.of(address).filter(QuicTransport::canBeDialed).isPresent();
     }
 
-    /** The certificate, and what makes it, take longer than a handshake. */
+    /** Creates the certificate ahead of time, because that takes longer than a handshake. */
     @Override
     public void prepare(Multiaddr address) {
         tls();
@@ -173,7 +174,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
         return made;
     }
 
-    /** With its cause. */
+    /** Wraps the cause of a failed bind. */
     private static final class CannotBind extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -237,7 +238,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
         return unnamed;
     }
 
-    /** The socket lasts as long as the connection. */
+    /** Dials from a new socket, which closes with the connection. */
     @Override
     public Dialing dialFromPort(int port, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         return dial(address, connected, failure, to -> {
@@ -247,7 +248,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
         });
     }
 
-    /** Finds the socket for a dial. */
+    /** Selects the socket for a dial. */
     private interface From {
         QuicSocket towards(QuicAddress to) throws CannotBind;
     }
@@ -264,7 +265,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
         }
         home().execute(() -> failure.failed(
                 Fault.UNREACHABLE.code,
-                "nobody can come from " + address + ": this peer does not listen there on QUIC"));
+                "cannot punch a hole for " + address + ": this peer has no QUIC listener that reaches it"));
         return () -> {};
     }
 
@@ -275,7 +276,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
             attempt.failed(Fault.BAD_ADDRESS, "it needs /ip4|ip6/ADDRESS/udp/PORT/quic-v1");
             return attempt;
         }
-        // Binding waits for the socket's loop, and whoever dials may be on it.
+        // Binding waits for the socket's loop, and the caller may be running on it.
         Thread.ofVirtual().name("starling-quic-dial").start(() -> begin(attempt, to.get(), from));
         return attempt;
     }
@@ -331,14 +332,14 @@ public final class QuicTransport implements Transport, AutoCloseable {
         return List.copyOf(sockets);
     }
 
-    /** Refused and failed handshakes of others, beside what the links' counters say. */
+    /** Returns the number of refused and failed inbound handshakes, which the link counters do not include. */
     public SortedMap<String, Long> counters() {
         return new TreeMap<>(Map.of("quic-handshakes-refused", refused.sum()));
     }
 
-    // ---- the end
+    // ---- closing
 
-    /** Accepts no more at a socket, which is closed with its last connection; at once where there is none. */
+    /** Stops accepting on a socket. The socket closes with its last connection, or immediately if it has none. */
     void close(QuicSocket socket) {
         socket.loop.io().submit(socket::refuse).awaitUninterruptibly();
     }
@@ -347,7 +348,10 @@ public final class QuicTransport implements Transport, AutoCloseable {
         sockets.remove(socket);
     }
 
-    /** Ends all connections, of which their handlers are told, and all sockets; returns when nothing is left. Not from a loop. */
+    /**
+     * Closes all connections and sockets, notifies the handlers, and waits for completion. It must not be called on an
+     * event loop.
+     */
     @Override
     public void close() {
         List<QuicSocket> last;
@@ -363,7 +367,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
         }
         last.forEach(socket -> socket.loop.io().submit(socket::abortAll).awaitUninterruptibly());
         last.forEach(socket -> socket.channel.close().awaitUninterruptibly());
-        // Links are told of their end in a task after the one that closes their socket.
+        // Links are notified in a task that follows the one that closes their socket.
         last.forEach(socket -> socket.loop.io().submit(() -> {}).awaitUninterruptibly());
     }
 }

@@ -5,16 +5,16 @@ import io.netty.buffer.UnpooledDirectByteBuf;
 import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 
 /**
- * The end of a stream in a form that can be written more than once. Netty takes an end for said, and refuses the next one, when it has
- * stepped over the bytes that came with it: here that step fails, after the library was told.
+ * An empty buffer with which a FIN can be written more than once. Netty marks the FIN as sent, and rejects further
+ * ones, after it has skipped the frame's bytes. This buffer makes that step fail after quiche has received the FIN.
  */
 final class RepeatableEnd extends UnpooledDirectByteBuf {
-    /** How a write of it ends when the library was told. */
+    /** The failure of a write whose FIN has reached quiche. */
     static final class Said extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         private Said() {
-            super("the end was said", null, false, false);
+            super("the FIN was passed to quiche", null, false, false);
         }
     }
 
@@ -22,7 +22,7 @@ final class RepeatableEnd extends UnpooledDirectByteBuf {
         super(UnpooledByteBufAllocator.DEFAULT, 1, 1);
     }
 
-    /** To be written once; the bytes, of which there are none, live on. */
+    /** Returns a frame for one write. The empty buffer is shared. */
     DefaultQuicStreamFrame frame() {
         return new DefaultQuicStreamFrame(retain(), true);
     }

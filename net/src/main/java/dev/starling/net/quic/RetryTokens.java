@@ -15,11 +15,11 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Proofs that somebody gets what is sent to his address (RFC 9000 §8.1.2): a Retry packet carries one there, and his next Initial
- * packet brings it back. They hold for ten seconds and for one IP address. On the socket's loop.
+ * Address validation tokens (RFC 9000 §8.1.2). A Retry packet carries a token to the client, which returns it in its
+ * next Initial packet. A token is valid for ten seconds and for one IP address. Confined to the socket's loop.
  */
 final class RetryTokens {
-    /** The moment at which it ends, a code over everything, and the connection id of the first Initial packet. */
+    /** The size of the expiry time, the MAC and the original destination connection id. */
     static final int BYTES_MAX = 8 + 16 + 20;
 
     private static final int CODE_BYTES = 16;
@@ -27,7 +27,7 @@ final class RetryTokens {
     private static final long LIFE_NS = 10_000_000_000L;
     private static final int RETRY = 0xf0;
     private static final int TAG_BITS = 128;
-    /** The same for everybody: they say only that a Retry packet was not damaged (RFC 9001 §5.8). */
+    /** The fixed key of the Retry integrity tag (RFC 9001 §5.8). */
     private static final SecretKeySpec TAG_KEY =
             new SecretKeySpec(HexFormat.of().parseHex("be0c690b9f66575a1d766b54e368c84e"), "AES");
 
@@ -46,13 +46,13 @@ final class RetryTokens {
         }
     }
 
-    /** Writes a token for whoever has sent an Initial packet. */
+    /** Writes a token for the sender of an Initial packet. */
     void write(ByteBuf out, byte[] destinationId, InetSocketAddress to, long nowNs) {
         long endNs = nowNs + LIFE_NS;
         out.writeLong(endNs).writeBytes(code(endNs, destinationId, to)).writeBytes(destinationId);
     }
 
-    /** Whether a token is one of ours, for this address, and still holds. */
+    /** Tests whether a token was issued here for this address and has not expired. */
     boolean holds(ByteBuf token, InetSocketAddress from, long nowNs) {
         int bytes = token.readableBytes();
         if (bytes < ID_AT || bytes > BYTES_MAX) {
@@ -67,7 +67,7 @@ final class RetryTokens {
         return MessageDigest.isEqual(code, code(endNs, id, from)) && endNs - nowNs > 0;
     }
 
-    /** Where in a token the connection id begins that the client had chosen first. */
+    /** Returns the offset of the original destination connection id in a token. */
     static int idAt() {
         return ID_AT;
     }
@@ -79,9 +79,9 @@ final class RetryTokens {
     }
 
     /**
-     * A whole Retry packet (RFC 9000 §17.2.5).
+     * Writes a Retry packet (RFC 9000 §17.2.5).
      *
-     * @param newId by which the client is to call us from now on
+     * @param newId the connection id that the client must use from now on
      */
     void retry(ByteBuf out, InitialPacket first, byte[] newId, InetSocketAddress to, long nowNs) {
         int start = out.writerIndex();
@@ -94,7 +94,7 @@ final class RetryTokens {
         out.writeBytes(tag(first.destinationId(), packet));
     }
 
-    /** What ends a Retry packet (RFC 9001 §5.8). */
+    /** Computes the Retry integrity tag (RFC 9001 §5.8). */
     static byte[] tag(byte[] firstDestinationId, byte[] packet) {
         try {
             Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");

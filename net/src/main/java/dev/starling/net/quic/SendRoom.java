@@ -7,20 +7,20 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How much a connection takes that leaves at once. The library takes more and keeps it, but forgets the end of a stream that waits inside.
- * Where such ends are to be said, the room of one packet is kept for them.
+ * Estimates how much data a connection can send immediately. quiche accepts and buffers more than that, but may drop a
+ * FIN that waits in its buffer. While FINs are waiting, the capacity of one packet is therefore reserved for them.
  */
 final class SendRoom {
     private static final int SPARED_BYTES = QuicSocket.PACKET_BYTES;
-    /** What a packet with nothing but the end of a stream takes, at most. */
+    /** The maximum size of a packet that carries only a FIN. */
     static final int END_BYTES = 64;
 
     private final QuicChannel channel;
-    /** Handed over in all, and by when the library last told each stream how much it takes. */
+    /** The total number of bytes passed to quiche. */
     private long handed;
 
     private long handedThen;
-    /** Of all that leaves: up to where congestion lets it. */
+    /** The count of sent bytes up to which the congestion window allows sending. */
     private long free;
 
     private long measured;
@@ -42,13 +42,13 @@ final class SendRoom {
     }
 
     /**
-     * For one stream; an end alone may use what is spared, for which this is below 0.
+     * Returns the capacity of one stream. It is negative if only the reserve for FINs is left.
      *
-     * @param told what the library said that the stream takes: after its last write, or after the last packet that came
-     * @param writtenAt {@link #handed} after that write
-     * @param bursts how often the socket has been read
-     * @param sparing whether ends wait for room; to be so always would keep the library from ever filling the path, and from finding
-     *     out how much that takes
+     * @param told the capacity that quiche reported after the stream's last write or after the last received packet
+     * @param writtenAt the value of {@link #handed} after that write
+     * @param bursts the number of input bursts so far
+     * @param sparing whether FINs are waiting; a permanent reserve would keep quiche from filling the path and so from
+     *     growing its window
      */
     long of(long told, long writtenAt, int bursts, boolean sparing) {
         if (bursts != burst) {
@@ -63,7 +63,7 @@ final class SendRoom {
         return believing || !sparing ? told : told - (handed - Math.max(handedThen, writtenAt)) - SPARED_BYTES;
     }
 
-    /** Until something comes the library is taken at its word, whatever was handed over since. */
+    /** Trusts the reported capacity, regardless of later writes, until the next packet arrives. */
     void believe() {
         believing = true;
         free = Long.MAX_VALUE / 2;
@@ -73,36 +73,39 @@ final class SendRoom {
         }
     }
 
-    /** Something has come, and nothing has left since: what the library says that a stream takes is what can leave. */
+    /**
+     * Measures the capacity. It is called after a packet has arrived and before anything is sent, when quiche's report
+     * is exact.
+     */
     void measure(LongSupplier asking) {
         QuicConnectionPathStats now = path();
         if (now != null && now.recv() != measured) {
             measured = now.recv();
             long told = asking.getAsLong();
-            // While it asks for acknowledgements it takes anything.
+            // While quiche sends probes, it accepts any amount.
             free = told > now.cwnd() ? 0 : told + now.sentBytes();
         }
     }
 
-    /** Whether the end of a stream leaves at once. */
+    /** Tests whether a FIN would be sent immediately. */
     boolean isForEnd() {
         QuicConnectionPathStats now = path();
         return now != null && free - now.sentBytes() >= END_BYTES;
     }
 
     /**
-     * Whether nothing waits inside. The library leaves less than two packets free where something does, and while it asks for
-     * acknowledgements it takes anything.
+     * Tests whether quiche has no queued data. With queued data it reports less than two packets of capacity, and while
+     * it sends probes it accepts any amount.
      *
-     * @param told what it would have taken by the last packet that came
-     * @param sentSince that packet, at most
+     * @param told the capacity reported after the last received packet
+     * @param sentSince an upper bound on the bytes sent since that packet
      */
     boolean hasSentAll(long told, long sentSince) {
         QuicConnectionPathStats now = path();
         return now != null && told <= now.cwnd() && told - sentSince >= 2 * QuicSocket.PACKET_BYTES;
     }
 
-    /** Each was sent again, or will be. */
+    /** Returns the number of lost packets, each of which has been or will be retransmitted. */
     long lostPackets() {
         QuicConnectionPathStats now = path();
         return now == null ? 0 : now.lost();

@@ -6,16 +6,17 @@ import io.netty.handler.codec.quic.QuicConnectionPathStats;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out when all that was sent has come. The library does not tell of acknowledgements, but while one is missing it sends something
- * again after a probe timeout at the latest (RFC 9002 §6.2): a connection that has been silent for longer has nothing under way.
+ * Detects when all sent data has been acknowledged. quiche does not report acknowledgements, but while one is missing
+ * it retransmits within a probe timeout (RFC 9002 §6.2). A connection that has sent nothing for longer has no data in
+ * flight.
  */
 final class Settling {
-    /** What the other side may take before it acknowledges (25 ms), and as much again for loops that are busy. */
+    /** The remote peer's maximum ACK delay of 25 ms, and as much again for busy event loops. */
     private static final long SLACK_NS = 50_000_000L;
 
-    /** The smoothed round trip, and four times its variation, which begins with a half of it. */
+    /** The smoothed RTT plus four times its variance, which starts at half the RTT. */
     private static final int ROUND_TRIPS = 3;
-    /** Each probe that is lost doubles the timeout of the next one. */
+    /** The upper bound of the wait. Each lost probe doubles the probe timeout. */
     private static final long PATIENCE_NS_MAX = 2_000_000_000L;
 
     private final QuicChannel channel;
@@ -37,7 +38,7 @@ final class Settling {
         return now == null ? 0 : now.rtt();
     }
 
-    /** After so long what was lost is known to be. */
+    /** Returns the time within which a loss is detected. */
     long firstPatienceNs() {
         return firstPatienceNs(rttNs());
     }
@@ -46,7 +47,10 @@ final class Settling {
         return ROUND_TRIPS * rttNs + SLACK_NS;
     }
 
-    /** To be asked from when nothing more is written, and again at {@link #deadlineNs}. */
+    /**
+     * Tests whether the connection is quiescent. The caller starts asking after its last write, and asks again at
+     * {@link #deadlineNs}.
+     */
     boolean isSettled(long nowNs) {
         if (settled || (deadlineNs != Env.NEVER && nowNs < deadlineNs)) {
             return settled;
@@ -68,7 +72,7 @@ final class Settling {
         return deadlineNs;
     }
 
-    /** Whether all has come, as far as is known. */
+    /** Returns the result of the last test. */
     boolean isSettled() {
         return settled;
     }

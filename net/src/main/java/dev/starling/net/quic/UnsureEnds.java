@@ -7,29 +7,37 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * Ends of streams that left alone and may not arrive. The library forgets an end when earlier bytes of the stream are to be sent again
- * at the moment in which it leaves, or is found to be lost: those bytes leave, and the end does not. So an end is said again until
- * nothing has been lost for a while.
+ * Repeats bare FINs that may have been lost. quiche drops a FIN if earlier data of the stream is due for retransmission
+ * when the FIN is sent or declared lost: it retransmits the data without the FIN. A FIN is therefore repeated until a
+ * probe timeout passes without loss.
  */
 final class UnsureEnds {
-    /** Where a limit of the other side hides how much room there is, or the path is bad for long, nothing is ever certain. */
+    /**
+     * The limit on repetitions. Delivery never becomes certain if flow control hides the capacity or the path stays
+     * lossy.
+     */
     private static final int TIMES_MAX = 24;
 
     /**
-     * Where packets were lost, so often within the first round trip. After that the library may have let go of the stream, which it does
-     * when its bytes are acknowledged and the other side's end is read.
+     * The number of transmissions within the first RTT on a lossy path. Later, quiche may have released the stream,
+     * which it does once the data is acknowledged and the remote FIN has been read.
      */
     private static final int TIMES_WITH_LOSS = 3;
 
     private static final int GAPS_A_ROUND_TRIP = 4;
     private static final long GAP_NS_MIN = 1_000_000L;
 
-    /** Where packets are lost, so are acknowledgements and what asks for them. */
+    /** The factor for the wait on a lossy path, where acknowledgements and probes are lost too. */
     private static final int PATIENCE_WITH_LOSS = 4;
 
     private static final long SAY_ANYWAY = -1;
 
-    /** @param lost packets of the connection when the end was said: no more of them by that time, and it has arrived */
+    /**
+     * A FIN that awaits confirmation.
+     *
+     * @param lost the connection's count of lost packets when the FIN was sent; if it is unchanged at the deadline, the
+     *     FIN has arrived
+     */
     private record Unsure(QuicStream stream, long untilNs, long lost) {}
 
     private final SendRoom sendRoom;
@@ -41,7 +49,7 @@ final class UnsureEnds {
         this.settling = settling;
     }
 
-    /** To be called where what is sent leaves within the call. */
+    /** Sends a stream's FIN. The caller ensures that packets are sent within the call. */
     void say(QuicStream stream, long nowNs) {
         boolean left = stream.sayEnd();
         int times = stream.timesEndSaid();
@@ -69,7 +77,7 @@ final class UnsureEnds {
         return first == null ? Env.NEVER : first.untilNs();
     }
 
-    /** Takes out those whose end is to be said again. */
+    /** Removes and returns the streams whose FIN must be repeated. */
     List<QuicStream> again(long nowNs) {
         List<QuicStream> again = new ArrayList<>();
         for (Unsure next = all.peek(); next != null && next.untilNs() <= nowNs; next = all.peek()) {

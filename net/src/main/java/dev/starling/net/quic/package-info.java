@@ -1,19 +1,19 @@
 /**
- * QUIC v1 (RFC 9000) as libp2p has it (libp2p specs, quic and tls), by Netty's codec with its native library ({@code
- * docs/adr/0027-netty-for-quic.md}).
+ * The libp2p QUIC transport: QUIC v1 (RFC 9000) with libp2p's TLS handshake. It uses Netty's codec and the native quiche library
+ * ({@code docs/adr/0027-netty-for-quic.md}).
  *
  * <pre>
- *   QuicTransport ── one for each peer, made with its first QUIC address
+ *   QuicTransport ── one per peer, created for its first QUIC address
  *      │ listen, dial
- *   QuicSocket ── a UDP socket; PacketSorter tells whose packets come
- *      ├─ server codec: who dials us ───┐
- *      └─ client codec: whom we dial ───┴─► QuicLink ── QuicStreams ── QuicStream ×n
- *                                           a connection   a multiplexer, like yamux
+ *   QuicSocket ── a UDP socket; PacketDemultiplexer routes its packets
+ *      ├─ server codec: inbound ────┐
+ *      └─ client codec: outbound ───┴─► QuicLink ── QuicStreams ── QuicStream ×n
+ *                                       connection  multiplexer
  * </pre>
  *
- * Nothing else of Starling names Netty's QUIC classes, so that a peer without QUIC addresses loads neither them nor the native library.
- * A socket and all its connections live on one loop. Left out: 0-RTT and session tickets (they prove no peer), datagrams, migration of
- * ours.
+ * <p>No other package refers to Netty's QUIC classes, so a peer without QUIC addresses loads neither them nor the native library. A
+ * socket and all its connections run on one event loop. Not supported: 0-RTT and session tickets (they do not authenticate the peer),
+ * datagrams, and migration that this side initiates.
  */
 @NullMarked
 package dev.starling.net.quic;

@@ -1,10 +1,13 @@
 package dev.starling.net.socket;
 
-/** Tells whether {@code --enable-native-access} covers a module. */
+/** Tests whether {@code --enable-native-access} covers a module. */
 public final class NativeAccess {
     private NativeAccess() {}
 
-    /** Asks by reflection, because {@code Module.isNativeAccessEnabled} is a preview API in Java 21. */
+    /**
+     * Tests the module of a class. It uses reflection, because {@code Module.isNativeAccessEnabled} is a preview API in
+     * Java 21.
+     */
     public static boolean isEnabledFor(Class<?> type) {
         try {
             return (Boolean) Module.class.getMethod("isNativeAccessEnabled").invoke(type.getModule());

@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Changes not yet durable: the last one of each packet, oldest first, within a bound. */
+/** The changes that are not durable yet: the latest change of each packet, oldest first, up to a size limit. */
 final class Backlog {
-    /** What an entry costs besides its datagram. */
+    /** The memory overhead of an entry. */
     private static final int ENTRY_BYTES = 128;
 
     private final long bytesMax;
@@ -24,7 +24,11 @@ final class Backlog {
         replace(packetId, Optional.of(datagram));
     }
 
-    /** @param written whether the packet may have been written before, so that the removal must be */
+    /**
+     * Queues a removal.
+     *
+     * @param written whether the packet may be on disk, so that the removal must be written too
+     */
     void remove(Bytes packetId, boolean written) {
         if (written) {
             replace(packetId, Optional.empty());
@@ -50,7 +54,7 @@ final class Backlog {
         return ENTRY_BYTES + change.map(datagram -> datagram.length).orElse(0);
     }
 
-    /** Drops the oldest beyond the bound; asked for while nothing can be written. */
+    /** Drops the oldest changes beyond the limit. Called while writes are failing. */
     void trim() {
         var oldest = changes.entrySet().iterator();
         while (bytes > bytesMax && oldest.hasNext()) {
@@ -61,7 +65,7 @@ final class Backlog {
         }
     }
 
-    /** In order; the value is the datagram, or empty for a removal. */
+    /** Returns the changes in order. A value is the datagram, or empty for a removal. */
     Set<Map.Entry<Bytes, Optional<byte[]>>> entries() {
         return changes.entrySet();
     }
@@ -75,7 +79,7 @@ final class Backlog {
         return changes.size();
     }
 
-    /** Packets dropped so far. */
+    /** Returns the number of dropped packets. */
     long dropped() {
         return dropped;
     }

@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * What is known of libp2p peers: the line {@code starling book 1}, the bytes of a {@link
- * dev.starling.peerstore.PeerBook#snapshot}, and the line with the checksum; see {@link WholeFile}.
+ * The file of the libp2p peer store: the line {@code starling book 1}, a
+ * {@link dev.starling.peerstore.PeerBook#snapshot}, and a checksum line (see {@link WholeFile}).
  */
 final class BookFile {
     static final String NAME = "book";
@@ -22,7 +22,7 @@ final class BookFile {
         file = new WholeFile(folder, NAME);
     }
 
-    /** What was written last, empty when there is nothing; a damaged file is put aside with a warning. */
+    /** Returns the last snapshot, or no bytes if there is none. A damaged file is moved aside with a warning. */
     Bytes read(Consumer<? super String> warnings) throws IOException {
         byte[] bytes;
         try {
@@ -38,10 +38,10 @@ final class BookFile {
         }
     }
 
-    /** What was read is whole but no book of peers. */
+    /** Moves the file aside with a warning, because its content is not a valid peer store. */
     void unusable(String reason, Consumer<? super String> warnings) {
-        warnings.accept("the book of peers, " + file.path() + ", cannot be used (" + reason + "); " + file.putAside()
-                + ". Going on without it: bootstrap peers lead to new ones.");
+        warnings.accept("the peer store, " + file.path() + ", cannot be used (" + reason + "); " + file.putAside()
+                + ". Continuing without it; new peers are found through the bootstrap peers.");
     }
 
     void write(Bytes snapshot) throws IOException {

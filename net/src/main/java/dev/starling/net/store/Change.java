@@ -4,7 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.srp.SrpPacket;
 import java.util.List;
 
-/** What a store is asked to write down about packets. */
+/** A change to the packet cache that the store must write. */
 sealed interface Change {
     record Put(SrpPacket packet) implements Change {}
 

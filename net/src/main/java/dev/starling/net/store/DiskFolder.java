@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** A real folder. Files and folders made here belong to their owner alone: 0600 and 0700, set at creation. */
+/** A folder on the real file system. It creates files with mode 0600 and folders with mode 0700. */
 record DiskFolder(Path root) implements LogFolder {
     private static final int SLICE_BYTES = 256 << 10;
     private static final boolean POSIX =
@@ -32,7 +32,7 @@ record DiskFolder(Path root) implements LogFolder {
                 : new FileAttribute<?>[0];
     }
 
-    /** Creates this folder and those above it, each forced into the one above. */
+    /** Creates this folder and its missing parents, and syncs each parent. */
     void create() throws IOException {
         create(root.toAbsolutePath());
     }
@@ -122,7 +122,8 @@ record DiskFolder(Path root) implements LogFolder {
     }
 
     private static void force(Path folder) throws IOException {
-        // Linux and macOS open a folder for reading and force it; Windows does neither and journals entries itself.
+        // Linux and macOS can sync a folder that is opened for reading. Windows cannot, and journals directory entries
+        // itself.
         if (POSIX) {
             try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
                 channel.force(true);
@@ -153,7 +154,7 @@ record DiskFolder(Path root) implements LogFolder {
 
         @Override
         public void force() throws IOException {
-            // The length is forced with the data; only times are left out.
+            // This syncs the data and the length, but not the timestamps.
             channel.force(false);
         }
 

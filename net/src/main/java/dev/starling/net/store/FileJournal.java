@@ -25,7 +25,7 @@ final class FileJournal implements Journal {
 
     /** Guards the file and the next three fields. It is taken before {@link #lock}. */
     private final ReentrantLock fileLock = new ReentrantLock();
-    /** Where the next frame belongs. */
+    /** The file offset of the next frame. */
     private long length = UNKNOWN;
     /** Whether the folder's entry for the file is known to be durable. */
     private boolean linked;
@@ -45,7 +45,11 @@ final class FileJournal implements Journal {
 
     private boolean lost;
 
-    /** @param changed called when there is something to write; it must not block */
+    /**
+     * Creates the journal without reading it.
+     *
+     * @param changed called when there is something to write; it must not block
+     */
     FileJournal(LogFolder folder, Runnable changed, Consumer<? super String> warnings) {
         this.folder = folder;
         this.changed = changed;
@@ -242,7 +246,7 @@ final class FileJournal implements Journal {
         linked = frames.length > 0;
     }
 
-    /** The state folder was removed and has been created again. */
+    /** Resets the file state after the state folder was removed and has been created again. */
     void renewed() {
         fileLock.lock();
         lock.lock();

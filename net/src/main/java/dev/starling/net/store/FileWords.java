@@ -8,11 +8,11 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
-/** What went wrong with a file: several of the JDK's exceptions have only the file's name for a message. */
+/** Describes file errors. Several of the JDK's exceptions have only the file's name as their message. */
 public final class FileWords {
     private FileWords() {}
 
-    /** Without the file's name, to go behind it. */
+    /** Returns the reason without the file's name, to be appended to it. */
     public static String text(IOException e) {
         return switch (e) {
             case NoSuchFileException missing -> "there is no such file";

@@ -15,22 +15,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps two processes from using one state folder. A lock of the operating system on a file: it falls when the process
- * ends, also by {@code kill -9}, so that no stale lock has ever to be deleted. The number of the process stands in the
- * file for the message to the second one.
+ * Prevents two processes from using one state folder. It is an OS file lock, which is released when the process ends,
+ * even by {@code kill -9}, so there are no stale locks. The file contains the holder's process id for the error
+ * message.
  */
 final class FolderLock implements AutoCloseable {
     private static final String NAME = "lock";
 
     /**
-     * Folders held by this process. Asked before the file is touched: POSIX drops a process's lock as soon as it closes
-     * any descriptor of the file, so that a second attempt would undo the first one's lock.
+     * The folders that this process has locked. The set is checked before the file is opened, because POSIX releases a
+     * process's lock when the process closes any descriptor of the file.
      */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
     private final Path folder;
     private FileChannel channel;
-    /** Tells the file that is locked from another of the same name; null where the file system has no such key. */
+    /**
+     * Distinguishes the locked file from a new file with the same name. It is null if the file system has no file keys.
+     */
     private @Nullable Object fileKey;
 
     private FolderLock(Path folder, FileChannel channel) {
@@ -48,15 +50,15 @@ final class FolderLock implements AutoCloseable {
         }
     }
 
-    /** Whether the locked file is still the one in the folder; not if somebody has removed the folder. */
+    /** Tests whether the locked file is still in the folder. It is not if the folder was removed. */
     boolean stands() {
         return Files.exists(folder.resolve(NAME)) && Objects.equals(fileKey, fileKey(folder));
     }
 
     /**
-     * Locks the file that is in the folder now, which is made if there is none.
+     * Locks the folder's current lock file, creating it if necessary.
      *
-     * @throws IOException when another process was quicker
+     * @throws IOException if another process has locked it first
      */
     void renew() throws IOException {
         FileChannel next;
@@ -71,10 +73,10 @@ final class FolderLock implements AutoCloseable {
     }
 
     /**
-     * Takes the lock.
+     * Acquires the lock.
      *
-     * @throws PeerException with STORAGE when somebody else has it
-     * @throws IOException when there cannot be one, because the folder cannot be written
+     * @throws PeerException with STORAGE if the folder is in use
+     * @throws IOException if the folder is not writable
      */
     static FolderLock take(Path folder) throws IOException {
         Path real = folder.toRealPath();
@@ -127,7 +129,7 @@ final class FolderLock implements AutoCloseable {
             channel.write(
                     ByteBuffer.wrap((ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII)), 0);
         } catch (IOException onlyTheMessageSuffers) {
-            // A full disk; the lock holds.
+            // The disk is full. The lock is held regardless.
         }
     }
 

@@ -16,13 +16,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one protocol keeps, in a folder of its own: {@code whole}, its records in a {@link SegmentLog}, and a {@link FileJournal}. Its owner changes it from
- * any thread; the store's thread writes.
+ * The persistent store of one protocol, in its own folder: a snapshot file {@code whole}, records in a
+ * {@link SegmentLog}, and a {@link FileJournal}. Any thread may change it, and the store's thread writes it.
  */
 final class FolderShelf implements Shelf, Journal.Source {
     private static final String WHOLE = "whole";
     private static final byte[] HEAD = "starling shelf 1\n".getBytes(StandardCharsets.US_ASCII);
-    /** What may wait while the folder cannot be written; beyond it the oldest changes go. */
+    /** The limit on pending changes while the folder is not writable. Beyond it, the oldest are dropped. */
     private static final long WAITING_BYTES_MAX = 4 << 20;
 
     private static final SegmentLog.Limits LIMITS = new SegmentLog.Limits(1 << 20, 8);
@@ -37,20 +37,24 @@ final class FolderShelf implements Shelf, Journal.Source {
     private final List<Bytes> recordsLeft = new ArrayList<>();
     private volatile Bytes wholeNow = Bytes.EMPTY;
 
-    /** Records to be written, and whether each is to be there; under the lock. */
+    /** The pending records: true for an addition, false for a removal. Guarded by the lock. */
     private Map<Bytes, Boolean> waiting = new LinkedHashMap<>();
 
     private long waitingBytes;
     private @Nullable Bytes wholeWaiting;
     private long dropped;
 
-    /** Of the store's thread, once it is read. */
+    /** The record log. After loading, only the store's thread uses it. */
     private @Nullable SegmentLog log;
 
     private SegmentLog.@Nullable Tail distrusted;
     private @Nullable Bytes wholeWritten;
 
-    /** @param changed called when there is something to write; from any thread, must not block */
+    /**
+     * Creates the store without reading it.
+     *
+     * @param changed called on any thread when there is something to write; it must not block
+     */
     FolderShelf(LogFolder folder, Runnable changed) {
         this.folder = folder;
         this.changed = changed;
@@ -58,7 +62,7 @@ final class FolderShelf implements Shelf, Journal.Source {
         journal = new FileJournal(folder, changed, warning -> journalWarnings.accept(warning));
     }
 
-    /** Reads what the last life left; damage is left out, with a warning. */
+    /** Loads the stored state. Damaged data is skipped with a warning. */
     void read(Consumer<? super String> warnings) {
         journalWarnings = warnings;
         try {
@@ -73,7 +77,7 @@ final class FolderShelf implements Shelf, Journal.Source {
             }
         } catch (IOException e) {
             warnings.accept(
-                    "cannot read " + folder.path() + ": " + Trouble.reason(e) + ". Going on without what it has.");
+                    "cannot read " + folder.path() + ": " + Trouble.reason(e) + ". Continuing without its content.");
         }
     }
 
@@ -88,12 +92,12 @@ final class FolderShelf implements Shelf, Journal.Source {
             int length = WholeFile.checked(bytes);
             Bytes content = Bytes.of(bytes, 0, length);
             if (length < HEAD.length || !Bytes.of(bytes, 0, HEAD.length).equals(Bytes.wrap(HEAD))) {
-                throw new WholeFile.Damaged("it is of another version");
+                throw new WholeFile.Damaged("it has an unsupported version");
             }
             return Bytes.of(content.shared(), HEAD.length, length - HEAD.length);
         } catch (WholeFile.Damaged damaged) {
             warnings.accept(file.path() + " cannot be used (" + damaged.getMessage() + "); " + file.putAside()
-                    + ". Going on without it.");
+                    + ". Continuing without it.");
             return Bytes.EMPTY;
         }
     }
@@ -159,7 +163,7 @@ final class FolderShelf implements Shelf, Journal.Source {
 
     // ---- the store's thread ----
 
-    /** Whether something waits to be written. */
+    /** Tests whether any change is pending. */
     boolean isWaiting() {
         lock.lock();
         try {
@@ -169,7 +173,7 @@ final class FolderShelf implements Shelf, Journal.Source {
         }
     }
 
-    /** Changes that were given up because too many waited for the folder. */
+    /** Returns the number of changes that were dropped because too many were pending. */
     long dropped() {
         lock.lock();
         try {
@@ -179,7 +183,7 @@ final class FolderShelf implements Shelf, Journal.Source {
         }
     }
 
-    /** Makes durable what waits. What a failure leaves undone waits again. */
+    /** Makes the pending changes durable. After a failure, they are pending again. */
     void write() throws IOException {
         Map<Bytes, Boolean> records;
         Bytes whole;
@@ -195,10 +199,10 @@ final class FolderShelf implements Shelf, Journal.Source {
         }
         boolean done = false;
         try {
-            // A new snapshot in the journal must be durable before the whole piece and the records that it replaces are
-            // gone.
+            // A new snapshot in the journal must be durable before the snapshot file and the records that it replaces
+            // are removed.
             journal.write();
-            // First: it may be all that has what the records had that go.
+            // The snapshot is written first, because it may hold the only copy of the removed records' content.
             if (whole != null) {
                 Bytes content = Bytes.concat(Bytes.wrap(HEAD), whole);
                 file.replace(Bytes.concat(content, Bytes.wrap(WholeFile.check(content.shared(), content.length())))
@@ -214,7 +218,11 @@ final class FolderShelf implements Shelf, Journal.Source {
         }
     }
 
-    /** @param replaced whether there is a new whole: where that has taken the place of all records, their files go */
+    /**
+     * Writes the record changes.
+     *
+     * @param replaced whether the snapshot is new; if it has superseded all records, their files are deleted
+     */
     private void writeRecords(Map<Bytes, Boolean> records, boolean replaced) throws IOException {
         if (records.isEmpty()) {
             return;
@@ -244,7 +252,7 @@ final class FolderShelf implements Shelf, Journal.Source {
         return open;
     }
 
-    /** Oldest first, so that no record is ever there without its removal. */
+    /** Deletes the segments oldest first, so that no record outlives its tombstone. */
     private void deleteLog() throws IOException {
         log().force();
         close();
@@ -257,7 +265,7 @@ final class FolderShelf implements Shelf, Journal.Source {
         }
     }
 
-    /** All is written, and nobody uses it. One that was emptied leaves no folder. */
+    /** Closes a store that is fully written and no longer used. An empty store's folder is deleted. */
     void release(Consumer<? super String> warnings) {
         try {
             if (wholeWritten != null && wholeWritten.isEmpty() && log().size() == 0) {
@@ -275,7 +283,7 @@ final class FolderShelf implements Shelf, Journal.Source {
         }
     }
 
-    /** Newer changes count more than those that were under way. */
+    /** Requeues a batch after a failed write. Newer changes take precedence. */
     private void putBack(Map<Bytes, Boolean> records, @Nullable Bytes whole) {
         lock.lock();
         try {
@@ -289,7 +297,7 @@ final class FolderShelf implements Shelf, Journal.Source {
         }
     }
 
-    /** What was written last may not be there; the next write opens the log anew. */
+    /** Closes the log after a failure, because its last writes may be lost. The next write reopens it. */
     void distrust() {
         SegmentLog failed = log;
         if (failed != null) {
@@ -298,7 +306,7 @@ final class FolderShelf implements Shelf, Journal.Source {
         }
     }
 
-    /** The folder was removed and is made anew. */
+    /** Resets the file state after the folder was removed and has been created again. */
     void renewed() {
         journal.renewed();
         close();
@@ -318,7 +326,7 @@ final class FolderShelf implements Shelf, Journal.Source {
             try {
                 open.close();
             } catch (IOException whatCountsWasForced) {
-                // And what was not waits again.
+                // Durable data has been synced, and the rest is pending again.
             }
         }
     }

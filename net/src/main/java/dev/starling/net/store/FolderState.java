@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What is behind a {@code StateFolder}: its lock, its identity, its store. Safe to use from any thread. */
+/** The implementation of {@code StateFolder}: the folder's lock, identity and store. Thread-safe. */
 public final class FolderState implements AutoCloseable {
     private static final String PACKETS = "packets";
     private static final String SHELVES = "shelves";
@@ -31,10 +31,10 @@ public final class FolderState implements AutoCloseable {
     }
 
     /**
-     * Takes hold of the folder. One that cannot be written needs no lock: nobody writes to it.
+     * Opens and locks a folder. A folder that is not writable needs no lock.
      *
-     * @param path absolute
-     * @throws PeerException with STORAGE when it is held already
+     * @param path an absolute path
+     * @throws PeerException with STORAGE if the folder is in use
      */
     public static FolderState open(Path path, Consumer<? super String> warnings) {
         DiskFolder folder = new DiskFolder(path);
@@ -43,7 +43,7 @@ public final class FolderState implements AutoCloseable {
             folder.create();
             lock = FolderLock.take(path);
         } catch (IOException unwritable) {
-            // Whoever writes first, the identity or the store, says what is wrong.
+            // The first write, of the identity or by the store, reports the problem.
         }
         return new FolderState(folder, lock, warnings);
     }
@@ -52,7 +52,7 @@ public final class FolderState implements AutoCloseable {
     public Identity identity() {
         return identity(unwritable -> {
             warnings.accept("cannot store a secret key in " + folder.root() + ": " + Trouble.reason(unwritable)
-                    + ". This peer has a new one that is lost when the process ends, and its name with it. To mend it: "
+                    + ". This peer uses a temporary key, so its peer id changes when the process ends. To fix this: "
                     + advice(unwritable) + ".");
             return Identity.generate(new SecureRandom());
         });
@@ -84,7 +84,7 @@ public final class FolderState implements AutoCloseable {
     private String advice(IOException problem) {
         Trouble trouble = Trouble.of(problem);
         String path = folder.root().toString();
-        // What is above a folder that there is not may be the system's: nobody should make that his.
+        // The parent of a missing folder may be a system directory, so the advice must not be to change its owner.
         return trouble == Trouble.DENIED && !Files.exists(folder.root())
                 ? "have it made for you (sudo install -d -m 700 -o \"$USER\" " + path + "), or use a folder elsewhere"
                 : trouble.advice(path);
@@ -96,7 +96,7 @@ public final class FolderState implements AutoCloseable {
         try {
             stored = file.read();
         } catch (IOException e) {
-            // There is one, and going on as somebody else would surprise everybody.
+            // A key exists, so silently continuing under another identity would be wrong.
             throw new PeerException(
                     PeerException.Code.STORAGE,
                     "cannot read the secret key " + folder.root().resolve(IdentityFile.NAME) + ": "
@@ -117,7 +117,7 @@ public final class FolderState implements AutoCloseable {
     /**
      * Opens the store.
      *
-     * @throws PeerException with STORAGE when it is open already
+     * @throws PeerException with STORAGE if it is already open
      */
     public FolderStore store(Consumer<? super String> storeWarnings) {
         return store(storeWarnings, StoreSettings.DEFAULT);
@@ -149,7 +149,7 @@ public final class FolderState implements AutoCloseable {
         }
     }
 
-    /** Somebody may remove the folder while its peer runs: the next life has to be the same peer all the same. */
+    /** Recreates the folder if it was removed while the peer runs, so that the next run has the same identity. */
     private boolean renewed(Consumer<? super String> told) throws IOException {
         if (lock == null || lock.stands()) {
             return false;
@@ -169,9 +169,10 @@ public final class FolderState implements AutoCloseable {
             file.write(mine);
             written = true;
         }
-        told.accept("the state folder " + folder.root() + " was removed while its peer runs. It is made anew"
+        told.accept("the state folder " + folder.root()
+                + " was removed while its peer was running. It has been created again"
                 + (written ? ", with the same secret key" : "")
-                + "; packets that were stored before are gone from it. To be rid of it, end the peer first.");
+                + "; the packets that it held are lost. To delete it for good, stop the peer first.");
         return true;
     }
 
@@ -188,7 +189,7 @@ public final class FolderState implements AutoCloseable {
         return folder.root();
     }
 
-    /** Closes the store and lets the folder go. */
+    /** Closes the store and releases the folder. */
     @Override
     public void close() {
         FolderStore open;
@@ -205,7 +206,7 @@ public final class FolderState implements AutoCloseable {
             try {
                 lock.close();
             } catch (IOException itFallsWithTheProcess) {
-                // At the latest.
+                // The OS releases the lock when the process ends.
             }
         }
     }

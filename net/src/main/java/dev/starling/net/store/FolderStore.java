@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A peer's state in a folder. Nothing here blocks the peer's loop: changes go into a bounded queue, and a thread of the
- * store's own writes and forces them in groups: 64 packets or 50 ms, or at once when somebody waits for durability.
+ * Stores a peer's state in a folder without blocking the peer's event loop. Changes enter a bounded queue, and the
+ * store's thread commits them in groups: after 64 packets or 50 ms, or immediately when a caller waits for durability.
  */
 public final class FolderStore implements PeerStore {
     private static final Pattern SHELF = Pattern.compile("[a-z0-9-]{1,32}");
@@ -53,11 +53,11 @@ public final class FolderStore implements PeerStore {
     private volatile StoreStatus status = StoreStatus.NEW;
 
     /**
-     * Begins to read.
+     * Starts the thread, which loads the state.
      *
-     * @param name of the thread, for people
-     * @param shelfFolders where the shelf of a name has its files
-     * @param warnings see {@link StateWriter}; called on the store's thread
+     * @param name the thread's name
+     * @param shelfFolders returns the folder of a protocol's store
+     * @param warnings receives the warnings of the {@link StateWriter} on the store's thread
      * @param onClose runs when the store is closed
      */
     FolderStore(
@@ -103,7 +103,7 @@ public final class FolderStore implements PeerStore {
     public void remove(List<Bytes> packetIds) {
         lock.lock();
         try {
-            // A removal that is dropped only leaves a packet longer than it is wanted.
+            // A dropped removal only retains a packet longer than necessary.
             if (changes.size() < settings.queue() && !closing) {
                 add(new Change.Remove(List.copyOf(packetIds)));
             }
@@ -136,7 +136,7 @@ public final class FolderStore implements PeerStore {
     @Override
     public Bytes book() {
         opened.join();
-        return writer.book(); // not written to after it was opened
+        return writer.book(); // It does not change after opening.
     }
 
     @Override
@@ -165,7 +165,8 @@ public final class FolderStore implements PeerStore {
     public Shelf shelf(String name) {
         if (!SHELF.matcher(name).matches()) {
             throw new IllegalArgumentException(
-                    "a shelf is named by 1 to 32 small letters, digits and dashes, such as kad, not \"" + name + '"');
+                    "a store's name must be 1 to 32 lower-case letters, digits and dashes, such as kad, not \"" + name
+                            + '"');
         }
         return shelves.compute(name, (key, present) -> {
             unused.remove(key);
@@ -188,7 +189,10 @@ public final class FolderStore implements PeerStore {
         shelfChanged();
     }
 
-    /** On the store's thread: those that are unused and written take neither memory nor an open file any longer. */
+    /**
+     * Closes the protocol stores that are unused and fully written, to free their memory and files. Called on the
+     * store's thread.
+     */
     private void releaseShelves() {
         for (String name : unused) {
             shelves.computeIfPresent(name, (key, shelf) -> {
@@ -227,12 +231,12 @@ public final class FolderStore implements PeerStore {
         callback.accept(false);
     }
 
-    /** The store as it was after its last commit. */
+    /** Returns the status after the last commit. */
     public StoreStatus status() {
         return status;
     }
 
-    /** Tries once more to make everything durable, also while it could not lately, and ends the thread. */
+    /** Makes a last attempt to commit everything, even during a backoff, and stops the thread. */
     @Override
     public void close() {
         lock.lock();
@@ -257,7 +261,7 @@ public final class FolderStore implements PeerStore {
         onClose.run();
     }
 
-    /** What the thread takes out of the queue at once. */
+    /** The work for one group commit. */
     private record Group(
             List<Change> changes,
             PeersFile.@Nullable Content peers,
@@ -303,11 +307,11 @@ public final class FolderStore implements PeerStore {
         }
     }
 
-    /** A defect, not a disk: the peer lives on without a store, and hears of it. */
+    /** Handles a bug, as opposed to an I/O error. The peer is warned and continues without a store. */
     private boolean broke(Throwable defect) {
         status = new StoreStatus(false, 0, 0, 0, 0, 0, status.dropped());
-        warnings.accept("the store broke, which is a defect of Starling; please report it: " + defect
-                + ". Going on in memory: what is published from now on is lost when this process ends.");
+        warnings.accept("the store failed because of a bug in Starling; please report it: " + defect
+                + ". Continuing in memory: what is published from now on is lost when this process ends.");
         return false;
     }
 
@@ -329,7 +333,7 @@ public final class FolderStore implements PeerStore {
                 try {
                     something.awaitNanos(waitNs);
                 } catch (InterruptedException nobodyHasThisThread) {
-                    // It goes on until it is closed.
+                    // Only close() stops this thread.
                 }
             }
             Group group = new Group(changes, peers, book, bookProblem, callbacks, lost, closing, dropped);

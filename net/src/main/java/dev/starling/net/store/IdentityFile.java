@@ -12,11 +12,9 @@ import java.security.SecureRandom;
 import java.util.Optional;
 
 /**
- * A peer's secret key as a file of its own, for its owner's eyes only: written as {@link KeyFormat#IDENTITY}, read in any
- * format.
- *
- * Made once: written under another name with mode 0600 from the first moment, forced, renamed, the folder forced. So a
- * crash leaves a whole file or none.
+ * The file with a peer's private key, readable only by its owner. It is written as {@link KeyFormat#IDENTITY} and read
+ * in any format. It is created under a temporary name with mode 0600, synced and renamed, so a crash leaves a complete
+ * file or none.
  */
 final class IdentityFile {
     static final String NAME = "identity";
@@ -31,10 +29,10 @@ final class IdentityFile {
     }
 
     /**
-     * The stored identity; empty when there is none yet.
+     * Returns the stored identity, or empty if there is none.
      *
-     * @throws PeerException with STORAGE when others can read it, when it belongs to somebody else, or when it is damaged
-     * @throws IOException when it cannot be read
+     * @throws PeerException with STORAGE if other users can read the file, if another user owns it, or if it is damaged
+     * @throws IOException if it cannot be read
      */
     Optional<Identity> read() throws IOException {
         try {
@@ -42,8 +40,8 @@ final class IdentityFile {
             return Optional.of(parse(folder.read(NAME, BYTES_MAX)));
         } catch (NoSuchFileException none) {
             if (Files.isSymbolicLink(file)) {
-                // To a disk that is not mounted, perhaps: a new identity would take the link's place, and be another
-                // peer.
+                // The link may point to an unmounted disk. Replacing it with a new key would change the peer's
+                // identity.
                 throw new PeerException(
                         PeerException.Code.STORAGE,
                         "the secret key " + file + " is a link to " + Files.readSymbolicLink(file)
@@ -51,7 +49,7 @@ final class IdentityFile {
             }
             return Optional.empty();
         } catch (FileSystemException e) {
-            // A file where a folder should be: there is no key either.
+            // A file is in the place of the folder, so there is no key.
             if ("Not a directory".equals(e.getReason())) {
                 return Optional.empty();
             }
@@ -63,24 +61,24 @@ final class IdentityFile {
         try {
             return KeyFormat.decode(content);
         } catch (IllegalArgumentException damaged) {
-            // Unlike a cache it must not be replaced by a new one unasked: the peer would be another one from now on.
+            // Unlike a cache, a damaged key is not replaced, because that would change the peer's identity.
             throw new PeerException(
                     PeerException.Code.STORAGE,
-                    "the secret key " + file + " is damaged or none: " + damaged.getMessage()
+                    "the secret key " + file + " is damaged or is not a key: " + damaged.getMessage()
                             + "; put a copy of it back, or, to become another peer, run: mv " + file + " " + file
                             + ".damaged",
                     damaged);
         }
     }
 
-    /** Makes a new identity and stores it. */
+    /** Generates and stores a new identity. */
     Identity create() throws IOException {
         Identity identity = Identity.generate(new SecureRandom());
         write(identity);
         return identity;
     }
 
-    /** Stores an identity that is in use, where the file has gone. */
+    /** Stores an existing identity, for example after its file was removed. */
     void write(Identity identity) throws IOException {
         folder.create();
         SecretFile.replace(file, KeyFormat.IDENTITY.encode(identity));

@@ -4,14 +4,14 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** A file that is open for writing. A seam: tests lose, tear and flip what was not forced. */
+/** A file that is open for writing. Tests substitute one that loses, tears and corrupts unsynced writes. */
 interface LogFile extends Closeable {
-    /** Writes all of {@code bytes} at {@code position}; on an error any part of it may have been written. */
+    /** Writes all of {@code bytes} at {@code position}. After an error, any part may have been written. */
     void write(ByteBuffer bytes, long position) throws IOException;
 
-    /** Cuts the file off at {@code size}. */
+    /** Truncates the file to {@code size} bytes. */
     void truncate(long size) throws IOException;
 
-    /** Returns once everything written so far is on the disk. */
+    /** Blocks until all writes are durable. */
     void force() throws IOException;
 }

@@ -3,32 +3,32 @@ package dev.starling.net.store;
 import java.io.IOException;
 import java.util.SortedSet;
 
-/** The little that the stores ask of a file system. A seam, as {@link LogFile}. */
+/** The file system operations that the stores need. Tests substitute it, like {@link LogFile}. */
 interface LogFolder {
-    /** The names of the files in it; empty when the folder does not exist yet. */
+    /** Returns the names of the files, or none if the folder does not exist. */
     SortedSet<String> names() throws IOException;
 
     /**
-     * The first {@code bytesMax} bytes of a file.
+     * Reads the first {@code bytesMax} bytes of a file.
      *
-     * @throws java.nio.file.NoSuchFileException when there is none of this name
+     * @throws java.nio.file.NoSuchFileException if the file does not exist
      */
     byte[] read(String name, int bytesMax) throws IOException;
 
-    /** Opens a file for writing, readable by its owner only; creates it, and the folder, where missing. */
+    /** Opens a file for writing. A missing file or folder is created, readable only by its owner. */
     LogFile open(String name) throws IOException;
 
     void delete(String name) throws IOException;
 
-    /** Gives a file another name, atomically; a file that has it already is replaced. */
+    /** Renames a file atomically, replacing any file with the new name. */
     void rename(String from, String to) throws IOException;
 
-    /** Returns once the folder's own entries (files created, deleted, renamed) are on the disk. */
+    /** Blocks until all creations, deletions and renames in the folder are durable. */
     void force() throws IOException;
 
-    /** Takes the folder itself away, which is empty; {@link #open} makes it again. */
+    /** Deletes the empty folder. {@link #open} creates it again. */
     default void remove() throws IOException {}
 
-    /** Where this is, for messages to people. */
+    /** Returns the folder's path for messages. */
     String path();
 }

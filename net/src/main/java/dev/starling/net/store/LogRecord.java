@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The format of one record in a segment, all numbers big-endian:
+ * The format of one record in a segment. Numbers are big-endian.
  *
  * <pre>
  *   0        4            8          40            40 + length
@@ -15,19 +15,19 @@ import java.util.zip.CRC32C;
  *   └────────┴────────────┴──────────┴─────────────┘
  * </pre>
  *
- * The key is SHA-256 of the value. A record without a value says that the key's value was removed: no value is empty,
- * so the two cannot be mistaken. Zeros are no record: the checksum of 32 zero bytes is not zero.
+ * <p>The key is the SHA-256 hash of the value. Values are never empty, so a record without a value is a tombstone. A
+ * run of zeros is not a valid record, because the checksum of 32 zero bytes is not zero.
  */
 final class LogRecord {
     static final int KEY_BYTES = 32;
     static final int HEAD_BYTES = 8 + KEY_BYTES;
 
-    /** The longest value; a length beyond it is damage. SRP's datagrams have at most 1,421 bytes. */
+    /** The maximum value length; a greater length indicates damage. SRP datagrams have at most 1,421 bytes. */
     static final int VALUE_BYTES_MAX = 4096;
 
     private LogRecord() {}
 
-    /** The size of a record with a value of this length. */
+    /** Returns the size of a record with a value of this length. */
     static int bytes(int valueLength) {
         return HEAD_BYTES + valueLength;
     }
@@ -39,7 +39,7 @@ final class LogRecord {
         to.putInt(value.length).putInt((int) crc.getValue()).put(key.shared()).put(value);
     }
 
-    /** The length of the value of the record at {@code offset}, or −1 if there is none whose checksum holds. */
+    /** Returns the value length of the record at {@code offset}, or −1 if there is no record with a valid checksum. */
     static int valueLengthAt(byte[] data, int offset) {
         if (offset > data.length - HEAD_BYTES) {
             return -1;

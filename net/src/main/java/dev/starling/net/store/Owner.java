@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
 
 /**
- * Whom a file belongs to.
+ * The owner of a file.
  *
- * @param isMe whether that is the user of this process
+ * @param isMe whether the owner is the user of this process
  */
 record Owner(String name, boolean isMe) {
     private static final Path SELF = Path.of("/proc/self");
@@ -18,7 +18,9 @@ record Owner(String name, boolean isMe) {
         return new Owner(owner.getName(), owner.equals(me()));
     }
 
-    /** By the kernel's word where it gives one: in containers a user may have no name that could be looked up. */
+    /**
+     * Returns the process's user, from /proc if possible, because in a container a user may have no name to look up.
+     */
     private static UserPrincipal me() throws IOException {
         return Files.exists(SELF)
                 ? Files.getOwner(SELF)

@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packets in a segment log: a record's value is the packet as a datagram, its key the datagram's hash. The packet's own
- * id leads to the key, so that a packet put again with other content (hops, say) replaces the one before.
+ * Stores SRP packets in a segment log. A record's value is the encoded packet. An index maps packet ids to record keys,
+ * so storing a packet again with other content, such as a new hop count, replaces the earlier record.
  */
 final class PacketLog {
     private final SegmentLog log;
@@ -28,7 +28,7 @@ final class PacketLog {
     /**
      * Opens the log and reads all of it.
      *
-     * @param packets takes what is there, oldest first
+     * @param packets receives the stored packets, oldest first
      */
     static PacketLog open(
             LogFolder folder,
@@ -60,7 +60,7 @@ final class PacketLog {
         return keys.containsKey(packetId);
     }
 
-    /** Writes changes, the value being the datagram or empty for a removal, and makes them durable. */
+    /** Writes changes and makes them durable. A value is the datagram, or empty for a removal. */
     void write(Iterable<Map.Entry<Bytes, Optional<byte[]>>> changes) throws IOException {
         for (Map.Entry<Bytes, Optional<byte[]>> change : changes) {
             Bytes before;
@@ -78,13 +78,13 @@ final class PacketLog {
             }
         }
         log.force();
-        // Ids of packets that the log gave up by itself; rarely, so that it costs nothing.
+        // Prunes the ids of evicted packets, rarely enough that the cost is amortized.
         if (keys.size() > 2 * log.size() + 1024) {
             keys.values().removeIf(key -> !log.contains(key));
         }
     }
 
-    /** What is wrong with what was found, as a sentence; empty when nothing is. */
+    /** Describes the damage that was found on opening, if any. */
     Optional<String> damage(String path) {
         SegmentLog.Recovery found = log.recovery();
         long wrong = log.mismatches() + strange;
@@ -112,12 +112,12 @@ final class PacketLog {
                 dropped);
     }
 
-    /** Closes the file; what was not made durable may be lost. */
+    /** Closes the file. Unsynced changes may be lost. */
     void close() {
         try {
             log.close();
         } catch (IOException whatCountsWasForced) {
-            // And what was not will be written again or was never promised.
+            // Durable data has been synced. The rest is written again or was never acknowledged.
         }
     }
 }

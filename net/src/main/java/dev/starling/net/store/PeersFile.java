@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The known peers and the join counter, as text that a person can read:
+ * The known SRP peers and the join counter, in a text format:
  *
  * <pre>
  *   starling peers 1
@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  *   crc32c 1b2c3d4e
  * </pre>
  *
- * The checksum is over all lines before its own. The file is replaced as a whole, see {@link WholeFile}.
+ * <p>The checksum covers all preceding lines. The file is replaced atomically (see {@link WholeFile}).
  */
 final class PeersFile {
     static final String NAME = "peers";
@@ -43,7 +43,7 @@ final class PeersFile {
         file = new WholeFile(folder, NAME);
     }
 
-    /** What was written last; a damaged file is put aside with a warning and counts as none. */
+    /** Reads the file. A damaged file is moved aside with a warning and treated as empty. */
     Content read(Consumer<? super String> warnings) throws IOException {
         byte[] bytes;
         try {
@@ -56,7 +56,7 @@ final class PeersFile {
         } catch (WholeFile.Damaged damaged) {
             warnings.accept("the list of known peers, " + file.path() + ", cannot be used (" + damaged.getMessage()
                     + "); " + file.putAside()
-                    + ". Going on without it: bootstrap peers lead to new ones.");
+                    + ". Continuing without it; new peers are found through the bootstrap peers.");
             return Content.EMPTY;
         }
     }
@@ -83,7 +83,7 @@ final class PeersFile {
     }
 
     static Content decode(byte[] bytes) throws WholeFile.Damaged {
-        // ISO-8859-1 keeps every byte, so that the checksum sees a flipped high bit too.
+        // ISO-8859-1 maps every byte to one character, so offsets in the text equal offsets in the file.
         String text = new String(bytes, StandardCharsets.ISO_8859_1);
         if (!text.startsWith(HEAD + "\n")) {
             throw new WholeFile.Damaged("it does not begin with \"" + HEAD + "\": damaged, or of another version");

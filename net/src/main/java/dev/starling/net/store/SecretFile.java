@@ -12,7 +12,10 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/** A file for its owner's eyes only: mode 0600 from the first moment, forced before anybody hears that it is there. */
+/**
+ * Writes and checks files that only their owner may read. They are created with mode 0600 and synced before a method
+ * returns.
+ */
 public final class SecretFile {
     private static final Set<PosixFilePermission> OWNER =
             Set.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
@@ -22,10 +25,10 @@ public final class SecretFile {
     private SecretFile() {}
 
     /**
-     * Refuses a file that is not for its owner's eyes only.
+     * Checks a file's owner and permissions.
      *
-     * @throws PeerException with STORAGE when others can use it or it belongs to somebody else, with the command that
-     *     mends it
+     * @throws PeerException with STORAGE, and the command that fixes it, if other users have access or another user
+     *     owns the file
      */
     public static void refuseLoose(Path file) throws IOException {
         if (!Files.getFileStore(file).supportsFileAttributeView("posix")) {
@@ -51,26 +54,26 @@ public final class SecretFile {
     }
 
     /**
-     * Writes a file that does not exist yet.
+     * Writes a new file.
      *
-     * @throws java.nio.file.FileAlreadyExistsException when it does; it stays as it is
+     * @throws java.nio.file.FileAlreadyExistsException if the file exists; it is not changed
      */
     public static void create(Path file, byte[] content) throws IOException {
         FileChannel channel = FileChannel.open(file, CREATING, DiskFolder.ownerOnly("rw-------"));
         try (channel) {
             fill(channel, content);
         } catch (IOException e) {
-            // Half a key is worse than none.
+            // A partial key file is worse than none.
             Files.deleteIfExists(file);
             throw e;
         }
         folder(file).force();
     }
 
-    /** Writes a file, in place of the one that is there if there is one: a crash leaves the old one or the new one. */
+    /** Creates or replaces a file atomically. A crash leaves either the old or the new content. */
     public static void replace(Path file, byte[] content) throws IOException {
         Path next = file.resolveSibling(file.getFileName() + ".new");
-        // Left by a crash; made anew so that its mode is certain.
+        // A leftover from a crash is deleted, so that the new file certainly has the right mode.
         Files.deleteIfExists(next);
         try (FileChannel channel = FileChannel.open(next, CREATING, DiskFolder.ownerOnly("rw-------"))) {
             fill(channel, content);

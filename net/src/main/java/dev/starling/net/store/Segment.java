@@ -5,22 +5,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** One file of the log, as far as memory needs to know it. */
+/** The in-memory state of one segment file. */
 final class Segment {
     private static final String PREFIX = "seg-";
 
     final long number;
 
-    /** Keys of the values written to it, in order; some are alive elsewhere by now or not at all. */
+    /** The keys of the values in this segment, in order. Some have since been moved or removed. */
     final List<Bytes> keys = new ArrayList<>();
 
-    /** Where the next record goes. */
+    /** The offset of the next record. */
     int size;
 
-    /** Bytes of its records that are still wanted. */
+    /** The size of the live records. */
     int liveBytes;
 
-    /** Up to where {@link #keys} has no live ones any more. */
+    /** The index in {@link #keys} before which no key is live. */
     int evicted;
 
     Segment(long number) {
@@ -35,7 +35,7 @@ final class Segment {
         return PREFIX + String.format(java.util.Locale.ROOT, "%08d", number);
     }
 
-    /** The number in a file's name; empty if it is no segment's. */
+    /** Returns the number in a segment's file name, or empty for any other name. */
     static OptionalLong number(String name) {
         String digits = name.startsWith(PREFIX) ? name.substring(PREFIX.length()) : "";
         boolean plain =

@@ -16,31 +16,31 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of values under their SHA-256 keys, in files that are only ever appended to. For one thread.
+ * A log-structured set of values, keyed by their SHA-256 hashes, in append-only files. Not thread-safe.
  *
  * <pre>
  *   seg-00000007   seg-00000008   …   seg-00000012
- *   oldest: what lives in it is copied        active: appended to, forced
+ *   oldest: its live records are copied       active: appended to, and synced
  *   to the active one, then it is deleted     after each group of records
  * </pre>
  *
- * <p>Order of calls: {@link #open} finds what there is and writes nothing; {@link #append} and {@link #remove} collect;
- * {@link #force} makes all of it durable. After an {@link IOException} the log is to be closed and opened again with
- * its {@link #tail()}: what was not forced may be on the disk or not, and a force that failed may have left pages that
- * look written and are not, so none of it is believed.
+ * <p>{@link #open} recovers the content and writes nothing. {@link #append} and {@link #remove} buffer changes, and
+ * {@link #force} makes them durable. After an {@link IOException}, the caller must close the log and reopen it with its
+ * {@link #tail()}. Data after the tail is discarded, because a failed fsync can leave pages that look written but are
+ * not.
  *
- * <p>The disk holds at most {@code segments} files of {@code segmentBytes}: the active segment always keeps room for
- * what is alive in the oldest, so that copying never needs one more. (After a crash that lost removals it may, once.)
+ * <p>The log uses at most {@code segments} files of {@code segmentBytes}. The active segment reserves room for the live
+ * records of the oldest, so compaction needs no additional file, except once after a crash that lost tombstones.
  */
 final class SegmentLog implements Closeable {
     /**
-     * Sizes.
+     * The size limits of a log.
      *
-     * @param segmentBytes of one file, at least three of the longest records
-     * @param segments files at most, at least 3
+     * @param segmentBytes the size of one file, at least three times the largest record
+     * @param segments the maximum number of files, at least 3
      */
     record Limits(int segmentBytes, int segments) {
-        /** 24 MiB on disk for the 16 MB of SRP's cache. */
+        /** The default: 24 MiB on disk for the 16 MB of SRP's cache. */
         static final Limits DEFAULT = new Limits(4 << 20, 6);
 
         private static final int RECORD_BYTES_MAX = LogRecord.bytes(LogRecord.VALUE_BYTES_MAX);
@@ -53,24 +53,24 @@ final class SegmentLog implements Closeable {
         }
 
         /**
-         * What may be alive; beyond it the oldest values are given up. A tenth less than fits whatever the records'
-         * lengths: that much is gained when everything alive has been copied once around, which bounds the copying.
+         * Returns the limit on live data, beyond which the oldest values are evicted. It is a tenth below the
+         * guaranteed capacity, so each full round of compaction frees that much, which bounds write amplification.
          */
         long liveBytesMax() {
             return (long) (segments - 1) * (segmentBytes - RECORD_BYTES_MAX) / 10 * 9;
         }
     }
 
-    /** The segment that is written to, and up to where it is surely on the disk. */
+    /** The active segment and its durable length. */
     record Tail(long segment, int forcedBytes) {}
 
     /**
-     * What opening found.
+     * The result of recovery.
      *
-     * @param gaps damaged places between good records
-     * @param skippedBytes their size
-     * @param unfinishedBytes at the end of the newest segment: an append that a crash cut short
-     * @param unreadable segments that the disk refused to give back
+     * @param gaps the number of damaged regions between valid records
+     * @param skippedBytes their total size
+     * @param unfinishedBytes the size of a torn append at the end of the newest segment
+     * @param unreadable the number of segments that failed with an I/O error
      */
     record Recovery(int values, int gaps, long skippedBytes, int unfinishedBytes, int unreadable) {}
 
@@ -106,10 +106,10 @@ final class SegmentLog implements Closeable {
     }
 
     /**
-     * Reads what is there. Damage is skipped, never an error.
+     * Opens a log and recovers its content, skipping damaged regions.
      *
-     * @param distrusted the {@link #tail()} of a log over the same folder that failed in this process
-     * @throws IOException when the folder or a file cannot be read at all
+     * @param distrusted the {@link #tail()} of a log in the same folder that has failed in this process
+     * @throws IOException if the folder or a file cannot be read at all
      */
     static SegmentLog open(LogFolder folder, Limits limits, @Nullable Tail distrusted) throws IOException {
         SegmentLog log = new SegmentLog(folder, limits);
@@ -159,7 +159,7 @@ final class SegmentLog implements Closeable {
                 unfinished = data.length - found.goodBytes();
             } else {
                 segment.size = data.length;
-                // In a segment that was forced before the next was made, a bad end is damage as well.
+                // An older segment was synced before the next was created, so an invalid end is damage too.
                 gaps += found.goodBytes() < data.length ? 1 : 0;
                 skipped += data.length - found.goodBytes();
             }
@@ -168,8 +168,8 @@ final class SegmentLog implements Closeable {
     }
 
     /**
-     * Builds the index. Of two copies the older counts: it was on the disk before the younger was made of it, and of the
-     * younger one that is not sure. It is copied once more before its segment goes.
+     * Rebuilds the index. Of two copies of a record, the older is used, because only it is known to be durable. It is
+     * copied again before its segment is deleted.
      */
     private final class Replay implements SegmentScan.Sink {
         private final Segment segment;
@@ -212,43 +212,44 @@ final class SegmentLog implements Closeable {
         return index.containsKey(key);
     }
 
-    /** Values in the set. */
+    /** Returns the number of live values. */
     int size() {
         return index.size();
     }
 
-    /** Bytes of their records. */
+    /** Returns the size of the live records. */
     long liveBytes() {
         return liveBytes;
     }
 
-    /** Bytes of all files. */
+    /** Returns the size of all files. */
     long diskBytes() {
         return segments.stream().mapToLong(segment -> segment.size).sum();
     }
 
-    /** Values given up for want of room. */
+    /** Returns the number of values that were evicted for lack of space. */
     long evictions() {
         return evictions;
     }
 
-    /** Values given up because they no longer had the hash that is their key. */
+    /** Returns the number of values that were dropped because their hash did not match their key. */
     long mismatches() {
         return mismatches;
     }
 
-    /** Records copied out of segments before their deletion. */
+    /** Returns the number of records that compaction has copied. */
     long copied() {
         return copied;
     }
 
-    /** Takes one value that lives. */
+    /** Receives a live value. */
     interface Sink {
         void accept(Bytes key, byte[] value) throws IOException;
     }
 
     /**
-     * Hands over all values, oldest first, each hashed again; one that does not match its key is dropped and counted.
+     * Passes all values to the sink, oldest first. Each is hashed again, and one that does not match its key is dropped
+     * and counted.
      */
     void forEach(Sink sink) throws IOException {
         flush();
@@ -262,9 +263,9 @@ final class SegmentLog implements Closeable {
             return;
         }
         byte[] data = folder.read(segment.name(), limits.segmentBytes());
-        // Put, removed and put again, a key stands twice in one segment.
+        // A key that was added, removed and added again occurs twice in one segment.
         Set<Bytes> given = new HashSet<>();
-        // By count: the sink may append to this very list when the segment is the active one.
+        // The count is fixed first, because the sink may append to this list if the segment is active.
         for (int i = 0, count = segment.keys.size(); i < count; i++) {
             Bytes key = segment.keys.get(i);
             Place place = index.get(key);
@@ -284,9 +285,9 @@ final class SegmentLog implements Closeable {
     }
 
     /**
-     * Adds a value; nothing happens when it is there already.
+     * Adds a value, unless it is already present.
      *
-     * @param value 1…{@link LogRecord#VALUE_BYTES_MAX} bytes
+     * @param value 1 to {@link LogRecord#VALUE_BYTES_MAX} bytes
      * @return its key
      */
     Bytes append(byte[] value) throws IOException {
@@ -297,7 +298,8 @@ final class SegmentLog implements Closeable {
         Bytes key = Bytes.wrap(Hashes.sha256(value));
         int bytes = LogRecord.bytes(value.length);
         if (!confirmed(key)) {
-            // Before the old record is forgotten: until the new one is forced, the old one must not be deleted.
+            // Room is made while the old record is still indexed, because it must not be deleted before the new one is
+            // durable.
             makeRoom(bytes);
             if (!confirmed(key)) {
                 forget(key);
@@ -308,21 +310,21 @@ final class SegmentLog implements Closeable {
     }
 
     /**
-     * Whether the next force makes a value durable if it is not yet. Not so for a record that may have been read from
-     * the page cache only: the last life wrote it and was killed before it forced it, or its force failed, after which
-     * the system takes the page for clean. Such a record is good enough to be read, but not to be acknowledged.
+     * Tests whether a value is durable or becomes so with the next sync. That is not certain for a record from the
+     * previous run's last segment: it may exist only in the page cache, if the process was killed before its fsync, or
+     * if the fsync failed and the kernel marked the page clean. Such a record can be read but not acknowledged.
      */
     private boolean confirmed(Bytes key) {
         Place place = index.get(key);
         return place != null && (place.segment() != lastLifes || place.offset() >= lastLifesBytes);
     }
 
-    /** Lets a value go without writing so: it may be back after the next opening. */
+    /** Drops a value without writing a tombstone, so it may reappear when the log is reopened. */
     void giveUp(Bytes key) {
         forget(key);
     }
 
-    /** Takes a value out; false when it is not there. */
+    /** Removes a value. Returns false if it is absent. */
     boolean remove(Bytes key) throws IOException {
         if (!forget(key)) {
             return false;
@@ -356,7 +358,7 @@ final class SegmentLog implements Closeable {
         }
     }
 
-    /** Returns once everything appended and removed is durable. */
+    /** Blocks until all changes are durable. */
     void force() throws IOException {
         if (active == null || !unforced) {
             return;
@@ -371,14 +373,16 @@ final class SegmentLog implements Closeable {
         tail = new Tail(segments.getLast().number, written);
     }
 
-    /** Up to where the last segment that this log wrote to is surely on the disk; null when it wrote to none. */
+    /**
+     * Returns the durable length of the last segment that this log has written to, or null if it has written nothing.
+     */
     @Nullable
     Tail tail() {
         return tail;
     }
 
     private void makeRoom(int bytes) throws IOException {
-        // Also before a removal: a crash that lost earlier ones may have left more alive than fits.
+        // This also runs before a removal, because a crash that lost tombstones may have left too much live data.
         while (liveBytes + bytes > limits.liveBytesMax()) {
             evictOldest();
         }
@@ -400,7 +404,7 @@ final class SegmentLog implements Closeable {
         return count <= limits.segments() && segments.getLast().size + bytes + reserved <= limits.segmentBytes();
     }
 
-    /** Opens the newest segment of the last life and cuts off what a crash left unfinished. */
+    /** Reopens the newest segment of the previous run and truncates a torn append. */
     private void resume() throws IOException {
         Segment newest = segments.peekLast();
         if (newest == null) {
@@ -411,7 +415,7 @@ final class SegmentLog implements Closeable {
         tail = new Tail(newest.number, newest.size);
         active = folder.open(newest.name());
         active.truncate(newest.size);
-        // Whether the last life came to force the folder's entry is not known; the next force covers it.
+        // The previous run may not have synced the directory entry, so the next sync includes it.
         activeIsNew = true;
     }
 
@@ -431,7 +435,7 @@ final class SegmentLog implements Closeable {
         active.truncate(0);
     }
 
-    /** Copies what lives in the oldest segment to the active one, makes that durable, and only then deletes. */
+    /** Compacts the oldest segment: copies its live records to the active segment, syncs them, and then deletes it. */
     private void deleteOldest() throws IOException {
         Segment oldest = segments.getFirst();
         forEachLive(oldest, (key, value) -> {
@@ -471,7 +475,7 @@ final class SegmentLog implements Closeable {
         }
     }
 
-    /** Closes the file; what was not forced may be lost. */
+    /** Closes the file. Unsynced changes may be lost. */
     @Override
     public void close() throws IOException {
         closeActive();

@@ -2,9 +2,9 @@ package dev.starling.net.store;
 
 import dev.starling.core.Bytes;
 
-/** Finds the records of one segment, whatever has happened to it. */
+/** Parses the records of one segment and tolerates any damage. */
 final class SegmentScan {
-    /** Takes the records in their order. */
+    /** Receives the records in order. */
     interface Sink {
         void value(Bytes key, int offset, int valueLength);
 
@@ -12,21 +12,21 @@ final class SegmentScan {
     }
 
     /**
-     * What was found.
+     * The result of a scan.
      *
-     * @param goodBytes the end of the last record that holds; what follows is damage or an unfinished write
-     * @param gaps places before it where records were damaged
-     * @param skippedBytes the size of these places
+     * @param goodBytes the end of the last valid record; the rest is damage or a torn write
+     * @param gaps the number of damaged regions before that
+     * @param skippedBytes their total size
      */
     record Found(int goodBytes, int gaps, int skippedBytes) {}
 
     private SegmentScan() {}
 
     /**
-     * Reads records from the beginning; where one does not hold, goes on at the next offset where one does. Removals are
-     * believed only as long as nothing was skipped: between the records lie packets of strangers, whose bytes may look
-     * like a record, and while a forged value is only a packet that the protocol verifies, a forged removal would lose
-     * one. Not believing a removal is harmless.
+     * Scans a segment. After an invalid record, it resynchronizes at the next offset that has a valid one. Tombstones
+     * are ignored after the first gap, because the values come from untrusted peers and may contain bytes that look
+     * like records. A forged value is only a packet that the protocol verifies, but a forged tombstone would delete
+     * one. Ignoring a real tombstone is harmless.
      */
     static Found scan(byte[] data, Sink sink) {
         int good = 0;

@@ -13,20 +13,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one peer's state to its folder, and goes on without one when it cannot: then it says so once, keeps what it
- * could not write within a bound, and tries again, later each time. For one thread; knows no clock.
+ * Writes one peer's state to its folder. When writing fails, it warns once, holds a bounded backlog in memory, and
+ * retries with exponential backoff. It is not thread-safe and reads no clock.
  *
  * <pre>
- *              an IOException: one warning,
+ *              IOException: one warning,
  *              the log is closed
- *   writing ────────────────────────────► waiting (commits answer false, changes are kept)
+ *   writing ────────────────────────────► waiting (commits return false; changes are queued)
  *      ▲                                       │  ▲
- *      │  all is written: one notice           ▼  │ fails again: wait twice as long
- *      └──────────────────────────────────  trying: open the log anew, write all that was kept
+ *      │  success: one notice                  ▼  │ failure: the delay doubles
+ *      └──────────────────────────────────  retrying: reopen the log, write the backlog
  * </pre>
  */
 final class StateWriter {
-    /** How often a folder is looked after in which nothing is to be written. */
+    /** The interval at which an idle writer checks that the folder still exists. */
     private static final long LOOK_EVERY_NS = 10_000_000_000L;
 
     private final LogFolder root;
@@ -37,7 +37,7 @@ final class StateWriter {
     private final Consumer<? super String> warnings;
     private final Backlog backlog;
     private final Upkeep upkeep;
-    /** Added by any thread, written by this one's. */
+    /** The protocol stores. Any thread may add one; the store's thread writes them. */
     private final List<FolderShelf> shelves = new CopyOnWriteArrayList<>();
 
     private long lookAtNs;
@@ -47,7 +47,7 @@ final class StateWriter {
     private SegmentLog.@Nullable Tail distrusted;
     private PeersFile.@Nullable Content peersToWrite;
     private @Nullable Bytes bookToWrite;
-    /** What was written last, in case it has to be written again. */
+    /** The content that was written last, in case the folder must be recreated. */
     private PeersFile.@Nullable Content peersWritten;
 
     private @Nullable Bytes bookWritten;
@@ -64,10 +64,10 @@ final class StateWriter {
     }
 
     /**
-     * A writer that has not begun.
+     * Creates a writer without opening the folder.
      *
-     * @param warnings told, in full sentences, when writing stops, when it works again, and of damage that was found
-     * @param upkeep asked before each commit
+     * @param warnings receives a sentence when writing stops or resumes, and when damage is found
+     * @param upkeep called before each commit
      */
     StateWriter(
             LogFolder root,
@@ -86,7 +86,7 @@ final class StateWriter {
         retryAfterNs = settings.retryMinNs();
     }
 
-    /** What the last life left; whatever cannot be read is left out, with a warning. */
+    /** Loads the stored state. Unreadable data is skipped with a warning. */
     SrpState open(long nowNs) {
         lookAtNs = nowNs + LOOK_EVERY_NS;
         PeersFile.Content known = PeersFile.Content.EMPTY;
@@ -106,28 +106,28 @@ final class StateWriter {
         return new SrpState(known.peers(), packets, known.clock());
     }
 
-    /** The book of peers that the last life left; empty when there is none. Read by {@link #open}. */
+    /** Returns the peer store snapshot that {@link #open} has read, or no bytes if there was none. */
     Bytes book() {
         return book;
     }
 
-    /** The book of the last life is none. */
+    /** Moves the stored peer store snapshot aside because it is invalid. */
     void bookUnusable(String reason) {
         bookFile.unusable(reason, warnings);
     }
 
-    /** From now on each commit writes what this one has. */
+    /** Includes a protocol's store in all further commits. */
     void add(FolderShelf shelf) {
         shelves.add(shelf);
     }
 
-    /** It has nothing more to write. */
+    /** Removes a protocol's store that has no pending changes. */
     void remove(FolderShelf shelf) {
         shelves.remove(shelf);
         droppedByRemoved += shelf.dropped();
     }
 
-    /** Has the next commit write this book in place of the one before. */
+    /** Sets the peer store snapshot for the next commit. */
     void book(Bytes changed) {
         bookToWrite = changed;
     }
@@ -139,11 +139,11 @@ final class StateWriter {
     /**
      * Makes changes durable.
      *
-     * @param changes in their order
-     * @param peers the known peers if they have changed
-     * @param asked whether somebody waits: then the known peers and their book are written too
-     * @param last whether this is the last call, which tries in any case
-     * @return whether everything of this and earlier calls is durable
+     * @param changes the changes in order
+     * @param peers the known peers, if they have changed
+     * @param asked whether a caller waits for durability; the known peers and the peer store are then written too
+     * @param last whether this is the final call, which ignores the backoff
+     * @return whether all changes of this and earlier calls are durable
      */
     boolean commit(List<Change> changes, PeersFile.@Nullable Content peers, boolean asked, boolean last, long nowNs) {
         changes.forEach(this::keep);
@@ -187,7 +187,7 @@ final class StateWriter {
         }
     }
 
-    /** The files that are open are in no folder any more. */
+    /** Reopens everything, because the open files belong to a folder that was removed. */
     private void startAnew() {
         close();
         distrusted = null;
@@ -242,12 +242,12 @@ final class StateWriter {
         if (!failing) {
             failing = true;
             warnings.accept("cannot use the state folder " + root.path() + ": " + Trouble.reason(e)
-                    + ". Going on in memory: what is published and learned from now on is lost when this process ends."
-                    + " To mend it: " + Trouble.of(e).advice(root.path()) + ". Writing then resumes by itself.");
+                    + ". Continuing in memory: what is published and learned from now on is lost when this process ends."
+                    + " To fix this: " + Trouble.of(e).advice(root.path()) + ". Writing then resumes by itself.");
         }
     }
 
-    /** When {@link #commit} has something to do without a new change; {@link Env#NEVER} if never. */
+    /** Returns the time at which {@link #commit} has work without a new change, or {@link Env#NEVER}. */
     long wakeAtNs() {
         if (failing) {
             return retryAtNs;
@@ -256,7 +256,11 @@ final class StateWriter {
         return peersToWrite == null && bookToWrite == null ? lookNs : Math.min(lookNs, peersDueNs);
     }
 
-    /** @param dropped packets that did not even reach this */
+    /**
+     * Returns the status.
+     *
+     * @param dropped the number of packets that were dropped before they reached this writer
+     */
     StoreStatus status(long dropped) {
         long all = dropped
                 + droppedByRemoved

@@ -1,16 +1,16 @@
 package dev.starling.net.store;
 
 /**
- * The numbers of a store.
+ * The limits and delays of a store.
  *
- * @param log sizes of the packet log
- * @param commitDelayNs how long a packet may wait for others to be made durable together
- * @param commitPackets so many do not wait
- * @param queue changes waiting for the writer at most; beyond it packets are dropped and counted
- * @param backlogBytes packets kept for later while nothing can be written; beyond it the oldest are dropped
- * @param peersEveryNs the known peers are written at most so often, unless somebody waits for durability
- * @param retryMinNs the first new attempt after a failure
- * @param retryMaxNs later ones, each twice as late as the one before, at most so late
+ * @param log the size limits of the packet log
+ * @param commitDelayNs the time that a packet may wait for a group commit
+ * @param commitPackets the number of packets that triggers a commit at once
+ * @param queue the capacity of the queue; beyond it, packets are dropped and counted
+ * @param backlogBytes the size of the backlog while writes fail; beyond it, the oldest packets are dropped
+ * @param peersEveryNs the minimum interval between writes of the known peers, unless a caller waits for durability
+ * @param retryMinNs the first retry delay
+ * @param retryMaxNs the maximum retry delay
  */
 record StoreSettings(
         SegmentLog.Limits log,

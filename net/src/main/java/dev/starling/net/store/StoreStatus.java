@@ -1,15 +1,15 @@
 package dev.starling.net.store;
 
 /**
- * A store as it was after its last commit.
+ * The status of a store after its last commit.
  *
- * @param writing false while it goes on in memory because the folder cannot be written
- * @param packets on the disk
- * @param liveBytes their records
- * @param diskBytes of all segments
- * @param evicted packets given up for want of room
- * @param mismatched packets given up because their content no longer had its hash
- * @param dropped packets never written because a queue was full
+ * @param writing false while the folder is not writable and the store runs in memory
+ * @param packets the number of packets on disk
+ * @param liveBytes the size of their records
+ * @param diskBytes the size of all segments
+ * @param evicted the packets evicted for lack of space
+ * @param mismatched the packets dropped because their hash did not match
+ * @param dropped the packets never written because a queue was full
  */
 public record StoreStatus(
         boolean writing, int packets, long liveBytes, long diskBytes, long evicted, long mismatched, long dropped) {

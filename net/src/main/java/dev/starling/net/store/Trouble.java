@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.util.Locale;
 
-/** Why a file cannot be used, as far as the system says, and what a person can do about it. */
+/** The category of a file system error, with advice for the user. */
 enum Trouble {
     FULL("free some space on that file system"),
     QUOTA("delete files or have the quota raised"),
@@ -42,12 +42,12 @@ enum Trouble {
         return text.contains("input/output error") ? MEDIUM : OTHER;
     }
 
-    /** What the system said. */
+    /** Returns the operating system's reason. */
     static String reason(IOException e) {
         return FileWords.text(e);
     }
 
-    /** What to do, for a folder. */
+    /** Returns the advice for a folder. */
     String advice(String folder) {
         return advice.replace("FOLDER", folder);
     }

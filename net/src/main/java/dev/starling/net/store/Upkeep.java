@@ -2,16 +2,16 @@ package dev.starling.net.store;
 
 import java.io.IOException;
 
-/** Looks after the folder that a store writes into. */
+/** Restores the folder of a store if it is removed. */
 interface Upkeep {
-    /** Nothing to look after. */
+    /** An implementation that does nothing. */
     Upkeep NONE = () -> false;
 
     /**
-     * Makes the folder anew if somebody has removed it.
+     * Recreates the folder if it has been removed.
      *
-     * @return whether that was so, and everything that was written before is gone
-     * @throws IOException when it cannot be, or is not ours any more
+     * @return whether it was recreated, in which case all earlier data is lost
+     * @throws IOException if it cannot be created or another process has locked it
      */
     boolean renewed() throws IOException;
 }

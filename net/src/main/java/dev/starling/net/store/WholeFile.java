@@ -7,14 +7,14 @@ import java.util.Locale;
 import java.util.zip.CRC32C;
 
 /**
- * A file that is replaced as a whole: written under another name, forced, renamed, and the folder forced, so that at any
- * moment the old or the new one is there. It ends with a line that has the checksum of all before.
+ * A file that is replaced atomically: the new content is written under a temporary name, synced and renamed, and then
+ * the folder is synced. The last line is a checksum of the preceding bytes.
  */
 final class WholeFile {
     private static final String CHECK = "crc32c ";
     private static final int CHECK_BYTES = CHECK.length() + 9;
 
-    /** The bytes are not what was written. */
+    /** Thrown when a file's content is corrupt. */
     static final class Damaged extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -31,7 +31,11 @@ final class WholeFile {
         this.name = name;
     }
 
-    /** @throws java.nio.file.NoSuchFileException when there is none yet */
+    /**
+     * Reads the file.
+     *
+     * @throws java.nio.file.NoSuchFileException if it does not exist
+     */
     byte[] read(int bytesMax) throws IOException {
         return folder.read(name, bytesMax);
     }
@@ -47,7 +51,7 @@ final class WholeFile {
         folder.force();
     }
 
-    /** Gives a damaged file another name; says what has become of it. */
+    /** Renames a damaged file, and returns a clause that describes the outcome. */
     String putAside() {
         String aside = name + ".damaged";
         try {
@@ -62,7 +66,7 @@ final class WholeFile {
         return folder.path() + "/" + name;
     }
 
-    /** The last line. */
+    /** Returns the checksum line for the content. */
     static byte[] check(byte[] content, int length) {
         CRC32C crc = new CRC32C();
         crc.update(content, 0, length);
@@ -70,14 +74,14 @@ final class WholeFile {
     }
 
     /**
-     * How long the content before the last line is.
+     * Verifies the checksum line and returns the length of the content.
      *
-     * @throws Damaged unless its checksum holds
+     * @throws Damaged if the checksum is wrong
      */
     static int checked(byte[] bytes) throws Damaged {
         int length = bytes.length - CHECK_BYTES;
         if (length < 0 || !java.util.Arrays.equals(check(bytes, length), tail(bytes, length))) {
-            throw new Damaged("its checksum does not hold");
+            throw new Damaged("its checksum is wrong");
         }
         return length;
     }

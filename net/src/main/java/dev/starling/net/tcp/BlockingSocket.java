@@ -13,7 +13,10 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The JDK's socket under a channel that has left its loop. The channel still closes it. */
+/**
+ * Blocking access to the JDK socket of a channel that has been detached from its event loop. The channel still closes
+ * the socket.
+ */
 final class BlockingSocket implements DetachedLink {
     private final Socket socket;
     private final SocketLinks driver;
@@ -23,12 +26,12 @@ final class BlockingSocket implements DetachedLink {
         this.driver = driver;
     }
 
-    /** Under epoll there is no socket of the JDK's. */
+    /** Tests whether a channel has a JDK socket, which an epoll channel does not. */
     static boolean isUnder(Channel channel) {
         return channel instanceof AbstractNioChannel;
     }
 
-    /** Empty where the channel has been closed meanwhile. */
+    /** Wraps a deregistered channel. Returns empty if it has been closed. */
     static Optional<DetachedLink> of(Channel deregistered, SocketLinks driver) {
         SocketChannel bare =
                 (SocketChannel) ((AbstractNioChannel) deregistered).unsafe().ch();
@@ -49,7 +52,7 @@ final class BlockingSocket implements DetachedLink {
             return count;
         } catch (SocketTimeoutException silent) {
             throw new PeerException(
-                    PeerException.Code.TIMEOUT, "nothing has come for " + atMost.toSeconds() + " s", silent);
+                    PeerException.Code.TIMEOUT, "nothing was received for " + atMost.toSeconds() + " s", silent);
         } catch (IOException gone) {
             throw failed("cannot read: ", gone);
         }
@@ -58,7 +61,7 @@ final class BlockingSocket implements DetachedLink {
     @Override
     public void write(byte[] from, int offset, int length) {
         try {
-            // The socket's stream would cut them into halves.
+            // The socket's OutputStream would split large writes.
             for (ByteBuffer left = ByteBuffer.wrap(from, offset, length); left.hasRemaining(); ) {
                 socket.getChannel().write(left);
             }
@@ -73,7 +76,7 @@ final class BlockingSocket implements DetachedLink {
         try {
             socket.shutdownOutput();
         } catch (IOException gone) {
-            // Whoever reads learns that.
+            // The next read reports the failure.
         }
     }
 

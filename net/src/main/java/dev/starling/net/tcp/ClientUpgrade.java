@@ -7,12 +7,12 @@ import dev.starling.net.websocket.WsHandshake;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
 
-/** The dialer's side. */
+/** The client side of the WebSocket opening handshake. */
 final class ClientUpgrade extends Upgrade {
     private static final int PATIENCE = 12;
-    /** The length of the line that multistream-select begins with. */
+    /** The first byte of multistream-select, which is the length of its header line. */
     private static final int MULTISTREAM = 19;
-    /** The type of a TLS record that says what is wrong. */
+    /** The content type of a TLS alert record. */
     private static final int TLS_ALERT = 21;
 
     private final TcpDialing dialing;
@@ -26,7 +26,7 @@ final class ClientUpgrade extends Upgrade {
         key = WsHandshake.newKey(loop.random());
     }
 
-    /** The connection stands: asks. How long the answer may take is the caller's to say; this ends what nobody does. */
+    /** Sends the upgrade request. The caller has its own timeout; the generous one here only prevents leaks. */
     void ask() {
         begin(PATIENCE);
         send(WsHandshake.request(to.host(), to.path(), key));
@@ -50,7 +50,7 @@ final class ClientUpgrade extends Upgrade {
         dialing.failed(fault, fault == Fault.RESET ? explain(reason) : reason);
     }
 
-    /** What comes in place of an HTTP answer, or that nothing does, often tells what the address should end with. */
+    /** Adds a hint about the address suffix, based on what the server sent instead of an HTTP response. */
     private String explain(String reason) {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         if (tls != null) {
@@ -60,8 +60,8 @@ final class ClientUpgrade extends Upgrade {
                             + " with /ws, and without a WebSocket with neither";
         }
         return switch (firstByte()) {
-            case MULTISTREAM -> "libp2p is spoken there without a WebSocket: the address may want no /ws at its end";
-            case TLS_ALERT -> "TLS is spoken there: the address may want /tls/ws at its end";
+            case MULTISTREAM -> "the server uses libp2p without a WebSocket: try the address without /ws";
+            case TLS_ALERT -> "the server uses TLS: try the address with /tls/ws";
             case -1 ->
                 "the other side closed the connection without an answer in HTTP; over TLS the address ends with /tls/ws,"
                         + " and without a WebSocket with neither";

@@ -15,45 +15,48 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Why a link ended, or did not come to be. The texts go out as codes and in names of counters. */
+/** The reason why a link closed or could not be established. The codes appear in events and in counter names. */
 public enum Fault {
-    /** Both sides had finished. */
+    /** Both sides finished. */
     FINISHED("finished"),
-    /** By ourselves. */
+    /** This side aborted the link. */
     ABORTED("aborted"),
-    /** By the other side, or by somebody on the way. */
+    /** The remote peer or a middlebox reset the link. */
     RESET("reset"),
-    /** Nobody listens there. */
+    /** The connection was refused. */
     REFUSED("refused"),
-    /** No way there. */
+    /** There is no route to the address. */
     UNREACHABLE("unreachable"),
     TIMEOUT("timeout"),
     BAD_ADDRESS("bad-address"),
-    /** The process may open no more files. */
+    /** The process has no file descriptors left. */
     NO_DESCRIPTOR("no-descriptor"),
-    /** All local ports toward that address are in use. */
+    /** All local ports for that destination are in use. */
     NO_PORT("no-port"),
-    /** By the system's firewall or sandbox. */
+    /** The local firewall or sandbox forbids the connection. */
     FORBIDDEN("forbidden"),
-    /** No TLS came to be under a WebSocket. */
+    /** The TLS handshake of a secure WebSocket failed. */
     TLS("tls"),
-    /** What answered does not speak WebSocket. */
+    /** The server does not support WebSocket. */
     NOT_WEBSOCKET("not-websocket"),
-    /** Frames that RFC 6455 forbids, or that libp2p does not have. */
+    /** A frame violates RFC 6455 or the libp2p specification. */
     BAD_FRAME("bad-frame"),
-    /** The handler threw. */
+    /** The link's handler threw an exception. */
     BROKEN_HANDLER("broken-handler"),
-    /** Anything else that the system said. */
+    /** Any other system error. */
     FAILED("failed");
 
-    /** As it goes out, and into the names of counters. */
+    /** The code that appears in events and in counter names. */
     public final String code;
 
     Fault(String code) {
         this.code = code;
     }
 
-    /** What an exception of a socket means. Netty's epoll and the JDK say it differently; only the words are common. */
+    /**
+     * Classifies a socket exception. Netty's epoll transport and the JDK use different types, and only the messages are
+     * alike.
+     */
     public static Fault of(Throwable cause) {
         if (cause instanceof ConnectTimeoutException) {
             return TIMEOUT;
@@ -106,16 +109,16 @@ public enum Fault {
         return FAILED;
     }
 
-    /** Whether it is that of a system call, and not a defect of ours. */
+    /** Tests whether an exception comes from a system call and not from a bug. */
     static boolean ofSystem(Throwable cause) {
-        // Netty's decoder, which TLS is, puts its own around it.
+        // Netty's decoders, including the TLS handler, wrap the cause.
         return cause instanceof IOException || cause.getCause() instanceof IOException;
     }
 
-    /** Why there is no connection, in words that name what can be done; of the system's own where they say more. */
+    /** Returns an actionable explanation of a failed connection, or the system's message if that is more specific. */
     public static String why(Throwable cause) {
         return switch (of(cause)) {
-            case REFUSED -> "connection refused: nobody listens there";
+            case REFUSED -> "connection refused: nothing listens there";
             case UNREACHABLE -> "no route to it: another network, or a firewall on the way";
             case TIMEOUT -> "no answer in time";
             case RESET -> "the other side closed the connection";
@@ -127,11 +130,11 @@ public enum Fault {
         };
     }
 
-    /** What Netty puts around the system's words: the call with its number, and the address, which callers name themselves. */
+    /** Matches what Netty adds to a system message: the system call with its error number, and the address. */
     private static final Pattern AROUND = Pattern.compile(
             "^(?:null|[a-zA-Z]+\\(\\.\\.\\) failed(?: with error\\(-?[0-9]+\\))?)(?:: |$)|: [^ ]*/[^ ]+:[0-9]+$");
 
-    /** The system's own words. */
+    /** Returns the system's message without Netty's additions. */
     public static String text(@Nullable Throwable cause) {
         if (cause == null) {
             return "no cause";

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 public final class InterfaceAddresses {
     private InterfaceAddresses() {}
 
-    /** This machine's addresses without link-local ones, those that others can reach first, loopback last. */
+    /** Returns this machine's addresses, without link-local ones and with loopback last. */
     public static List<IpAddress> own() {
         return interfaces()
                 .flatMap(NetworkInterface::inetAddresses)

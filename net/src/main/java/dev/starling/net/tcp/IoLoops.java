@@ -40,26 +40,31 @@ public final class IoLoops implements AutoCloseable {
     }
 
     /**
-     * Loops without threads yet.
+     * Creates the resources without starting a thread.
      *
-     * @param failures told of application code that threw on a loop; on that loop, must not block
+     * @param failures receives exceptions that application code throws on a loop; it runs on that loop and must not
+     *     block
      */
     public static IoLoops open(
             LinkOptions options, WorldClock clock, BiConsumer<? super String, ? super Throwable> failures) {
         return new IoLoops(options, clock, failures);
     }
 
-    /** The links of one more peer. */
+    /** Creates the link driver of a new peer. */
     public SocketLinks driver() {
         return new SocketLinks(this);
     }
 
-    /** A home for one more peer: the next loop in turn. */
+    /** Assigns a host's event loop to a new peer, round robin. */
     synchronized EventLoops.Loop home() {
         return loop(nextHome++);
     }
 
-    /** @param turn any number; counted on, it goes over all loops */
+    /**
+     * Returns a loop.
+     *
+     * @param turn any number; consecutive numbers cycle through all loops
+     */
     EventLoops.Loop loop(int turn) {
         return loops.loop(turn);
     }
@@ -68,13 +73,13 @@ public final class IoLoops implements AutoCloseable {
         return nio.loop(0);
     }
 
-    /** Whom names are asked of from now on; to be called before the first is. */
+    /** Sets the DNS servers. It must be called before the first lookup. */
     public synchronized IoLoops names(DnsSettings settings) {
         nameSettings = settings;
         return this;
     }
 
-    /** Certificates of WebSockets over TLS that begin from now on. */
+    /** Sets the certificates for secure WebSockets that are opened afterwards. */
     public IoLoops tls(WebTlsOptions options) {
         tls = new WebTls(options);
         return this;
@@ -84,7 +89,7 @@ public final class IoLoops implements AutoCloseable {
         return tls;
     }
 
-    /** Where multicast DNS is spoken by peers that begin with it from now on. */
+    /** Sets the mDNS options for peers that start mDNS afterwards. */
     public IoLoops mdns(MdnsOptions options) {
         mdns = options;
         return this;
@@ -94,7 +99,7 @@ public final class IoLoops implements AutoCloseable {
         return mdns;
     }
 
-    /** Looks up names for all peers, on a thread of its own, which begins with the first name. */
+    /** Returns the resolver that all peers share. Its thread starts with the first lookup. */
     synchronized DnsResolver names() {
         if (closed) {
             throw new PeerException(PeerException.Code.CLOSED, "the world is closed; open another");
@@ -111,7 +116,10 @@ public final class IoLoops implements AutoCloseable {
         failures.accept(text, cause);
     }
 
-    /** Ends the threads; drivers are closed before. Idempotent; returns when they have ended. Not from a loop. */
+    /**
+     * Stops the threads and waits for them. The drivers must be closed first. It is idempotent and must not be called
+     * on a loop.
+     */
     @Override
     public void close() {
         DnsResolver resolver;

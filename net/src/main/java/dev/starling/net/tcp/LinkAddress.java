@@ -21,17 +21,18 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * An address that these links know: {@code /ip4|ip6/…/tcp/…}, or that behind {@code /ip6zone/INTERFACE}, then nothing, or {@code /ws}, {@code /wss} or {@code
- * /tls/ws}, these with a server's name as {@code /sni/NAME} in front of {@code /ws}, and {@code /http-path/…} behind it.
+ * A TCP or WebSocket address: {@code /ip4|ip6/…/tcp/…}, optionally prefixed with {@code /ip6zone/INTERFACE} and
+ * followed by {@code /ws}, {@code /wss} or {@code /tls/ws}. A WebSocket address may have {@code /sni/NAME} before
+ * {@code /ws} and {@code /http-path/…} after it.
  *
- * @param ip the address
- * @param zone the interface of a link-local address; empty where none is named
- * @param port 0 for any, when listening
- * @param server the name that the address was found by; empty where there was none
- * @param path the HTTP path, with its slash; {@code /} where none is named
+ * @param ip the IP address
+ * @param zone the interface of a link-local address, or the empty string
+ * @param port the port; a listener may use 0 for any
+ * @param server the DNS name from which the address was resolved, or the empty string
+ * @param path the HTTP path, starting with a slash
  */
 record LinkAddress(IpAddress ip, String zone, int port, Kind kind, String server, String path) {
-    /** What is spoken over TCP. */
+    /** The protocol on top of TCP. */
     enum Kind {
         PLAIN,
         WS,
@@ -43,9 +44,9 @@ record LinkAddress(IpAddress ip, String zone, int port, Kind kind, String server
     private static final int HTTPS = 443;
 
     /**
-     * Reads an address.
+     * Parses a multiaddr.
      *
-     * @throws IllegalArgumentException when it is of another kind; the message says what is known instead
+     * @throws IllegalArgumentException if it is of another kind; the message lists the supported forms
      */
     static LinkAddress of(Multiaddr address) {
         List<Component> all = new ArrayList<>(address.components());
@@ -61,7 +62,7 @@ record LinkAddress(IpAddress ip, String zone, int port, Kind kind, String server
         }
         Kind kind = kind(all).orElseThrow(() -> unknown(address));
         if (port < 0) {
-            // libp2p websockets, Addressing: HTTP's own.
+            // The libp2p websockets specification ("Addressing") defaults to HTTP's ports.
             port = switch (kind) {
                 case PLAIN -> throw unknown(address);
                 case WS -> HTTP;
@@ -77,7 +78,7 @@ record LinkAddress(IpAddress ip, String zone, int port, Kind kind, String server
         return new LinkAddress(ip, zone, port, kind, server, path);
     }
 
-    /** As TLS and HTTP carry a name: umlauts encoded, without the dot that ends a whole one. */
+    /** Returns a name as TLS and HTTP carry it: in Punycode and without a trailing dot. */
     private static String ascii(String name) {
         String whole = name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
         try {
@@ -93,7 +94,7 @@ record LinkAddress(IpAddress ip, String zone, int port, Kind kind, String server
                 : Optional.empty();
     }
 
-    /** Of what follows the port; empty when these links do not know it. */
+    /** Classifies the components after the port. Returns empty if they are not supported. */
     private static Optional<Kind> kind(List<Component> rest) {
         List<MultiaddrProtocol> kinds = new ArrayList<>();
         rest.forEach(component -> kinds.add(component.protocol()));
@@ -114,7 +115,10 @@ record LinkAddress(IpAddress ip, String zone, int port, Kind kind, String server
         return kind != Kind.PLAIN;
     }
 
-    /** The component's value is the path as bytes, without the slash; only what needs no quoting is let through. */
+    /**
+     * Decodes an http-path component, whose value has no leading slash. Only characters that need no escaping are
+     * accepted.
+     */
     private static String path(Multiaddr address, Component component) {
         String path = new String(component.value().toArray(), StandardCharsets.ISO_8859_1);
         for (int i = 0; i < path.length(); i++) {
@@ -134,12 +138,12 @@ record LinkAddress(IpAddress ip, String zone, int port, Kind kind, String server
         if (kinds.getFirst().label().startsWith("dns")) {
             why = "names have to be resolved first";
         } else {
-            why = "byte streams need /ip4|ip6/ADDRESS/tcp/PORT, optionally followed by /ws or /tls/ws";
+            why = "the address must be /ip4|ip6/ADDRESS/tcp/PORT, optionally followed by /ws or /tls/ws";
         }
-        return new IllegalArgumentException("no byte streams at " + address + ": " + why);
+        return new IllegalArgumentException("cannot use TCP at " + address + ": " + why);
     }
 
-    /** The address of one end of a socket. */
+    /** Returns the address of one end of a socket. */
     static LinkAddress of(InetSocketAddress socket, Kind kind) {
         return new LinkAddress(IpAddress.of(socket.getAddress().getAddress()), "", socket.getPort(), kind, "", "/");
     }
@@ -170,12 +174,12 @@ record LinkAddress(IpAddress ip, String zone, int port, Kind kind, String server
         return new LinkAddress(otherIp, zone, otherPort, kind, server, path);
     }
 
-    /** Whom the certificate has to name. */
+    /** Returns the name for which the server's certificate must be valid. */
     String certified() {
         return server.isEmpty() ? ip.toString() : server;
     }
 
-    /** The value of an HTTP Host header: without port where that is HTTP's own. */
+    /** Returns the value of the Host header, without the port if it is the scheme's default. */
     String host() {
         String host = server.isEmpty() && !ip.v4() ? "[" + ip + "]" : certified();
         return port == (kind == Kind.WSS ? HTTPS : HTTP) ? host : host + ":" + port;

@@ -5,24 +5,24 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What one driver counts: on its loops, read by anybody. */
+/** The counters of one link driver. They are updated on its loops and may be read on any thread. */
 public final class LinkCounts {
     private static final Fault[] FAULTS = Fault.values();
 
     public final LongAdder open = new LongAdder();
     public final LongAdder dialed = new LongAdder();
     public final LongAdder accepted = new LongAdder();
-    /** Bytes of the sockets, WebSocket's own among them. */
+    /** The bytes on the sockets, including WebSocket framing. */
     public final LongAdder bytesIn = new LongAdder();
 
     public final LongAdder bytesOut = new LongAdder();
-    /** A listener could not take a connection, for want of descriptors most likely. */
+    /** Failed accepts, usually for lack of file descriptors. */
     final LongAdder acceptsFailed = new LongAdder();
-    /** WebSocket requests that were none, or came too slowly. */
+    /** WebSocket upgrade requests that were invalid or too slow. */
     final LongAdder upgradesRefused = new LongAdder();
-    /** The oldest of too many. */
+    /** Pending upgrades that were evicted by newer ones. */
     final LongAdder upgradesDropped = new LongAdder();
-    /** Pings above the rate at which they are answered. */
+    /** WebSocket pings that exceeded the rate limit. */
     final LongAdder pingsIgnored = new LongAdder();
 
     private final AtomicLongArray dialsFailed = new AtomicLongArray(FAULTS.length);
@@ -36,7 +36,7 @@ public final class LinkCounts {
         closed.incrementAndGet(fault.ordinal());
     }
 
-    /** By name; failures and ends that have not happened are not there. */
+    /** Returns the counters by name. Counters of failures and close reasons are omitted while they are zero. */
     SortedMap<String, Long> byName() {
         SortedMap<String, Long> all = new TreeMap<>();
         all.put("links-open", open.sum());

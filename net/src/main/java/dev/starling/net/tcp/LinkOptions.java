@@ -4,16 +4,16 @@ import dev.starling.net.loop.EventLoops;
 import java.time.Duration;
 
 /**
- * The limits of a world's byte links.
+ * The limits of a world's TCP and WebSocket links.
  *
- * @param loops threads at most; each is made when it is first needed
- * @param homeOnly all links of a peer live on its home loop
- * @param epoll whether Linux's epoll is used by native code where that is permitted; otherwise the JDK's channels
- * @param backlog connections that the kernel keeps for a listener until they are accepted
- * @param receiveBytesMax the largest piece read at once
- * @param acceptPause how long a listener rests that has run out of file descriptors
- * @param upgradeTimeout how long a WebSocket's HTTP exchange may take
- * @param upgradesMax connections of a driver that are in that exchange at a time; the oldest make way
+ * @param loops the maximum number of event loop threads; each starts on first use
+ * @param homeOnly whether all links of a peer run on its host's event loop
+ * @param epoll whether to use native epoll on Linux where native access is enabled, instead of the JDK's channels
+ * @param backlog the accept backlog of a listener
+ * @param receiveBytesMax the largest single read
+ * @param acceptPause the time for which a listener pauses after running out of file descriptors
+ * @param upgradeTimeout the timeout of the WebSocket handshake
+ * @param upgradesMax the number of concurrent inbound WebSocket handshakes per driver; the oldest is evicted
  */
 public record LinkOptions(
         int loops,
@@ -24,7 +24,7 @@ public record LinkOptions(
         Duration acceptPause,
         Duration upgradeTimeout,
         int upgradesMax) {
-    /** For two cores as for many: a loop moves more than a gigabyte a second. */
+    /** The defaults, which suit any number of cores: one loop moves more than a gigabyte per second. */
     public static final LinkOptions DEFAULT = new LinkOptions(
             EventLoops.DEFAULT_COUNT,
             false,
@@ -43,19 +43,19 @@ public record LinkOptions(
         }
     }
 
-    /** With the JDK's channels or, where it is permitted, epoll. */
+    /** Returns a copy that uses epoll where it is permitted, or only the JDK's channels. */
     public LinkOptions epoll(boolean wanted) {
         return new LinkOptions(
                 loops, homeOnly, wanted, backlog, receiveBytesMax, acceptPause, upgradeTimeout, upgradesMax);
     }
 
-    /** With so many loops. */
+    /** Returns a copy with this number of loops. */
     public LinkOptions loops(int count) {
         return new LinkOptions(
                 count, homeOnly, epoll, backlog, receiveBytesMax, acceptPause, upgradeTimeout, upgradesMax);
     }
 
-    /** With other limits of the HTTP exchange. */
+    /** Returns a copy with these limits on WebSocket handshakes. */
     public LinkOptions upgrades(int max, Duration timeout) {
         return new LinkOptions(loops, homeOnly, epoll, backlog, receiveBytesMax, acceptPause, timeout, max);
     }

@@ -14,14 +14,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ports on which a peer behind a router listens, as places to dial from. Strangers then see of us where we can be reached, and the
- * router lets others in at the port by which it has let us out. A machine with a public address dials from any port: two who dial each
- * other at once would otherwise have one connection on which both begin (RFC 9293, simultaneous open). So does one whose system does not
- * share ports between sockets. Safe to use from any thread.
+ * Selects the local port for outbound TCP connections. A peer behind a NAT dials from its listening port, so that
+ * remote peers observe an address at which it may be reachable, and the NAT has a mapping for that port. A host with a
+ * public address dials from an ephemeral port, because two peers that dial each other at once would otherwise get one
+ * connection on which both act as initiator (simultaneous open, RFC 9293). So does a host without SO_REUSEPORT.
+ * Thread-safe.
  */
 final class ListeningPorts {
     private final Transport transport;
-    /** How long what is known of the interfaces holds. */
+    /** The time for which the interface addresses are cached. */
     private static final long LOOK_NS = 2_000_000_000L;
 
     private final Map<SocketProtocolFamily, InetSocketAddress> from = new EnumMap<>(SocketProtocolFamily.class);
@@ -32,7 +33,7 @@ final class ListeningPorts {
         this.transport = transport;
     }
 
-    /** Whether a socket that listens there is to share its port: not on loopback, where nobody asks where we are. */
+    /** Tests whether a listener on this address should set SO_REUSEPORT. Loopback listeners do not need it. */
     boolean shares(LinkAddress wanted) {
         return wanted.kind() == LinkAddress.Kind.PLAIN
                 && !wanted.ip().isLoopback()
@@ -40,13 +41,13 @@ final class ListeningPorts {
                 && Transport.SHARES_PORTS;
     }
 
-    /** To be called before the socket is bound. */
+    /** Enables port reuse. It must be called before the socket is bound. */
     void share(Channel socket) {
         socket.config().setOption(ChannelOption.SO_REUSEADDR, true);
         transport.share(socket);
     }
 
-    /** There is a socket that listens there, with a shared port. */
+    /** Registers a listener whose port can be reused. */
     synchronized void listens(LinkAddress wanted, int port) {
         try {
             InetAddress all = InetAddress.getByAddress(new byte[wanted.ip().v4() ? 4 : 16]);
@@ -60,19 +61,22 @@ final class ListeningPorts {
         from.values().removeIf(address -> address.getPort() == port);
     }
 
-    /** Where to dial from; null for any port. In the own network and to web servers it makes no difference. */
+    /**
+     * Returns the local address to dial from, or null for an ephemeral port. Private destinations and WebSocket servers
+     * need no reuse.
+     */
     synchronized @Nullable InetSocketAddress towards(LinkAddress to, long nowNs) {
         IpAddress ip = to.ip();
         InetSocketAddress port = from.get(to.family());
         return port == null || to.ws() || ip.isLoopback() || ip.isPrivate() || isPublic(ip.v4(), nowNs) ? null : port;
     }
 
-    /** Where somebody who dials us at this moment has to see us come from; null where we do not listen. */
+    /** Returns the local address for a hole punch, or null if there is no matching listener. */
     synchronized @Nullable InetSocketAddress own(LinkAddress to) {
         return to.ws() ? null : from.get(to.family());
     }
 
-    /** Whether this machine has a public address of a family. */
+    /** Tests whether this machine has a public address of a family. */
     private boolean isPublic(boolean v4, long nowNs) {
         if (nowNs - lookedNs > LOOK_NS) {
             lookedNs = nowNs;

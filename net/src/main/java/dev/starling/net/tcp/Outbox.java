@@ -11,24 +11,24 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was written to a link and has not left. Small writes share a chunk of pooled memory. While the kernel takes no
- * more, chunks that are not full are kept back and filled further, so that many small flushes to a side that does not
- * read cost the memory of their bytes, not a chunk each.
+ * The unsent bytes of a link. Small writes share a pooled chunk. While the socket is not writable, a partial chunk is
+ * held back and filled further, so many small flushes to a peer that does not read cost only their bytes and not a
+ * chunk each.
  */
 final class Outbox implements ChannelFutureListener, Runnable {
-    /** A full chunk: a size class of the pool in which a Noise message of 65,537 bytes fits with a WebSocket's head. */
+    /** The size of a full chunk: a pool size class that fits a 65,537-byte Noise message and a WebSocket header. */
     static final int CHUNK_BYTES_MAX = 80 << 10;
 
     private static final int CHUNK_BYTES_MIN = 1024;
 
     private final TcpLink link;
     private final Channel channel;
-    /** Room in front of a chunk's bytes for what the link puts there when the chunk is complete. */
+    /** The space before a chunk's data for the link's frame header. */
     private final int headroom;
 
     private @Nullable ByteBuf tail;
     private int nextBytes = CHUNK_BYTES_MIN;
-    /** Chunks handed to the channel that have not left, and how many of them wait for a flush. */
+    /** The number of chunks that were passed to the channel and have not been sent. */
     private int handed;
 
     private int unflushed;
@@ -44,7 +44,7 @@ final class Outbox implements ChannelFutureListener, Runnable {
         this.headroom = headroom;
     }
 
-    /** One chunk on its way, with its bytes of the stream and its bytes in all. */
+    /** The promise of one chunk, with its payload size and its size on the wire. */
     private static final class Leaving extends DefaultChannelPromise {
         final int stream;
         final int wire;
@@ -77,7 +77,7 @@ final class Outbox implements ChannelFutureListener, Runnable {
         }
     }
 
-    /** The bytes are a chunk of their own, where they are. */
+    /** Sends a buffer as a chunk of its own, without copying it. */
     void lend(ByteBuffer data) {
         if (!finishing && data.hasRemaining()) {
             hand();
@@ -97,7 +97,7 @@ final class Outbox implements ChannelFutureListener, Runnable {
         return present;
     }
 
-    /** The chunk goes to the channel, which sends it with its next flush. */
+    /** Passes the current chunk to the channel, which sends it on the next flush. */
     private void hand() {
         ByteBuf chunk = tail;
         if (chunk == null) {
@@ -106,7 +106,7 @@ final class Outbox implements ChannelFutureListener, Runnable {
         tail = null;
         tailWanted = false;
         int stream = chunk.readableBytes();
-        // The next chunk is likely to become as large; it grows by copying when it is not.
+        // The next chunk is likely to have a similar size. If it is larger, it grows by copying.
         nextBytes = stream > CHUNK_BYTES_MAX / 2
                 ? CHUNK_BYTES_MAX
                 : Math.max(CHUNK_BYTES_MIN, Integer.highestOneBit(stream));
@@ -122,13 +122,13 @@ final class Outbox implements ChannelFutureListener, Runnable {
         channel.write(chunk, leaving);
     }
 
-    /** Bytes that are not of the stream, behind whatever chunk is complete; they leave at once where that is possible. */
+    /** Sends a control frame after the complete chunks, and flushes it immediately. */
     void control(ByteBuf bytes) {
         hand(bytes, 0);
         flushHanded();
     }
 
-    /** Whether the kernel takes no more at present. */
+    /** Tests whether the socket is currently not writable. */
     boolean isHeldBack() {
         return handed > unflushed;
     }
@@ -151,7 +151,7 @@ final class Outbox implements ChannelFutureListener, Runnable {
         channel.flush();
     }
 
-    /** After what was written, {@code last} and then {@link TcpLink#drained()}. */
+    /** Sends the remaining data and {@code last}, and then calls {@link TcpLink#drained()}. */
     void finish(@Nullable ByteBuf last) {
         finishing = true;
         hand();
@@ -182,7 +182,7 @@ final class Outbox implements ChannelFutureListener, Runnable {
     @Override
     public void operationComplete(ChannelFuture future) {
         handed--;
-        // Netty may still be counting what a flush has taken, when a write fails at once.
+        // If a write fails immediately, Netty may complete it before the flush has reset this count.
         unflushed = Math.min(unflushed, handed);
         if (!future.isSuccess()) {
             link.failed(future.cause());
@@ -207,7 +207,7 @@ final class Outbox implements ChannelFutureListener, Runnable {
         }
     }
 
-    /** Later, since this may be inside a call of the link. */
+    /** Reports sent bytes in a later task, because this may run within a call to the link. */
     private void tell(int bytes) {
         untold += bytes;
         if (untold > 0 && !telling) {
@@ -221,7 +221,7 @@ final class Outbox implements ChannelFutureListener, Runnable {
         tellNow();
     }
 
-    /** Tells the handler what has left. */
+    /** Reports the sent bytes to the handler. */
     void tellNow() {
         while (untold > 0) {
             int bytes = (int) Math.min(untold, Integer.MAX_VALUE);
@@ -230,7 +230,7 @@ final class Outbox implements ChannelFutureListener, Runnable {
         }
     }
 
-    /** Lets go of what has not been handed over; the channel does so with the rest. */
+    /** Releases the current chunk. The channel releases the ones that it holds. */
     void release() {
         finishing = true;
         ByteBuf left = tail;

@@ -11,9 +11,12 @@ import io.netty.channel.socket.SocketChannel;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** The listener's side. Whoever asks for anything but a WebSocket is told so, and the connection is closed. */
+/**
+ * The server side of the WebSocket opening handshake. Any other request gets an error response, and the connection is
+ * closed.
+ */
 final class ServerUpgrade extends Upgrade {
-    /** How long a refusal may take to leave. */
+    /** The time allowed for sending an error response. */
     private static final long REFUSAL_MS = 1000;
 
     private final String path;
@@ -64,9 +67,9 @@ final class ServerUpgrade extends Upgrade {
         }
     }
 
-    /** Newer ones need the place; from any thread. */
+    /** Aborts this handshake to make room for a newer one. Thread-safe. */
     void makeWay() {
         driver.counts().upgradesDropped.increment();
-        loop.submit(() -> fail(Fault.ABORTED, "too many others want to be WebSockets"));
+        loop.submit(() -> fail(Fault.ABORTED, "too many WebSocket handshakes are pending"));
     }
 }

@@ -52,7 +52,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The byte links of one peer, on the loops that the peers of its world share. */
+/**
+ * The {@link LinkDriver} of one peer on the real network. It runs TCP and WebSocket links on the event loops that the
+ * world shares.
+ */
 public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelFutureListener {
     private final LinkCounts counts = new LinkCounts();
     final UpgradeQueue upgrades;
@@ -63,9 +66,9 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
     private final @Nullable DriverLoop[] views;
     private final DriverLoop home;
     private final AtomicInteger turns = new AtomicInteger();
-    /** Every socket of this driver, from its making to its closing. */
+    /** All open sockets of this driver. */
     private final Set<Channel> sockets = ConcurrentHashMap.newKeySet();
-    /** Gains a permit for each socket that ends while the driver closes. */
+    /** Gains a permit for each socket that closes while the driver is closing. */
     private final Semaphore socketClosed = new Semaphore(0);
 
     private @Nullable HttpFetcher http;
@@ -103,7 +106,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
         return home;
     }
 
-    /** Where the next link lives. */
+    /** Returns the loop for the next link. */
     public DriverLoop next() {
         return loops.options.homeOnly() ? home : view(loops.loop(turns.getAndIncrement()));
     }
@@ -120,17 +123,17 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
         return loops.transport;
     }
 
-    /** What all links of the driver are counted in, also those of other transports. */
+    /** Returns the driver's counters, which other transports share. */
     public LinkCounts counts() {
         return counts;
     }
 
-    /** A new UDP socket, neither bound nor registered; its owner closes it before this driver is closed. */
+    /** Creates a UDP socket that is neither bound nor registered. The caller must close it before this driver. */
     public DatagramChannel datagrams(SocketProtocolFamily family) {
         return loops.transport.datagrams(family);
     }
 
-    /** Tells of code of ours, or of an application, that threw. */
+    /** Reports an exception from Starling's or the application's code. */
     @Override
     public void failed(String text, Throwable cause) {
         loops.failed(text, cause);
@@ -140,7 +143,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
         return closing;
     }
 
-    /** Whether nothing of the driver's user may run any more. */
+    /** Tests whether the driver is closed, so that no callback may run. */
     @Override
     public boolean isSilent() {
         return silent;
@@ -148,23 +151,23 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
 
     // ---- sockets
 
-    /** Takes note of a new socket, so that closing the driver closes it; {@link #registered} follows. */
+    /** Tracks a new socket, so that closing the driver closes it. The caller then calls {@link #registered}. */
     void track(Channel socket) {
         sockets.add(socket);
         socket.closeFuture().addListener(this);
     }
 
-    /** The socket has a loop, or the loops have ended, which has closed it. */
+    /** Called after a socket's registration has completed or failed. */
     void registered(Channel socket) {
         if (closing) {
             dispose(socket);
         }
     }
 
-    /** Closes a socket, registered or not; on its loop where it has one. */
+    /** Closes a socket, on its loop if it is registered. */
     void dispose(Channel socket) {
         if (socket instanceof SocketChannel stream) {
-            // The other side may have a link already: to it this is no orderly end.
+            // The remote peer may already have a link, and must not take this for an orderly close.
             TcpLink.reset(stream);
         }
         if (socket.isRegistered()) {
@@ -175,7 +178,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
         }
     }
 
-    /** A socket is closed. */
+    /** Called when a socket has closed. */
     @Override
     public void operationComplete(ChannelFuture closed) {
         forget(closed.channel());
@@ -188,19 +191,19 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
         }
     }
 
-    /** How many sockets there are: links, what may become links, and listeners. */
+    /** Returns the number of open sockets: links, pending connections and listeners. */
     int openSockets() {
         return sockets.size();
     }
 
-    /** What all sockets of links have in common. Throws where the other side has gone already, on some systems. */
+    /** Applies the common socket options. On some systems this throws if the remote peer has already disconnected. */
     void configure(SocketChannel socket) {
         socket.config()
                 .setAutoRead(false)
                 .setAllowHalfClosure(true)
                 .setTcpNoDelay(true)
                 .setKeepAlive(true)
-                // By the kernel, or by whoever dials.
+                // The kernel or the caller enforces the timeout.
                 .setConnectTimeoutMillis(0)
                 .setAllocator(EventLoops.buffers())
                 .setRecvByteBufAllocator(pieces);
@@ -268,7 +271,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
             if (canBeDialed(to)) {
                 loop.submit(() -> begin.accept(dialing, to));
             } else {
-                dialing.failed(Fault.BAD_ADDRESS, "nobody can be reached at port 0, or at the unspecified address");
+                dialing.failed(Fault.BAD_ADDRESS, "port 0 and the unspecified address cannot be dialed");
             }
         } catch (IllegalArgumentException e) {
             dialing.failed(Fault.BAD_ADDRESS, Fault.text(e));
@@ -360,7 +363,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
         return listening;
     }
 
-    /** Binds; null, or why it could not be. */
+    /** Binds a listener. Returns the failure, or null. */
     private @Nullable Throwable bound(DriverLoop loop, ServerSocketChannel socket, LinkAddress wanted) {
         if (!ports.shares(wanted)) {
             return socket.bind(wanted.socket()).awaitUninterruptibly().cause();
@@ -377,10 +380,14 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
         return bound.cause();
     }
 
-    /** Another program that shares its port, too, would not keep us from ours, and would get half of the connections. */
+    /**
+     * Probes whether the port is free. With SO_REUSEPORT, the bind would succeed beside another such program, which
+     * would get half of the connections.
+     */
     private @Nullable Throwable taken(DriverLoop loop, LinkAddress wanted) {
         if (loops.transport == Transport.NIO) {
-            // One that was registered keeps the port for a moment after it has closed: until its selector has looked.
+            // A registered channel holds its port after closing until its selector runs again, so the probe is not
+            // registered.
             try (java.nio.channels.ServerSocketChannel probe = java.nio.channels.ServerSocketChannel.open(
                     wanted.ip().v4() ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6)) {
                 probe.bind(wanted.socket());
@@ -398,7 +405,10 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
         return problem;
     }
 
-    /** The loop on which we are, so that nobody waits for himself; home when on none. */
+    /**
+     * Returns the current thread's loop, so that a loop never waits for another. Outside a loop it returns the host's
+     * event loop.
+     */
     private synchronized DriverLoop current() {
         for (DriverLoop view : views) {
             if (view != null && view.inLoop()) {
@@ -441,7 +451,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
         return all;
     }
 
-    // ---- the end
+    // ---- closing
 
     @Override
     public void close() {
@@ -453,7 +463,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
             end(socket);
         }
         awaitSockets();
-        // Links are told of their end in a task after the one that closes their socket.
+        // Links are notified in a task that follows the one that closes their socket.
         round(all);
         silent = true;
         round(all);
@@ -471,7 +481,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
 
     private static void end(Channel socket) {
         if (!socket.isRegistered() && !socket.hasAttr(TcpLink.DETACHED)) {
-            // Whoever registers it looks whether the driver is closing.
+            // The thread that registers the socket checks whether the driver is closing.
             return;
         }
         socket.eventLoop().execute(() -> {
@@ -496,7 +506,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
         await(done, all);
     }
 
-    /** Waits; not for loops that have ended, whose tasks are dropped. */
+    /** Waits for a latch, or until all loops have terminated and dropped their tasks. */
     static void await(CountDownLatch done, List<DriverLoop> of) {
         boolean interrupted = false;
         while (true) {
@@ -516,11 +526,11 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
 
     static void refuseOn(DriverLoop loop) {
         if (loop.inLoop()) {
-            throw new IllegalStateException("a loop cannot wait for itself; close from another thread");
+            throw new IllegalStateException("an event loop cannot wait for itself; close from another thread");
         }
     }
 
-    /** Looked for when there is something to say, since that takes a start eight milliseconds. */
+    /** Returns the logger. It is looked up only when needed, because that adds 8 ms to start-up. */
     private static System.Logger log() {
         return System.getLogger("dev.starling.net");
     }

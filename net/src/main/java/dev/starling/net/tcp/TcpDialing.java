@@ -17,12 +17,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to connect. The socket lives on the link's loop from its making to its closing; other threads only decide
- * the race between success, failure and cancelling.
+ * One TCP connection attempt. The socket is confined to the link's loop; other threads only take part in the race
+ * between success, failure and cancellation.
  *
  * <pre>
- *   DIALING ──► CONNECTED      the acceptor has the link
- *      │ └────► FAILING ──► OVER   on its way to the home loop
+ *   DIALING ──► CONNECTED           the acceptor has the link
+ *      │ └────► FAILING ──► OVER    the failure is reported on the host's event loop
  *      └──────────┴───────► CANCELLED
  * </pre>
  */
@@ -53,22 +53,22 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
         this.failure = failure;
     }
 
-    /** On the link's loop. */
+    /** Dials from the default local port. Called on the link's loop. */
     void begin(LinkAddress to) {
         begin(to, driver.ports.towards(to, loop.nowNs()));
     }
 
-    /** On the link's loop. */
+    /** Dials from the listening port. Called on the link's loop. */
     void beginFromOwnPort(LinkAddress to) {
         begin(to, driver.ports.own(to));
     }
 
-    /** On the link's loop. */
+    /** Dials from an ephemeral port. Called on the link's loop. */
     void beginFromAnyPort(LinkAddress to) {
         begin(to, null);
     }
 
-    /** On the link's loop. */
+    /** Dials from a given local address. Called on the link's loop. */
     void beginFromAddress(IpAddress own, LinkAddress to) {
         if (own.v4() != to.ip().v4()) {
             failed(Fault.BAD_ADDRESS, "it cannot be reached from " + own);
@@ -140,7 +140,10 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
         }
     }
 
-    /** Where the port is taken towards there, by a connection that exists or has just ended, any other will do. */
+    /**
+     * Falls back to an ephemeral port if an existing or recent connection to the destination occupies the listening
+     * port.
+     */
     private void fromThere(ChannelFuture future, LinkAddress to) {
         if (!future.isSuccess() && Fault.of(future.cause()) == Fault.NO_PORT) {
             close();
@@ -150,7 +153,7 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
         }
     }
 
-    /** The attempt to connect has ended. */
+    /** Handles the result of connecting. */
     @Override
     public void operationComplete(ChannelFuture future) {
         SocketChannel made = channel;
@@ -163,9 +166,9 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
             close();
             failed(Fault.RESET, "the connection was closed at once");
         } else if (made.localAddress().equals(made.remoteAddress())) {
-            // TCP's simultaneous open: the port that the kernel chose for us is the one that was dialed.
+            // A TCP self-connect: the kernel chose the dialed port as the local port.
             close();
-            failed(Fault.REFUSED, "nobody listens there but this attempt itself");
+            failed(Fault.REFUSED, "nothing listens there; the socket connected to itself");
         } else if (upgrade != null) {
             upgrade.ask();
         } else if (link != null) {
@@ -173,7 +176,7 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
         }
     }
 
-    /** A link is there, and nothing was read from it. */
+    /** Hands over an established link from which nothing has been read. */
     void connected(TcpLink made) {
         if (state.compareAndSet(State.DIALING, State.CONNECTED)) {
             driver.counts().dialed.increment();
@@ -183,9 +186,9 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
         }
     }
 
-    /** On any thread. */
+    /** Fails the attempt. Thread-safe. */
     void failed(Fault fault, String reason) {
-        // The end of the driver is no failure of its attempts.
+        // Closing the driver cancels its attempts and does not count as their failure.
         State next = driver.isClosing() ? State.CANCELLED : State.FAILING;
         if (!state.compareAndSet(State.DIALING, next) || next == State.CANCELLED) {
             return;

@@ -22,19 +22,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A link over one TCP connection, and the one handler of its channel. On its loop only.
+ * A link over one TCP connection, and the only handler of its channel. Confined to its event loop.
  *
  * <pre>
  *   connecting ──begin──► open ──finish, drained──► half closed ─┐
- *                          │  └─ end of the other side ──────────┴─ both ─► closed FINISHED
+ *                          │  └─ FIN from the remote peer ───────┴─ both ─► closed FINISHED
  *                          └── abort, fault ──────────────────────────────► closed ABORTED, RESET, …
  * </pre>
  *
- * Netty closes a channel later than it is asked to, and tells of it later still; {@link LinkHandler#closed} is called
- * then. From the moment it is asked, {@code ending} is set and nothing else is told but what has left.
+ * <p>Netty closes a channel asynchronously, and {@link LinkHandler#closed} is called when it has done so. From the
+ * moment of the request, {@code ending} is set and the handler receives only reports of sent bytes.
  */
 class TcpLink extends ChannelInboundHandlerAdapter implements Link {
-    /** Marks a channel that has left its loop, as against one that has none yet. */
+    /** Marks a channel that was detached from its loop, as opposed to one that is not registered yet. */
     static final AttributeKey<Boolean> DETACHED = AttributeKey.valueOf("starling.detached");
 
     final SocketLinks driver;
@@ -46,13 +46,13 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
     private boolean begun;
     private boolean reading = true;
     private boolean unpaused;
-    /** The socket has no more bytes for us. */
+    /** Whether the socket has reached the end of its input. */
     private boolean exhausted;
 
     private boolean exhaustionTold;
     private boolean peerFinished;
     private boolean drained;
-    /** What was taken from the socket and is not wanted yet. */
+    /** The data that was read while reading is suspended. */
     private @Nullable ArrayDeque<ByteBuf> waiting;
 
     private boolean resuming;
@@ -70,12 +70,17 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
         outbox = new Outbox(this, channel, headroom);
     }
 
-    /** Whether both ends are known; not where the other side was gone before anybody looked. Netty keeps them then. */
+    /**
+     * Tests whether both addresses are known. They are not if the remote peer disconnected before the first query;
+     * Netty caches them afterwards.
+     */
     static boolean hasEnds(SocketChannel channel) {
         return channel.localAddress() != null && channel.remoteAddress() != null;
     }
 
-    /** The connection stands, and both {@link #hasEnds ends} are known: asks whom it serves, and reads. */
+    /**
+     * Starts an established link whose {@link #hasEnds addresses} are known: obtains its handler and begins to read.
+     */
     final void begin(LinkAcceptor acceptor) {
         begun = true;
         driver.counts().open.increment();
@@ -112,7 +117,7 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
         return LinkAddress.Kind.PLAIN;
     }
 
-    // ---- out
+    // ---- output
 
     @Override
     public final void write(ByteBuffer data) {
@@ -125,7 +130,7 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
 
     @Override
     public final void lend(ByteBuffer data) {
-        // Other kinds frame and mask their chunks in place.
+        // WebSocket links frame and mask their chunks in place, so they must copy.
         if (ending == null && data.isDirect() && kind() == LinkAddress.Kind.PLAIN) {
             outbox.lend(data);
         } else {
@@ -147,16 +152,16 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
         }
     }
 
-    /** What says the other side that nothing more comes, in place of the end of the connection's direction. */
+    /** Returns the frame that ends the output in place of a TCP FIN, or null. */
     @Nullable
     ByteBuf farewell() {
         return null;
     }
 
-    /** Completes a chunk that is about to be handed over; its bytes begin behind the headroom. */
+    /** Adds framing to a chunk before it is sent. Its data starts after the headroom. */
     void seal(ByteBuf chunk) {}
 
-    /** Everything has left, and nothing more will be written. */
+    /** Called when all data has been sent and the output is finished. */
     void drained() {
         if (ending != null) {
             return;
@@ -175,7 +180,7 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
         endIfBothFinished();
     }
 
-    /** Everything has left. */
+    /** Called when the send queue has become empty. */
     void emptied() {}
 
     final void left(int wireBytes) {
@@ -197,7 +202,7 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
         }
     }
 
-    // ---- in
+    // ---- input
 
     @Override
     public final void reading(boolean wanted) {
@@ -227,8 +232,8 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
         } else if (reading && waiting == null) {
             consume(in);
         } else {
-            // Epoll reads on to the end when the other side has ended, whatever was asked of it. The kernel's receive
-            // buffer limits what that can be.
+            // After the remote peer's FIN, epoll reads to the end even if reading is suspended. The kernel's receive
+            // buffer bounds this data.
             waiting().addLast(in);
         }
     }
@@ -257,7 +262,7 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
         }
     }
 
-    /** Hands on the next bytes. */
+    /** Delivers the next bytes to the handler. */
     void take(ByteBuf in) {
         ByteBuffer data = in.nioBuffer();
         in.skipBytes(data.remaining());
@@ -293,7 +298,7 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
         }
     }
 
-    /** After reading was switched on: what waits, then what the socket has. */
+    /** Resumes reading: first the buffered data, then the socket. */
     private void resume() {
         resuming = false;
         ArrayDeque<ByteBuf> kept = waiting;
@@ -331,12 +336,12 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
         }
     }
 
-    /** The connection's incoming direction has ended, and all its bytes were taken. */
+    /** Called when the input has ended and all of it has been delivered. */
     void exhausted() {
         peerFinished();
     }
 
-    /** The other side has said that nothing more comes. */
+    /** Handles the remote peer's end of stream. */
     final void peerFinished() {
         peerFinished = true;
         try {
@@ -365,7 +370,7 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
         }
     }
 
-    /** Both directions have ended in order. */
+    /** Called when both directions have ended cleanly. */
     void bothFinished() {
         end(Fault.FINISHED, "both sides have finished");
     }
@@ -379,19 +384,22 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
         }
         channel.config().setAutoRead(false);
         channel.attr(DETACHED).set(true);
-        // Netty tells nothing of a channel that has left its loop.
+        // Netty fires no events for a deregistered channel.
         channel.closeFuture().addListener(closed -> later(this::gone));
         channel.deregister().addListener(done -> then.accept(BlockingSocket.of(channel, driver)));
     }
 
-    // ---- the end
+    // ---- closing
 
     @Override
     public final void abort() {
         abort(Fault.ABORTED, "aborted by this side");
     }
 
-    /** The connection is reset: whoever is at the other end does not take it for a finish, and no port waits. */
+    /**
+     * Resets the connection, so that the remote peer cannot mistake it for a clean close and no port stays in
+     * TIME_WAIT.
+     */
     final void abort(Fault fault, String reason) {
         if (ending == null) {
             reset(channel);
@@ -399,12 +407,12 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
         }
     }
 
-    /** Makes that the next close of a channel is a reset. */
+    /** Makes the next close of a channel send RST. */
     static void reset(SocketChannel channel) {
         try {
             channel.config().setSoLinger(0);
         } catch (ChannelException e) {
-            // It is gone already.
+            // The channel is already closed.
             return;
         }
     }
@@ -414,7 +422,7 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
         channel.close();
     }
 
-    /** From now on nothing is told but {@link LinkHandler#closed}, which comes when the channel is closed. */
+    /** Records the close reason. From now on the handler receives only {@link LinkHandler#closed}. */
     final void ending(Fault fault, String reason) {
         if (ending == null) {
             ending = fault;
@@ -426,14 +434,14 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
         return ending != null;
     }
 
-    /** A write failed; the channel is closed by that. */
+    /** Closes the link after a failed write. */
     final void failed(@Nullable Throwable cause) {
         if (ending == null) {
             end(cause == null ? Fault.FAILED : Fault.of(cause), "cannot write: " + Fault.text(cause));
         }
     }
 
-    /** The handler threw. */
+    /** Closes the link after its handler has thrown. */
     final void broken(Throwable cause) {
         driver.failed("the handler of a link to " + channel.remoteAddress() + " threw; the link is closed", cause);
         abort(Fault.BROKEN_HANDLER, "its handler threw " + cause);
@@ -449,7 +457,7 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
             return;
         }
         if (!Fault.ofSystem(cause)) {
-            driver.failed("a link to " + channel.remoteAddress() + " is closed by a defect of Starling", cause);
+            driver.failed("a link to " + channel.remoteAddress() + " was closed because of a bug in Starling", cause);
         }
         end(Fault.of(cause), "cannot read: " + Fault.text(cause));
     }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** A bound port, and the one handler of its channel: what is accepted goes to the loops in turn. */
+/** A bound TCP port, and the only handler of its channel. It assigns accepted connections to the loops round robin. */
 final class TcpListening extends ChannelInboundHandlerAdapter implements Listening {
     private final SocketLinks driver;
     private final DriverLoop loop;
@@ -70,13 +70,15 @@ final class TcpListening extends ChannelInboundHandlerAdapter implements Listeni
                                     : new Accepted(driver, to, child, acceptor));
             to.io().register(child).addListener(registered -> driver.registered(child));
         } catch (RuntimeException e) {
-            // The other side has gone already, or the world has.
+            // The remote peer has disconnected, or the world is closed.
             driver.counts().acceptsFailed.increment();
             driver.dispose(child);
         }
     }
 
-    /** Out of descriptors, as a rule: to ask again at once would spin. */
+    /**
+     * Pauses accepting after an error. The usual cause is a lack of file descriptors, and retrying at once would spin.
+     */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         driver.counts().acceptsFailed.increment();
@@ -87,7 +89,7 @@ final class TcpListening extends ChannelInboundHandlerAdapter implements Listeni
         }
     }
 
-    /** A connection that is a link as it is. */
+    /** An accepted plain TCP connection, which needs no upgrade. */
     private static final class Accepted extends TcpLink {
         private final LinkAcceptor acceptor;
 
@@ -118,7 +120,7 @@ final class TcpListening extends ChannelInboundHandlerAdapter implements Listeni
         SocketLinks.await(done, List.of(loop));
     }
 
-    /** Begins to close; the port is free a little later. */
+    /** Starts to close the listener without waiting for the port to be released. */
     void end() {
         forget();
         channel.close();

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP exchange that makes a connection a WebSocket: the channel's one handler until a {@link WsLink} takes its
- * place. On its loop only.
+ * The WebSocket opening handshake. It is the channel's only handler until a {@link WsLink} replaces it. Confined to its
+ * event loop.
  */
 abstract class Upgrade extends ChannelInboundHandlerAdapter {
     private static final String ENDED = "the connection ended inside the HTTP exchange";
@@ -38,7 +38,7 @@ abstract class Upgrade extends ChannelInboundHandlerAdapter {
         this.kind = kind;
     }
 
-    /** The connection stands; this side waits for the usual time, or some times longer. */
+    /** Starts reading and the timeout, which is a multiple of the configured one. */
     final void begin(int timesLonger) {
         long ns = timesLonger * driver.options().upgradeTimeout().toNanos();
         timeout = loop.io()
@@ -46,13 +46,13 @@ abstract class Upgrade extends ChannelInboundHandlerAdapter {
         channel.config().setAutoRead(true);
     }
 
-    /** The other side's head is there. */
+    /** Handles the remote peer's complete HTTP head. */
     abstract void complete(HttpHead head) throws HttpException;
 
-    /** It was refused; closes the channel. */
+    /** Handles a rejected head and closes the channel. */
     abstract void refuse(HttpException why);
 
-    /** Nothing came of it; the channel is being closed. */
+    /** Reports that the handshake has failed. The channel is being closed. */
     abstract void failed(Fault fault, String reason);
 
     @Override
@@ -75,18 +75,18 @@ abstract class Upgrade extends ChannelInboundHandlerAdapter {
             }
         }
         if (handedOn) {
-            // Frames that came behind the head.
+            // These are frames that followed the head.
             context.fireChannelRead(in);
             context.fireChannelReadComplete();
         }
     }
 
-    /** The first byte that the other side has sent; -1 for none. */
+    /** Returns the first byte that the remote peer sent, or -1. */
     final int firstByte() {
         return collector.first();
     }
 
-    /** From now on the channel is the link's. */
+    /** Replaces this handler with the link. */
     final WsLink upgraded(boolean client) {
         over = true;
         forget();
@@ -107,7 +107,7 @@ abstract class Upgrade extends ChannelInboundHandlerAdapter {
             over = true;
             forget();
             if (fault != Fault.TLS) {
-                // Else the alert that says why would be lost with it.
+                // A reset would discard the TLS alert that gives the reason.
                 TcpLink.reset(channel);
             }
             channel.close();
@@ -140,7 +140,7 @@ abstract class Upgrade extends ChannelInboundHandlerAdapter {
     @Override
     public final void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (!Fault.ofSystem(cause)) {
-            driver.failed("an upgrade to a WebSocket met a defect of Starling", cause);
+            driver.failed("a WebSocket handshake failed because of a bug in Starling", cause);
         }
         fail(Fault.of(cause), Fault.of(cause) == Fault.TLS ? Fault.why(cause) : "cannot read: " + Fault.text(cause));
         context.close();

@@ -5,8 +5,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The accepted connections that are not WebSockets yet. When there are too many the oldest makes way: whoever means it
- * needs one round trip, a flood of slow ones waits for ever. Safe to use from any thread.
+ * The pending inbound WebSocket handshakes. At the limit the oldest is evicted, because an honest client needs one
+ * round trip while a slow flood never completes. Thread-safe.
  */
 final class UpgradeQueue {
     private final Set<ServerUpgrade> inOrder = new LinkedHashSet<>();

@@ -14,15 +14,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A link inside a WebSocket (RFC 6455; libp2p <i>websockets</i>): the payloads of binary messages, one after another, are
- * the stream. Each chunk of the outbox becomes a message. Close ends a direction.
+ * A link over a WebSocket (RFC 6455; libp2p <i>websockets</i>). The byte stream is the concatenation of the binary
+ * messages. Each chunk of the send queue becomes one message, and a Close frame ends one direction.
  */
 final class WsLink extends TcpLink implements FrameReader.Sink {
-    /** Pings answered at once, and how often one more is. The answer to one that comes in between is left out. */
+    /** The burst size of the token bucket that limits pongs. Pings beyond the rate get no response. */
     private static final int PONGS_MAX = 10;
 
     private static final long PONG_EVERY_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** How long a farewell may take before the connection is closed all the same. */
+    /** The time allowed for the closing handshake. */
     private static final long FAREWELL_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final LinkAddress.Kind kind;
@@ -30,10 +30,14 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
     private final FrameReader frames;
     private int pongs = PONGS_MAX;
     private long pongsAtNs = Env.NEVER;
-    /** Of the last ping, which is to be answered when the kernel takes bytes again. */
+    /** The payload of the latest ping, to be answered when the socket is writable again. */
     private byte @Nullable [] pong;
 
-    /** @param client whether we have connected: a client masks what it sends */
+    /**
+     * Wraps an upgraded channel.
+     *
+     * @param client whether this side is the client, which masks its frames
+     */
     WsLink(SocketLinks driver, DriverLoop loop, SocketChannel channel, LinkAddress.Kind kind, boolean client) {
         super(driver, loop, channel, FrameHead.headroom(client));
         this.kind = kind;
@@ -64,7 +68,7 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
         return control(FrameHead.CLOSE, FrameHead.closing(FrameHead.NORMAL, ""));
     }
 
-    /** The connection itself stays open in both directions, since the other side's Close is still to come. */
+    /** The TCP connection stays open in both directions until the remote peer's Close arrives. */
     @Override
     void drained() {
         if (!isEnding()) {
@@ -139,7 +143,7 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
         } else {
             abort(
                     Fault.RESET,
-                    "the other side said Close " + code + (reason.isEmpty() ? "" : ": " + printable(reason)));
+                    "the other side sent Close " + code + (reason.isEmpty() ? "" : ": " + printable(reason)));
         }
     }
 
@@ -150,7 +154,7 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
                 .toString();
     }
 
-    /** The connection has no more bytes: in order only behind a Close. */
+    /** Handles the end of the TCP input, which is clean only after a Close frame. */
     @Override
     void exhausted() {
         if (!hasPeerFinished()) {
@@ -160,7 +164,7 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
         }
     }
 
-    /** The server closes the connection, and the client waits for that (RFC 6455 §7.1.1), though not for ever. */
+    /** The server closes the TCP connection, and the client waits for that up to a timeout (RFC 6455 §7.1.1). */
     @Override
     void bothFinished() {
         if (client && !isExhausted()) {
@@ -175,11 +179,14 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
         outbox.release();
         ByteBuf close = control(FrameHead.CLOSE, FrameHead.closing(fault.closeCode, fault.reason));
         channel.writeAndFlush(close).addListener(ChannelFutureListener.CLOSE);
-        // It may never leave.
+        // The Close frame may never be sent.
         unlessClosed(channel::close);
     }
 
-    /** After a while; what would come too late is not waited for, since it holds the whole link. */
+    /**
+     * Runs a task after the closing timeout. It is cancelled when the channel closes, so that it does not retain the
+     * link.
+     */
     private void unlessClosed(Runnable task) {
         Future<?> entry = loop.io().schedule(task, FAREWELL_NS, TimeUnit.NANOSECONDS);
         channel.closeFuture().addListener(closed -> entry.cancel(false));

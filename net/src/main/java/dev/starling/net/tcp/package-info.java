@@ -1,22 +1,23 @@
 /**
- * Byte links over TCP, with and without WebSocket framing, on Netty's event loops and pooled buffers
+ * The TCP and WebSocket transports, on Netty's event loops and pooled buffers
  * ({@code docs/adr/0017-netty-for-byte-streams.md}).
  *
  * <pre>
- *   IoLoops ── one for each world: the event loops of net.loop, DNS and TLS
+ *   IoLoops ── one per world: the event loops of net.loop, DNS and TLS
  *      │ driver()
- *   SocketLinks ── one for each peer ─── DriverLoop ×n: its view of the loops
- *      ├─ TcpDialing ───┐                                            ┌─► TcpLink  bytes as they are
- *      │                ├─► for /ws: ClientUpgrade, ServerUpgrade ───┤
- *      └─ TcpListening ─┘   (HTTP, by HttpHead)                      └─► WsLink   FrameReader, FrameHead
- *                                                                          │
- *                                                     Outbox: what was written and has not left
+ *   SocketLinks ── one per peer ─── DriverLoop ×n: its view of the loops
+ *      ├─ TcpDialAttempt ─┐                                            ┌─► TcpLink  plain bytes
+ *      │                  ├─► for /ws: ClientUpgrade, ServerUpgrade ───┤
+ *      └─ TcpListener ────┘                                            └─► WsLink   WebSocket frames
+ *                                                                            │
+ *                                                                SendQueue: unsent bytes
  * </pre>
  *
- * The WebSocket handshake and frame codec are in {@code net.websocket}.
+ * <p>The WebSocket handshake and frame codec are in {@code net.websocket}. They follow RFC 6455 and the libp2p
+ * <i>websockets</i> specification, without extensions or subprotocols.
  *
- * <p>A channel's pipeline has one handler, behind Netty's of TLS where that is under a WebSocket. Each link is touched by its
- * loop only. WebSocket: RFC 6455 and the libp2p specification <i>websockets</i>; left out are extensions and subprotocols.
+ * <p>A channel's pipeline has one handler, preceded by Netty's TLS handler for a secure WebSocket. Each link is
+ * confined to its event loop.
  */
 @NullMarked
 package dev.starling.net.tcp;

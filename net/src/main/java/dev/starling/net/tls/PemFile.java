@@ -21,15 +21,15 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Certificates and a private key out of a PEM file (RFC 7468), whatever stands around them. */
+/** Reads certificates and a private key from a PEM file (RFC 7468), ignoring any text around the blocks. */
 final class PemFile {
     private static final int BYTES_MAX = 4 << 20;
     private static final Pattern BLOCK = Pattern.compile(
             "-----BEGIN ([A-Z0-9 ]+)-----\\s((?:[A-Za-z0-9-]+: [^\\r\\n]*\\R)*)([A-Za-z0-9+/=\\s]*)-----END \\1-----");
     private static final byte[] VERSION = {0x02, 0x01, 0x00};
-    /** rsaEncryption, which has no parameters (RFC 8017 §A.1). */
+    /** The algorithm identifier of rsaEncryption, which has no parameters (RFC 8017 §A.1). */
     private static final byte[] RSA = HexFormat.of().parseHex("06092a864886f70d0101010500");
-    /** ecPublicKey, behind which a curve is named (RFC 5480 §2.1.1). */
+    /** The object identifier of ecPublicKey, which is followed by the curve's (RFC 5480 §2.1.1). */
     private static final byte[] EC = HexFormat.of().parseHex("06072a8648ce3d0201");
 
     private static final List<String> KEY_KINDS = List.of("RSA", "EC", "EdDSA");
@@ -43,7 +43,11 @@ final class PemFile {
         this.path = path;
     }
 
-    /** @throws IOException with a sentence for people, which names the file */
+    /**
+     * Reads a file.
+     *
+     * @throws IOException with a human-readable message that names the file
+     */
     static PemFile read(Path path) throws IOException {
         String text = text(path);
         PemFile file = new PemFile(path);
@@ -70,24 +74,24 @@ final class PemFile {
             throw new IOException(path + " is a folder; name the file in it");
         }
         byte[] content;
-        // May be a pipe, as a shell's <(…) is.
+        // The path may be a pipe, such as a shell's <(…).
         try (InputStream in = Files.newInputStream(path)) {
             content = in.readNBytes(BYTES_MAX + 1);
         } catch (IOException e) {
             throw new IOException("cannot read " + path + "; look at its permissions", e);
         }
         if (content.length > BYTES_MAX) {
-            throw new IOException(path + " is no file of certificates: it is larger than 4 MiB");
+            throw new IOException(path + " is too large for a certificate file: it has more than 4 MiB");
         }
         try {
             return Texts.decode(content);
         } catch (IllegalArgumentException anotherEncoding) {
-            // What stands around the blocks need not be readable.
+            // The text around the blocks may have any encoding.
             return new String(content, StandardCharsets.ISO_8859_1);
         }
     }
 
-    /** All certificates, in their order; at least one. */
+    /** Returns all certificates in order. There is at least one. */
     List<X509Certificate> certificates() throws IOException {
         List<X509Certificate> all = new ArrayList<>();
         for (Block block : blocks) {
@@ -110,7 +114,7 @@ final class PemFile {
         return blocks.stream().anyMatch(block -> block.label.endsWith("PRIVATE KEY"));
     }
 
-    /** The first private key. */
+    /** Returns the first private key. */
     PrivateKey key() throws IOException {
         for (Block block : blocks) {
             if (block.label.startsWith("ENCRYPTED") || block.headers.contains("ENCRYPTED")) {
@@ -140,23 +144,23 @@ final class PemFile {
         }
         throw new IOException(
                 path + ": the block " + block.label
-                        + " is no key of RSA, EC or EdDSA in PKCS #8; convert a copy: openssl pkcs8 -topk8 -nocrypt -in "
+                        + " is not an RSA, EC or EdDSA key in PKCS #8; convert a copy: openssl pkcs8 -topk8 -nocrypt -in "
                         + path.getFileName() + " -out key.pem",
                 last);
     }
 
-    /** PKCS #8 around a key of PKCS #1 or SEC 1 (RFC 5958 §2). */
+    /** Wraps a PKCS #1 or SEC 1 key in PKCS #8 (RFC 5958 §2). */
     private static byte[] wrapped(byte[] algorithm, byte[] key) {
         return element(0x30, joined(VERSION, joined(element(0x30, algorithm), element(0x04, key))));
     }
 
     /**
-     * The algorithm of a key as SEC 1 has it (RFC 5915 §3), which acme.sh and Caddy write: version, secret, and the curve's
-     * name under the tag 0. Without a curve it is as good as nothing, and no key.
+     * Returns the algorithm identifier for a SEC 1 key (RFC 5915 §3), as acme.sh and Caddy write it. The key consists
+     * of a version, the private scalar and the curve under tag 0. Without a curve, the result is rejected later.
      */
     private static byte[] curve(byte[] sec1) {
         int at = sec1.length > 2 && sec1[1] < 0 ? 3 : 2;
-        // Behind the version stands the secret, of 32 to 66 bytes.
+        // The private scalar, of 32 to 66 bytes, follows the version.
         at += VERSION.length;
         at += at + 1 < sec1.length ? 2 + sec1[at + 1] : 0;
         return at + 1 < sec1.length && (sec1[at] & 0xff) == 0xa0 && at + 2 + sec1[at + 1] <= sec1.length

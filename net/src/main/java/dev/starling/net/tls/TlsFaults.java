@@ -8,13 +8,13 @@ import java.util.Optional;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** What an exception of TLS means, in words that name what can be done. */
+/** Translates TLS exceptions into actionable messages. */
 public final class TlsFaults {
     private static final int DEPTH_MAX = 10;
 
     private TlsFaults() {}
 
-    /** Empty when it is none of TLS. */
+    /** Returns the message, or empty if the exception is not a TLS error. */
     public static Optional<String> why(Throwable cause) {
         SSLException tls = find(cause, SSLException.class);
         if (tls == null) {
@@ -29,13 +29,14 @@ public final class TlsFaults {
                     + " is wrong");
         }
         if (find(tls, CertPathBuilderException.class) != null) {
-            return Optional.of("its certificate is of no authority that is trusted here; trust its file, if you do");
+            return Optional.of(
+                    "its certificate was not issued by a trusted authority; if you trust it, add it to the trusted certificates");
         }
         String text = String.valueOf(tls.getMessage());
         if (text.contains("No name matching") || text.contains("No subject alternative")) {
             return Optional.of("its certificate is for other names than the one that was dialed");
         }
-        return Optional.of("no TLS with it: " + text);
+        return Optional.of("the TLS handshake failed: " + text);
     }
 
     private static <T> @Nullable T find(Throwable from, Class<T> kind) {

@@ -28,11 +28,11 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the TLS of a world's WebSockets. Safe to use from any thread. */
+/** Creates the TLS handlers for a world's secure WebSockets. Thread-safe. */
 public final class WebTls {
-    /** Authorities renew certificates days before they end. */
+    /** The interval at which the certificate files are checked for renewal. */
     private static final long LOOK_AGAIN_NS = TimeUnit.MINUTES.toNanos(1);
-    /** How long the farewell may take where the other side reads nothing. */
+    /** The time allowed for sending close_notify to a peer that does not read. */
     private static final long FAREWELL_MS = 1000;
 
     private final WebTlsOptions options;
@@ -46,14 +46,15 @@ public final class WebTls {
     }
 
     /**
-     * For one dialed connection: the certificate has to be of an authority that is trusted, and for {@code server}.
+     * Returns the handler for an outbound connection. The certificate must come from a trusted authority and be valid
+     * for {@code server}.
      *
-     * @param server the name that was dialed, or the IP address
+     * @param server the dialed name or IP address
      */
     public SslHandler dialed(ByteBufAllocator buffers, String server, int port) {
         SslHandler handler = prompt(dialers().newHandler(buffers, server, port));
         if (!NetUtil.isValidIpV4Address(server) && !NetUtil.isValidIpV6Address(server)) {
-            // The JDK by itself asks for names with a dot only: not for localhost, nor for those that containers have.
+            // By default the JDK sends SNI only for names with a dot, which excludes localhost and container names.
             SSLParameters parameters = handler.engine().getSSLParameters();
             parameters.setServerNames(List.of(new SNIHostName(server.getBytes(StandardCharsets.UTF_8))));
             handler.engine().setSSLParameters(parameters);
@@ -61,7 +62,7 @@ public final class WebTls {
         return handler;
     }
 
-    /** For one accepted connection. */
+    /** Returns the handler for an inbound connection. */
     public SslHandler accepted(ByteBufAllocator buffers, long nowNs) {
         return prompt(listeners(nowNs).newHandler(buffers));
     }
@@ -72,9 +73,9 @@ public final class WebTls {
     }
 
     /**
-     * Reads the files of listeners, so that what is wrong with them is known before anybody connects.
+     * Loads the listener's certificate, so that errors appear before the first connection.
      *
-     * @throws PeerException BAD_ADDRESS, with what to do
+     * @throws PeerException with BAD_ADDRESS and advice
      */
     public void check(long nowNs) {
         listeners(nowNs);
@@ -88,14 +89,14 @@ public final class WebTls {
                 Path more = options.trusted();
                 made = (more == null ? builder : builder.trustManager(trusting(more))).build();
             } catch (IOException | GeneralSecurityException e) {
-                throw refused("cannot tell whom to trust: ", e);
+                throw refused("cannot load the trusted certificates: ", e);
             }
             dialers = made;
         }
         return made;
     }
 
-    /** The JVM's authorities and those of a file. */
+    /** Returns a trust manager for the JVM's authorities and those in a file. */
     private static TrustManager trusting(Path file) throws IOException, GeneralSecurityException {
         List<X509Certificate> all = new ArrayList<>(PemFile.read(file).certificates());
         for (TrustManager known : managers(null)) {
@@ -141,7 +142,7 @@ public final class WebTls {
             if (made == null) {
                 throw refused("", e);
             }
-            // A renewal may be half written; the next look finds the rest.
+            // A renewal may be partly written. The next check reads it again.
             System.getLogger("dev.starling.net")
                     .log(System.Logger.Level.WARNING, "the certificate stays as it was: " + e.getMessage());
         }
@@ -158,7 +159,7 @@ public final class WebTls {
         if (keyFile.equals(chain) && !certificates.hasKey()) {
             throw new IOException(chain + " holds no private key; name the file that does");
         }
-        // A pipe can be read once.
+        // A pipe can be read only once.
         PrivateKey key = (keyFile.equals(chain) ? certificates : PemFile.read(keyFile)).key();
         if (!fits(key, all[0].getPublicKey())) {
             throw new IOException("the key in " + keyFile + " is not that of the first certificate in " + chain);

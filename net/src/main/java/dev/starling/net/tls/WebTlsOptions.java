@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Files for WebSockets over TLS, all in PEM.
+ * The PEM files for secure WebSockets.
  *
- * @param certificate of listeners, with what leads to its authority; read again when it changes
- * @param key its private key; where it is missing, the certificate's file has it
- * @param trusted certificates that dialers trust beside those that the JVM does
+ * @param certificate the listener's certificate chain, which is reloaded when it changes
+ * @param key its private key, or null if the certificate's file contains it
+ * @param trusted the certificates that dialers trust in addition to the JVM's
  */
 public record WebTlsOptions(
         @Nullable Path certificate,
@@ -16,12 +16,12 @@ public record WebTlsOptions(
         @Nullable Path trusted) {
     public static final WebTlsOptions NONE = new WebTlsOptions(null, null, null);
 
-    /** Listeners show this certificate. */
+    /** Returns a copy with this certificate for listeners. */
     public WebTlsOptions certificate(Path chain, @Nullable Path itsKey) {
         return new WebTlsOptions(chain, itsKey, trusted);
     }
 
-    /** Dialers trust these, too. */
+    /** Returns a copy with these additional trusted certificates. */
     public WebTlsOptions trusted(Path certificates) {
         return new WebTlsOptions(certificate, key, certificates);
     }

@@ -1,6 +1,6 @@
 /**
- * TLS under WebSockets: the certificate of a listener, as authorities give it out in files, and whose certificates a
- * dialer trusts. Who a peer is comes out in the secure channel inside; this one is for browsers and proxies.
+ * TLS for secure WebSockets: the listener's certificate from PEM files, and the dialer's trust store. This layer exists
+ * for browsers and proxies. The libp2p secure channel inside it authenticates the peer.
  */
 @NullMarked
 package dev.starling.net.tls;

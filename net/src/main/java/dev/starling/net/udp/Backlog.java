@@ -5,9 +5,12 @@ import dev.starling.core.Triage;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** Datagrams that were read ahead of a machine that is behind, so that those which cannot wait get to it first. For the loop's thread. */
+/**
+ * Queues low-priority datagrams while the state machine is behind, so that urgent ones reach it first. Confined to the
+ * loop's thread.
+ */
 final class Backlog implements SocketTable.Sink {
-    /** Two large messages of the Stream Relay Protocol. */
+    /** The capacity, which holds two large SRP messages. */
     static final int WAITING_MAX = 2048;
 
     private record Waiting(int socket, Endpoint from, byte[] data) {}
@@ -38,7 +41,7 @@ final class Backlog implements SocketTable.Sink {
         return waiting.isEmpty();
     }
 
-    /** Hands the oldest to the machine, at most so many. */
+    /** Delivers up to this many of the oldest datagrams. */
     void work(int most) {
         for (int i = 0; i < most && !waiting.isEmpty(); i++) {
             Waiting next = waiting.remove();

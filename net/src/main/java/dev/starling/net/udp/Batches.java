@@ -13,17 +13,24 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * What a busy socket sends in one round of its loop: datagrams of one length that follow each other to one endpoint take one way through the kernel. On the
- * wire they are datagrams as others, each endpoint's in their order, but may lack IPv4's Don't Fragment. For the loop's thread.
+ * Batches a busy socket's output with UDP segmentation offload (GSO): consecutive datagrams of equal length to one
+ * endpoint share a system call. On the wire they are ordinary datagrams, in order per endpoint, but may lack IPv4's
+ * Don't Fragment bit. Confined to the loop's thread.
  */
 final class Batches {
-    /** What every kernel with the option takes in one call: older ones count the headers among their 64. */
+    /**
+     * The number of segments that every kernel with GSO accepts. Older kernels count the header towards their limit of
+     * 64.
+     */
     private static final int SEGMENTS_MAX = 63;
 
     private static final int BYTES_MAX = 65_000;
     private static final int WAITING_MAX = 256;
 
-    /** After so many datagrams that went singly for a refusal, batches are tried everywhere again: paths change. */
+    /**
+     * After this many datagrams were sent singly because of a refusal, batching is retried for all endpoints, since
+     * paths change.
+     */
     static final int REFUSED_FOR = 4096;
 
     final UdpSocket socket;
@@ -37,7 +44,11 @@ final class Batches {
     private int count;
     private int sinceRefusal;
 
-    /** @param singly sends or drops one datagram, and counts either */
+    /**
+     * Creates the batcher.
+     *
+     * @param singly sends or drops one datagram, and counts it
+     */
     Batches(
             UdpSocket socket,
             SegmentOption segments,
@@ -58,7 +69,7 @@ final class Batches {
         }
     }
 
-    /** Afterwards the socket cuts nothing. */
+    /** Sends all pending datagrams and switches segmentation off. */
     void flush() {
         if (count > 0) {
             waiting.forEach(this::send);
@@ -81,7 +92,7 @@ final class Batches {
         }
     }
 
-    /** The last of a batch may be shorter, but not empty. */
+    /** Returns the end of the batch that starts at an index. Its last datagram may be shorter, but not empty. */
     private static int end(List<byte[]> all, int from) {
         int length = all.get(from).length;
         int most = Math.min(all.size(), from + Math.min(SEGMENTS_MAX, BYTES_MAX / Math.max(1, length)));
@@ -95,7 +106,10 @@ final class Batches {
         return end;
     }
 
-    /** False where none has left: a path whose packets are shorter refuses a batch, and so do some devices. */
+    /**
+     * Sends a batch. Returns false if nothing was sent: a path with a smaller MTU refuses batches, and so do some
+     * devices.
+     */
     private boolean sendJoined(Endpoint to, List<byte[]> batch) {
         if (sinceRefusal >= REFUSED_FOR) {
             refusing.clear();

@@ -8,8 +8,8 @@ import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
 /**
- * The randomness of one loop: bytes of the process's {@link SecureRandom}, fetched a kibibyte at a time so that a number
- * costs nanoseconds, and wiped once handed out. For one thread.
+ * The random generator of one loop. It fetches 1 KiB at a time from {@link SecureRandom}, so that a number costs
+ * nanoseconds, and wipes the bytes that it has returned. Not thread-safe.
  */
 public final class BufferedSecureRandom implements RandomGenerator {
     private static final SecureRandom SOURCE = new SecureRandom();
@@ -31,7 +31,7 @@ public final class BufferedSecureRandom implements RandomGenerator {
         return value;
     }
 
-    /** Takes four bytes, not eight: a relay draws several for each packet. */
+    /** Consumes four bytes instead of eight, because a relay draws several numbers per packet. */
     @Override
     public int nextInt() {
         if (at + Integer.BYTES > buffer.length) {

@@ -1,32 +1,32 @@
 package dev.starling.net.udp;
 
-/** What a loop counts. The names go out in a peer's status. */
+/** The counters of a UDP loop. Their names appear in a peer's status. */
 enum Count {
     RECEIVED("socket.received"),
     RECEIVED_BYTES("socket.receivedBytes"),
     SENT("socket.sent"),
     SENT_BYTES("socket.sentBytes"),
-    /** Of those that were sent. */
+    /** The sent datagrams that were part of a batch. */
     SENT_IN_BATCHES("socket.sentInBatches"),
-    /** Their datagrams were tried one by one. */
+    /** The batches that the kernel refused. Their datagrams were retried singly. */
     BATCHES_REFUSED("socket.batchesRefused"),
     /** The kernel's send buffer was full. */
     SEND_WOULD_BLOCK("socket.drop.sendWouldBlock"),
-    /** No route, or an address of a family that the socket does not speak. */
+    /** There was no route, or the socket does not support the address family. */
     SEND_UNREACHABLE("socket.drop.sendUnreachable"),
-    /** Any other refusal by the kernel: not permitted, too long, invalid. */
+    /** The kernel refused the datagram for another reason: not permitted, too long or invalid. */
     SEND_FAILED("socket.drop.sendFailed"),
-    /** The machine named a socket that is not open. */
+    /** The state machine used a socket that is not open. */
     SEND_NO_SOCKET("socket.drop.sendNoSocket"),
-    /** Longer than any datagram of the protocol. */
+    /** A datagram exceeded the protocol's maximum size. */
     RECEIVE_OVERSIZE("socket.drop.receiveOversize"),
-    /** Could wait, and the machine was too far behind. */
+    /** A low-priority datagram was dropped because the backlog was full. */
     RECEIVE_OVERLOAD("socket.drop.receiveOverload"),
     RECEIVE_FAILED("socket.drop.receiveFailed"),
     SOCKET_FAILED("socket.openFailed"),
     COMMAND_QUEUE_FULL("loop.drop.commandQueueFull");
 
-    /** Datagrams that the kernel dropped for want of receive buffer; asked of the kernel, where it says. */
+    /** The datagrams that the kernel dropped because the receive buffer was full, where it reports them. */
     static final String KERNEL_DROPS = "socket.drop.receiveBufferFull";
 
     final String text;

@@ -4,7 +4,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** The counters of one loop: written by it, read by anybody. */
+/** The counter values of one loop. The loop updates them, and any thread may read them. */
 final class Counts {
     private static final Count[] ALL = Count.values();
 
@@ -22,7 +22,7 @@ final class Counts {
         return values.get(what.ordinal());
     }
 
-    /** By name; every counter is there, also at zero. */
+    /** Returns all counters by name, including those that are zero. */
     SortedMap<String, Long> byName() {
         SortedMap<String, Long> all = new TreeMap<>();
         for (Count what : ALL) {

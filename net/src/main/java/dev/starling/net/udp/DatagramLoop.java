@@ -22,14 +22,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one datagram machine on real sockets: a thread, a selector, numbered UDP sockets, a bounded queue of commands.
+ * Runs one datagram state machine on real UDP sockets, with its own thread, a selector and a bounded command queue.
  *
- * <p>Order of calls: {@link #open} binds the first sockets and may refuse;
- * {@link #start} hands them to the machine and runs it; {@link #close} ends it. Commands and tasks may be queued from
- * {@code open} on, by any thread.
+ * <p>{@link #open} binds the initial sockets and may fail. {@link #start} passes them to the machine and runs it, and
+ * {@link #close} stops it. Any thread may queue commands and tasks after {@code open}.
  *
- * <p>A machine, event consumer or task that throws has broken an invariant: the loop closes its sockets, says so once,
- * and is over; the process lives on. Deadlines are kept to the millisecond, late and never early.
+ * <p>If the machine, the event consumer or a task throws, an invariant is broken: the loop closes its sockets, reports
+ * the failure once and ends, while the process continues. Deadlines have millisecond resolution and never fire early.
  *
  * @param <C> the machine's commands
  * @param <E> the machine's events
@@ -40,7 +39,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
 
     private static final Endpoint ANY = new Endpoint(IpAddress.ANY, 0);
 
-    /** A machine that is behind has so many times a round's datagrams read ahead of it. */
+    /** The number of iterations' worth of datagrams that are read ahead while the machine is behind. */
     private static final int READ_AHEAD = 8;
 
     private final String name;
@@ -57,9 +56,9 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean closing;
     private volatile @Nullable Thread thread;
-    /** While the machine runs; on the loop only. */
+    /** The running machine. Confined to the loop. */
     private @Nullable MachineRun<C, E> running;
-    /** The same, of a machine that tells what can wait. */
+    /** The backlog, if the machine prioritizes its datagrams. Confined to the loop. */
     private @Nullable Backlog backlog;
 
     private DatagramLoop(String name, LoopOptions options, WorldClock clock) throws IOException {
@@ -82,17 +81,17 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
         }
     }
 
-    /** A main socket and a probe on any port of the same address. */
+    /** Binds a main socket, and a probe socket on any port of the same address. */
     public static <C, E> DatagramLoop<C, E> open(String name, Endpoint listen, LoopOptions options, WorldClock clock) {
         return open(name, List.of(listen, new Endpoint(listen.ip(), 0)), options, clock);
     }
 
     /**
-     * Binds the first sockets.
+     * Binds the initial sockets.
      *
-     * @param name of the thread, for people
-     * @param listen where each is bound; port 0 for any. The first one has the largest buffers
-     * @throws PeerException with CANNOT_BIND, saying why and what to do
+     * @param name the thread's name
+     * @param listen the local endpoints, with port 0 for any; the first socket gets the largest buffers
+     * @throws PeerException with CANNOT_BIND, the reason and advice
      */
     public static <C, E> DatagramLoop<C, E> open(
             String name, List<Endpoint> listen, LoopOptions options, WorldClock clock) {
@@ -107,12 +106,12 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
     }
 
     /**
-     * Begins to run the machine; once. Returns when {@code onStart} has run, so that what it queued comes before
-     * whatever the caller does next. One that somebody has closed in the meantime begins nothing.
+     * Starts the machine. It returns after {@code onStart} has run, so whatever that queues precedes the caller's next
+     * command. It may be called once, and does nothing if the loop is already closed.
      *
-     * @param events takes what the machine tells, on the loop; must not block
-     * @param onStart runs on the loop after the machine has learned of its sockets
-     * @param onFailure called at most once, on the loop's thread, with what was thrown, after the sockets are closed
+     * @param events receives the machine's events on the loop; it must not block
+     * @param onStart runs on the loop after the machine has received its sockets
+     * @param onFailure called at most once, on the loop's thread, after the sockets are closed
      */
     public void start(
             Machine<DatagramInput<C>, DatagramOutput<E>> machine,
@@ -132,7 +131,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
         await(started);
     }
 
-    /** Queues a command; false, and counted, when the queue is full; false when the loop is closed. */
+    /** Queues a command. Returns false if the loop is closed or the queue is full; the latter is counted. */
     public boolean command(C command) {
         if (closing) {
             return false;
@@ -146,8 +145,8 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
     }
 
     /**
-     * Runs {@code task} on the loop between two inputs, after everything that was queued before, or, once the loop has ended, on the caller's thread before this
-     * returns. Waits while too many tasks wait.
+     * Runs a task on the loop, after everything that is already queued. If the loop has ended, the task runs on the
+     * caller's thread. Blocks while the task queue is full.
      */
     public void onLoop(Runnable task) {
         if (queue.add(task, isLoopThread())) {
@@ -155,22 +154,25 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
         }
     }
 
-    /** Whether the caller runs on this loop. */
+    /** Tests whether the caller runs on this loop. */
     public boolean isLoopThread() {
         return Thread.currentThread().equals(thread);
     }
 
-    /** Where the main socket is bound. */
+    /** Returns the main socket's local endpoint. */
     public Endpoint localEndpoint() {
         return local(MAIN);
     }
 
-    /** Where one of the first sockets is bound. */
+    /** Returns the local endpoint of an initial socket. */
     public Endpoint local(int socket) {
         return first.get(socket).local();
     }
 
-    /** Opens a socket in a multicast group on one interface; on the loop. The machine gets the answer. */
+    /**
+     * Opens a socket that joins a multicast group on one interface, and reports the result to the machine. Called on
+     * the loop.
+     */
     void join(int socket, String interfaceName, Endpoint group) {
         MachineRun<C, E> run = running;
         if (run != null && !closing) {
@@ -178,12 +180,12 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
         }
     }
 
-    /** Closes a socket; on the loop. */
+    /** Closes a socket. Called on the loop. */
     void leave(int socket) {
         sockets.close(socket);
     }
 
-    /** Datagrams, bytes and drops by reason; from any thread. */
+    /** Returns the counts of datagrams, bytes and drops. Thread-safe. */
     public SortedMap<String, Long> counters() {
         SortedMap<String, Long> all = counts.byName();
         OptionalLong kernel = KernelDrops.of(sockets.locals());
@@ -194,8 +196,8 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
     }
 
     /**
-     * Handles the commands that wait already, as far as a few milliseconds go, closes the sockets and ends the thread;
-     * returns when that is done, or at once on the loop itself. Idempotent.
+     * Handles queued commands for a few milliseconds, closes the sockets and stops the thread. It waits for that unless
+     * it is called on the loop. Idempotent.
      */
     @Override
     public void close() {
@@ -254,7 +256,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
             }
             farewell(run);
         } catch (Throwable broken) {
-            // Whatever it is, it ends this peer and no other.
+            // Any failure ends only this peer.
             failure = broken;
         }
         closing = true;
@@ -270,7 +272,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
         select(run, ready);
         woken.set(false);
         for (int i = 0; i < options.queuedPerRound() && work(run); i++) {
-            // Until the queue is empty or the sockets are due.
+            // Runs until the queue is empty or the sockets have their turn.
         }
         for (UdpSocket socket : ready) {
             receive(socket, run);
@@ -313,17 +315,17 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
         } else if (idleNs == Env.NEVER) {
             selector.select(collect);
         } else {
-            // Rounded up: a selector counts milliseconds, and a tick must not come before its time.
+            // Rounds up, because a selector counts milliseconds and a tick must not be early.
             selector.select(collect, (idleNs + 999_999) / 1_000_000);
         }
-        // An interrupt is nobody's business here; kept, it would make every later select return at once.
+        // Clears any interrupt, which would make every later select return at once.
         Thread.interrupted();
     }
 
     private void farewell(MachineRun<C, E> run) {
         long until = clock.nowNs() + options.farewellNs();
         for (int left = options.commands(); left > 0 && clock.nowNs() < until && work(run); left--) {
-            // Such as the command that says good-bye.
+            // Handles final commands, such as one that announces the departure.
         }
     }
 
@@ -338,7 +340,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
         try {
             selector.close();
         } catch (IOException nothingLeftToClose) {
-            // The descriptors are gone either way.
+            // The descriptors are released in any case.
         }
     }
 }

@@ -11,20 +11,17 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/**
- * The router that this machine sends to when it knows no better way. Java does not tell: Linux has it in a file, other systems print
- * it.
- */
+/** Finds the default gateway. Java has no API for it, so this reads /proc on Linux and runs netstat elsewhere. */
 final class DefaultRoute {
     private static final Path LINUX = Path.of("/proc/net/route");
     private static final int TABLE_BYTES_MAX = 1 << 20;
     private static final int PATIENCE_SECONDS = 3;
-    /** Of a route by way of a router (RTF_GATEWAY). */
+    /** The flag of a route through a gateway (RTF_GATEWAY). */
     private static final int BY_ROUTER = 2;
 
     private DefaultRoute() {}
 
-    /** Empty where there is none, or the system does not tell. */
+    /** Returns the gateway, or empty if there is none or it cannot be determined. */
     static Optional<IpAddress> now() {
         try {
             return Files.exists(LINUX) ? ofLinux(Files.readString(LINUX)) : ofNetstat(printed("netstat", "-rn"));
@@ -49,7 +46,10 @@ final class DefaultRoute {
         }
     }
 
-    /** {@code Iface Destination Gateway Flags RefCnt Use Metric Mask …}; addresses in hex, the first octet last. */
+    /**
+     * Parses the columns {@code Iface Destination Gateway Flags RefCnt Use Metric Mask …}, whose addresses are
+     * little-endian hex.
+     */
     static Optional<IpAddress> ofLinux(String table) {
         return table.lines()
                 .skip(1)
@@ -62,7 +62,10 @@ final class DefaultRoute {
                 .map(route -> IpAddress.ofIpv4(Integer.reverseBytes(Integer.parseUnsignedInt(route[2], 16))));
     }
 
-    /** {@code default 192.168.1.1 …} on macOS and the BSDs, {@code 0.0.0.0 0.0.0.0 192.168.1.1 …} on Windows; the preferred one first. */
+    /**
+     * Parses {@code default 192.168.1.1 …} (macOS and BSD) or {@code 0.0.0.0 0.0.0.0 192.168.1.1 …} (Windows). The
+     * preferred route comes first.
+     */
     static Optional<IpAddress> ofNetstat(String table) {
         return table.lines()
                 .map(line -> line.strip().replaceFirst("^0\\.0\\.0\\.0\\s+0\\.0\\.0\\.0\\s", "default "))

@@ -8,8 +8,8 @@ import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates between the JDK's socket addresses and ours without making new objects for peers that talk all the time:
- * a fixed table for each direction, the newest entry of a slot wins. For one thread.
+ * Converts between the JDK's socket addresses and endpoints without allocating for frequent peers. Each direction has a
+ * direct-mapped cache. Not thread-safe.
  */
 final class EndpointCache {
     private static final int SLOTS = 256;

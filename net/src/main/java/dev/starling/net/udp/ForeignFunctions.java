@@ -18,7 +18,7 @@ final class ForeignFunctions {
 
     private ForeignFunctions() {}
 
-    /** Whether the JDK has the API and this module may use it without a warning. */
+    /** Tests whether the JDK has the API and this module may use it without a warning. */
     static boolean isAvailable() {
         return Runtime.version().feature() >= FIRST_JDK && NativeAccess.isEnabledFor(ForeignFunctions.class);
     }

@@ -17,8 +17,8 @@ import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
 /**
- * What the kernel dropped because a receive buffer was full. Linux counts it per socket in the last column of {@code
- * /proc/net/udp}; elsewhere it stays unknown.
+ * Reads the number of datagrams that the kernel dropped because a receive buffer was full. Linux reports it per socket
+ * in the last column of {@code /proc/net/udp}; other systems do not.
  */
 final class KernelDrops {
     private static final Table V4 = new Table(Path.of("/proc/self/net/udp"), System::nanoTime);
@@ -26,10 +26,10 @@ final class KernelDrops {
 
     private KernelDrops() {}
 
-    /** Drops of all these sockets since they were opened; empty where the system does not say. */
+    /** Returns the total drops of these sockets since they were opened, or empty if the system does not report them. */
     static OptionalLong of(Collection<Endpoint> sockets) {
         if (sockets.isEmpty()) {
-            // The kernel walks the sockets of all processes for each reading.
+            // Each read makes the kernel walk the sockets of all processes, so it is skipped.
             return Files.exists(V4.file) ? OptionalLong.of(0) : OptionalLong.empty();
         }
         Set<String> wanted = new HashSet<>();
@@ -47,8 +47,8 @@ final class KernelDrops {
     }
 
     /**
-     * One of the kernel's tables. A long one serves all who ask for fifty times as long as it took to read: otherwise a thousand
-     * peers in one process would each read the lines of all the others.
+     * One of the kernel's socket tables. A long table is cached for fifty times as long as it took to read, because
+     * otherwise a thousand peers in one process would each read all the others' lines.
      */
     static final class Table {
         private static final int SHORT_LINES = 256;
@@ -91,7 +91,10 @@ final class KernelDrops {
         }
     }
 
-    /** As the table writes an address: 32-bit words in the machine's byte order, little-endian where the JVM runs. */
+    /**
+     * Formats an endpoint as the table does: as 32-bit words in the machine's byte order, which is assumed to be
+     * little-endian.
+     */
     static String hex(Endpoint endpoint) {
         byte[] ip = endpoint.ip().toArray();
         StringBuilder text = new StringBuilder();

@@ -1,17 +1,17 @@
 package dev.starling.net.udp;
 
 /**
- * The limits of one loop. Everything that grows has one; what exceeds it is dropped and counted.
+ * The limits of one UDP loop. Whatever exceeds a limit is dropped and counted.
  *
- * @param sockets open at once, the first two included
- * @param commands waiting
- * @param tasks waiting; a caller beyond it waits too
- * @param queuedPerRound commands and tasks handled between two looks at the sockets
- * @param datagramsPerSocketAndRound read from one socket before the next gets its turn
- * @param datagramBytesMax the largest datagram that reaches the machine; longer ones are dropped
- * @param mainBufferBytes asked of the kernel for receiving on the main socket, and for sending
- * @param otherBufferBytes asked of the kernel for each other socket
- * @param farewellNs how long commands that wait when the loop is closed may still be handled
+ * @param sockets the number of open sockets, including the initial two
+ * @param commands the capacity of the command queue
+ * @param tasks the capacity of the task queue; further callers block
+ * @param queuedPerRound the commands and tasks that are handled between two polls of the sockets
+ * @param datagramsPerSocketAndRound the datagrams that are read from one socket before the next
+ * @param datagramBytesMax the largest datagram that is delivered; longer ones are dropped
+ * @param mainBufferBytes the requested kernel buffer size of the main socket, in each direction
+ * @param otherBufferBytes the requested kernel buffer size of the other sockets
+ * @param farewellNs the time for handling queued commands when the loop closes
  */
 public record LoopOptions(
         int sockets,
@@ -24,13 +24,14 @@ public record LoopOptions(
         int otherBufferBytes,
         long farewellNs) {
     /**
-     * 1,100 sockets: SRP's pool has 256 and may open 1,024 ports. 2 MiB of receive buffer hold about 900 of SRP's
-     * largest datagrams, the kernel's own overhead included, which is a burst of 100 ms at 8,000 a second.
+     * The defaults. They allow 1,100 sockets, because SRP's pool has 256 and may open 1,024 ports. A receive buffer of
+     * 2 MiB holds about 900 of SRP's largest datagrams with kernel overhead, which is a burst of 100 ms at 8,000 per
+     * second.
      */
     public static final LoopOptions DEFAULT =
             new LoopOptions(1100, 4096, 1024, 256, 64, 2048, 2 << 20, 256 << 10, 20_000_000);
 
-    /** The same with another bound on waiting commands. */
+    /** Returns a copy with another capacity of the command queue. */
     public LoopOptions commands(int value) {
         return new LoopOptions(
                 sockets,
@@ -44,7 +45,7 @@ public record LoopOptions(
                 farewellNs);
     }
 
-    /** The same with another bound on sockets. */
+    /** Returns a copy with another limit on sockets. */
     public LoopOptions sockets(int value) {
         return new LoopOptions(
                 value,
@@ -58,7 +59,7 @@ public record LoopOptions(
                 farewellNs);
     }
 
-    /** The same for a protocol with longer or shorter datagrams. */
+    /** Returns a copy with another maximum datagram size. */
     public LoopOptions datagramBytesMax(int value) {
         return new LoopOptions(
                 sockets,
@@ -72,7 +73,7 @@ public record LoopOptions(
                 farewellNs);
     }
 
-    /** The same with other kernel buffers for every socket. */
+    /** Returns a copy with this kernel buffer size for every socket. */
     public LoopOptions buffers(int bytes) {
         return new LoopOptions(
                 sockets,

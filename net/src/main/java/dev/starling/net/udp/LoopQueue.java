@@ -6,15 +6,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What others want of a loop, in the order in which they asked: commands for its machine, and tasks to run beside it.
- * Bounded: a command beyond the limit is refused, the caller of a task beyond the limit waits (the loop itself never
- * does). When the loop has ended a task runs on its caller's thread, one at a time: nothing else touches the machine
- * then.
+ * The bounded FIFO queue of a loop, with commands for its machine and tasks. A command beyond the limit is rejected. A
+ * thread that adds a task beyond the limit blocks, unless it is the loop itself. After the loop has ended, tasks run on
+ * their callers' threads, one at a time.
  *
  * @param <C> the machine's commands
  */
 final class LoopQueue<C> {
-    /** One entry. */
+    /** An entry of the queue. */
     sealed interface Work<C> {
         record Command<C>(C command) implements Work<C> {}
 
@@ -34,7 +33,7 @@ final class LoopQueue<C> {
         roomForTasks = new Semaphore(tasksMax);
     }
 
-    /** False when the queue is full or the loop has ended. */
+    /** Adds a command. Returns false if the queue is full or the loop has ended. */
     boolean offer(C command) {
         lock.lock();
         try {
@@ -50,10 +49,10 @@ final class LoopQueue<C> {
     }
 
     /**
-     * Queues a task.
+     * Queues a task, or runs it if the loop has ended.
      *
      * @param onLoop whether the caller is the loop
-     * @return whether the loop has to be woken; otherwise the task was run
+     * @return whether the task was queued, so that the loop must be woken
      */
     boolean add(Runnable task, boolean onLoop) {
         Runnable queued = task;
@@ -91,7 +90,7 @@ final class LoopQueue<C> {
         }
     }
 
-    /** The next entry; on the loop. */
+    /** Removes the next entry. Called on the loop. */
     @Nullable
     Work<C> poll() {
         lock.lock();
@@ -107,8 +106,8 @@ final class LoopQueue<C> {
     }
 
     /**
-     * Drops the commands that are left, runs the tasks, and leaves later ones to their callers; what they throw is lost,
-     * the loop being over.
+     * Drops the remaining commands and runs the remaining tasks, ignoring their exceptions. Later tasks run on their
+     * callers' threads.
      */
     void end() {
         afterwards.lock();
@@ -119,7 +118,7 @@ final class LoopQueue<C> {
                     try {
                         task.run();
                     } catch (RuntimeException nobodyIsLeftToTell) {
-                        // A machine that broke may well throw when it is looked at.
+                        // A failed machine may throw when a task inspects it.
                     }
                 }
             }

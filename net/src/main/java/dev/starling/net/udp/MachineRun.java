@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Hands one input after the other to a machine and performs what it puts out, in order, after each. For the loop's
+ * Feeds inputs to a state machine one at a time, and performs the outputs of each in order. Confined to the loop's
  * thread.
  */
 final class MachineRun<C, E> implements SocketTable.Sink {
@@ -31,7 +31,11 @@ final class MachineRun<C, E> implements SocketTable.Sink {
     private final ArrayDeque<DatagramInput<C>> answers = new ArrayDeque<>();
     private long deadlineNs;
 
-    /** @param base the address on which further sockets are opened */
+    /**
+     * Creates the runner.
+     *
+     * @param base the address on which additional sockets are opened
+     */
     MachineRun(
             Machine<DatagramInput<C>, DatagramOutput<E>> machine,
             Consumer<? super E> events,
@@ -55,7 +59,7 @@ final class MachineRun<C, E> implements SocketTable.Sink {
         feed(new DatagramInput.Received<>(socket, from, data));
     }
 
-    /** One input, its outputs, and the machine's next deadline. */
+    /** Handles one input, performs its outputs, and reads the next deadline. */
     void feed(DatagramInput<C> input) {
         env.enter(clock.nowNs(), clock.epochMs());
         try {
@@ -70,21 +74,21 @@ final class MachineRun<C, E> implements SocketTable.Sink {
         deadlineNs = machine.deadlineNs();
     }
 
-    /** Hands in the sockets that were opened, or not, since the last call; those asked for meanwhile wait. */
+    /** Feeds the results of earlier requests to open a socket. Requests that they cause wait for the next call. */
     void feedAnswers() {
         for (int waiting = answers.size(); waiting > 0; waiting--) {
             feed(answers.remove());
         }
     }
 
-    /** Hands in a tick if its time has come. */
+    /** Feeds a tick if the deadline has passed. */
     void tick() {
         if (deadlineNs <= clock.nowNs()) {
             feed(new DatagramInput.Tick<>());
         }
     }
 
-    /** How long nothing is to be done, as far as the machine knows: 0 when something is, {@link Env#NEVER}. */
+    /** Returns the time until the machine has work: 0 if it has some now, or {@link Env#NEVER}. */
     long idleNs() {
         if (!answers.isEmpty()) {
             return 0;
@@ -105,7 +109,7 @@ final class MachineRun<C, E> implements SocketTable.Sink {
         return opened(number, () -> sockets.open(number, new Endpoint(base.ip(), port), options.otherBufferBytes()));
     }
 
-    /** The answer waits as those do to {@link DatagramOutput.OpenSocket}. */
+    /** Joins a multicast group. The result is queued like that of {@link DatagramOutput.OpenSocket}. */
     void join(int number, String interfaceName, Endpoint group) {
         answers.add(opened(number, () -> sockets.join(number, interfaceName, group)));
     }
@@ -123,7 +127,9 @@ final class MachineRun<C, E> implements SocketTable.Sink {
         }
     }
 
-    /** What the machine may know. Refuses outputs outside of a handle: they would never be performed. */
+    /**
+     * The machine's environment. It rejects outputs outside a call to handle, because they would never be performed.
+     */
     private final class Environment implements Env<DatagramOutput<E>> {
         private final RandomGenerator random = new BufferedSecureRandom();
         private long nowNs;

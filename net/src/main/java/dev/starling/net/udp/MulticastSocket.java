@@ -10,14 +10,17 @@ import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
 import java.nio.channels.DatagramChannel;
 
-/** Makes sockets that have joined a multicast group on one interface, in one family; they hear no other interface. */
+/**
+ * Opens sockets that join a multicast group on one interface and for one address family. They receive nothing from
+ * other interfaces.
+ */
 final class MulticastSocket {
-    /** As far as it goes, which for the groups of a local network is one hop (RFC 6762 §11). */
+    /** The TTL that RFC 6762 §11 requires. Link-local groups are not routed in any case. */
     private static final int TTL = 255;
 
     private MulticastSocket() {}
 
-    /** Several programs of a machine may join, each with its own socket at the group's port. */
+    /** Opens a socket on the group's port, which other programs on this machine may share. */
     static UdpSocket join(int number, String interfaceName, Endpoint group, int bufferBytes) throws IOException {
         NetworkInterface on = NetworkInterface.getByName(interfaceName);
         if (on == null) {

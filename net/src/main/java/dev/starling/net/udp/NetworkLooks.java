@@ -10,14 +10,17 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** One thread looks at the interfaces for all in this process who ask for the same ones, as long as there is anybody: a thousand peers cost one look. */
+/**
+ * Polls the network interfaces on one thread for all watchers with the same settings, so that a thousand peers in a
+ * process cost one poll. The thread ends with the last watcher.
+ */
 final class NetworkLooks {
-    /** Its monitor guards all fields of all looks. */
+    /** The pollers by settings. Its monitor guards the fields of all of them. */
     private static final Map<Networks, NetworkLooks> ALL = new HashMap<>(2);
 
     private final Networks networks;
     private final List<Watcher> watchers = new ArrayList<>(4);
-    /** Somebody is new, or the last one has gone. */
+    /** Signals that a watcher was added or the last one was removed. */
     private final Semaphore changed = new Semaphore(0);
 
     private NetworkLooks(Networks networks) {
@@ -52,7 +55,7 @@ final class NetworkLooks {
     private void leave(Watcher watcher) {
         synchronized (ALL) {
             if (watchers.remove(watcher) && watchers.isEmpty()) {
-                // Whoever comes next begins anew, also while this thread is still ending.
+                // The next watcher starts a new poller, even if this thread has not ended yet.
                 ALL.remove(networks);
                 changed.release();
             }
@@ -70,7 +73,7 @@ final class NetworkLooks {
                     nextNs = System.nanoTime() + networks.scanNs();
                 }
                 if (!due.isEmpty()) {
-                    // Watchers keep what they are told: while nothing changes, all of them keep one list.
+                    // Watchers retain the list, so they all share one instance while nothing changes.
                     List<LocalNetwork> now = networks.now();
                     last = now.equals(last) ? last : List.copyOf(now);
                     for (Watcher watcher : due) {
@@ -100,7 +103,7 @@ final class NetworkLooks {
         }
     }
 
-    /** Where one fails, the others are told all the same, and it is told no more. */
+    /** Notifies a watcher. One that throws is removed and does not affect the others. */
     private void tell(Watcher watcher, List<LocalNetwork> now) {
         try {
             watcher.told.accept(now);

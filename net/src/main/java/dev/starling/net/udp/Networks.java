@@ -12,21 +12,21 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The networks that this machine is in.
+ * Selects and lists the local networks to which this machine is attached.
  *
- * @param permitted which interfaces count
- * @param ipv4 whether its networks count
- * @param ipv6 likewise
- * @param scanNs how often the interfaces are looked at
+ * @param permitted selects the interfaces
+ * @param ipv4 whether IPv4 networks are included
+ * @param ipv6 whether IPv6 networks are included
+ * @param scanNs the polling interval
  */
 public record Networks(Predicate<NetworkInterface> permitted, boolean ipv4, boolean ipv6, long scanNs) {
-    /** Whoever comes into another network wants to be heard again within two seconds. */
+    /** The default interval, so that a peer that changes networks is discovered within two seconds. */
     private static final long SCAN_NS = 1_500_000_000L;
 
-    /** All interfaces that are up and connect more than two machines; not loopback. */
+    /** All multicast-capable interfaces that are up, except loopback and point-to-point links. */
     public static final Networks DEFAULT = new Networks(Networks::isShared, true, true, SCAN_NS);
 
-    /** Whether several machines may be reached by it, as a multicast wants. */
+    /** Tests whether an interface is a shared medium that supports multicast. */
     public static boolean isShared(NetworkInterface one) {
         try {
             return one.isUp() && one.supportsMulticast() && !one.isLoopback() && !one.isPointToPoint();
@@ -35,7 +35,7 @@ public record Networks(Predicate<NetworkInterface> permitted, boolean ipv4, bool
         }
     }
 
-    /** As they are now. */
+    /** Returns the current networks. */
     List<LocalNetwork> now() {
         List<LocalNetwork> all = new ArrayList<>();
         try {
@@ -65,13 +65,13 @@ public record Networks(Predicate<NetworkInterface> permitted, boolean ipv4, bool
             IpAddress ip = IpAddress.of(one.getAddress().getAddress());
             int bits = ip.v4() ? 32 : 128;
             int prefix = one.getNetworkPrefixLength();
-            // Where the system does not say, nobody else is a neighbour by this address.
+            // Without a valid prefix length, the address has no on-link neighbours.
             subnets.add(new Subnet(ip, prefix > 0 && prefix < bits ? prefix : bits));
         });
         return subnets;
     }
 
-    /** Tells of them at once and after each look, on a thread that others share, until it is closed. */
+    /** Reports the networks immediately and after each poll, on a shared thread, until the watch is closed. */
     Watch watch(Consumer<? super List<LocalNetwork>> watcher) {
         return NetworkLooks.watch(this, watcher);
     }

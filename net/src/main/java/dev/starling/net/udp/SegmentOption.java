@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Linux's {@code UDP_SEGMENT} (udp(7), from 4.18 on) of one socket: the kernel cuts what is sent into datagrams of this length. The JDK has neither the
- * option nor tells a socket's descriptor. For one thread, and while the socket is open: afterwards the descriptor is another one's.
+ * Sets Linux's {@code UDP_SEGMENT} option (udp(7), since 4.18) on one socket, which makes the kernel split each write
+ * into datagrams of a given length. The JDK exposes neither the option nor a socket's descriptor. Not thread-safe. It
+ * must not be used after the socket is closed, because the descriptor is reused.
  */
 final class SegmentOption {
     private static final int SOL_UDP = 17;
@@ -30,7 +31,10 @@ final class SegmentOption {
                 MethodHandles.insertArguments(ForeignFunctions.setsockopt(value), 0, descriptor, SOL_UDP, UDP_SEGMENT);
     }
 
-    /** Of the socket that is bound there; empty on other systems, on JDK 21, and without {@code --enable-native-access}. Takes up to a tenth of a second. */
+    /**
+     * Finds the socket that is bound to an endpoint, which takes up to 100 ms. Returns empty on other systems, on JDK
+     * 21, and without {@code --enable-native-access}.
+     */
     static Optional<SegmentOption> of(Endpoint local) {
         if (!ForeignFunctions.isAvailable()) {
             return Optional.empty();
@@ -50,7 +54,7 @@ final class SegmentOption {
                 }
             }
         } catch (IOException | UnsupportedOperationException notThisSystem) {
-            // Each datagram is sent by itself.
+            // Datagrams are then sent singly.
         } catch (ReflectiveOperationException changed) {
             throw new LinkageError("the foreign function API of this JDK is not that of JDK 22", changed);
         }
@@ -65,7 +69,7 @@ final class SegmentOption {
         }
     }
 
-    /** Whether the kernel has taken it; 0 cuts nothing. */
+    /** Sets the segment size, or 0 for none, and returns whether the kernel accepted it. */
     boolean set(int wanted) {
         if (wanted != bytes) {
             value.putInt(0, wanted);

@@ -19,17 +19,20 @@ import java.util.Locale;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/** The numbered sockets of one loop, and what is lost at them. For the loop's thread, except {@link #locals()}. */
+/**
+ * The numbered sockets of one loop, with accounting of dropped datagrams. Confined to the loop's thread, except for
+ * {@link #locals()}.
+ */
 final class SocketTable {
-    /** Takes one datagram. */
+    /** Receives a datagram. */
     interface Sink {
         void received(int socket, Endpoint from, byte[] data);
     }
 
-    /** So many datagrams of a round leave at once: an answer waits for nothing. */
+    /** The first datagrams of each iteration are sent immediately, so that a response has no batching delay. */
     private static final int AT_ONCE = 2;
 
-    /** After so many rounds with so many datagrams, batches are worth what it takes to set them up. */
+    /** Batching is set up after this many busy iterations, when it is worth its setup cost. */
     private static final int BUSY_ROUNDS = 200;
 
     private static final int BUSY_DATAGRAMS = 16;
@@ -44,25 +47,25 @@ final class SocketTable {
     private int sentInRound;
     private long busyRounds;
 
-    /** Of the main socket, once it has been busy. */
+    /** The batcher of the main socket, once it has been busy. */
     private volatile @Nullable Batches batches;
 
     SocketTable(Selector selector, LoopOptions options, Counts counts) {
         this.selector = selector;
         this.options = options;
         this.counts = counts;
-        // One byte more than the largest: what fills it was longer.
+        // The extra byte detects oversized datagrams.
         receiveBuffer = ByteBuffer.allocateDirect(options.datagramBytesMax() + 1);
         sendBuffer = ByteBuffer.allocateDirect(options.datagramBytesMax());
     }
 
-    /** Binds socket {@code number} and listens to it. */
+    /** Binds a socket and registers it with the selector. */
     UdpSocket open(int number, Endpoint to, int bufferBytes) throws IOException {
         refuseIfOpen(number);
         return watched(UdpSocket.bind(number, to, bufferBytes));
     }
 
-    /** The same in a multicast group, on one interface. */
+    /** Opens and registers a socket that joins a multicast group on one interface. */
     UdpSocket join(int number, String interfaceName, Endpoint group) throws IOException {
         refuseIfOpen(number);
         return watched(MulticastSocket.join(number, interfaceName, group, options.otherBufferBytes()));
@@ -98,10 +101,10 @@ final class SocketTable {
 
     private static void close(UdpSocket socket) {
         try {
-            // The port is free once the selector has looked at its keys again, which the next round begins with.
+            // The port is released by the next select, with which the next iteration starts.
             socket.channel().close();
         } catch (IOException nothingLeftToClose) {
-            // The descriptor is gone either way.
+            // The descriptor is released in any case.
         }
     }
 
@@ -111,14 +114,14 @@ final class SocketTable {
         open.clear();
     }
 
-    /** Where the open sockets are bound; from any thread. */
+    /** Returns the local endpoints of the open sockets. Thread-safe. */
     List<Endpoint> locals() {
         List<Endpoint> locals = new ArrayList<>();
         open.values().forEach(socket -> locals.add(socket.local()));
         return locals;
     }
 
-    /** Sends or drops, and counts either; by the next {@link #flush} at the latest. */
+    /** Sends or drops a datagram by the next {@link #flush}, and counts it. */
     void send(int number, Endpoint to, byte[] data) {
         UdpSocket socket = open.get(number);
         if (socket == null) {
@@ -133,7 +136,7 @@ final class SocketTable {
         }
     }
 
-    /** A round is over. */
+    /** Ends an iteration by sending the batched datagrams. */
     void flush() {
         Batches busy = batches;
         if (busy != null) {
@@ -181,7 +184,7 @@ final class SocketTable {
                         && e.getMessage().toLowerCase(Locale.ROOT).contains("unreachable"));
     }
 
-    /** Reads what waits at a socket, up to the limit of a round; returns whether more may wait. */
+    /** Reads from a socket up to the limit for one iteration, and returns whether more may be waiting. */
     boolean receive(UdpSocket socket, Sink sink) {
         for (int i = 0;
                 i < options.datagramsPerSocketAndRound() && socket.channel().isOpen();
@@ -192,7 +195,7 @@ final class SocketTable {
             } catch (ClosedChannelException closedMeanwhile) {
                 return false;
             } catch (IOException e) {
-                // An error that the kernel kept for this socket; reading it has cleared it.
+                // A pending socket error, which this read has cleared.
                 counts.add(Count.RECEIVE_FAILED);
                 return false;
             }

@@ -14,27 +14,31 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** The datagrams of one peer on UDP sockets: a {@link DatagramLoop} for each machine. */
+/** The {@link DatagramDriver} of one peer on real UDP sockets. Each machine gets a {@link DatagramLoop}. */
 public final class UdpDatagrams implements DatagramDriver {
     private final WorldClock clock;
     private final Networks networks;
     private final List<Run<?, ?>> runs = new CopyOnWriteArrayList<>();
     private final List<Watch> watches = new CopyOnWriteArrayList<>();
-    /** Of machines that have ended; guarded by itself. */
+    /** The counters of the machines that have ended. Guarded by itself. */
     private final SortedMap<String, Long> past = new TreeMap<>();
 
     private final Consumer<? super UdpDatagrams> whenClosed;
     private volatile boolean closed;
 
-    /** @param networks which interfaces count as networks */
+    /**
+     * Creates the driver.
+     *
+     * @param networks selects the interfaces that count as local networks
+     */
     public UdpDatagrams(WorldClock clock, Networks networks) {
         this(clock, networks, any -> {});
     }
 
     /**
-     * The same.
+     * Creates the driver with a callback.
      *
-     * @param whenClosed told once they are closed
+     * @param whenClosed called when the driver has been closed
      */
     public UdpDatagrams(WorldClock clock, Networks networks, Consumer<? super UdpDatagrams> whenClosed) {
         this.clock = clock;
@@ -77,7 +81,7 @@ public final class UdpDatagrams implements DatagramDriver {
         return DefaultRoute.now();
     }
 
-    /** Whether the caller runs on a loop of one of the machines. */
+    /** Tests whether the caller runs on the loop of one of the machines. */
     public boolean inLoop() {
         for (Run<?, ?> run : runs) {
             if (run.loop.isLoopThread()) {

@@ -8,12 +8,12 @@ import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
 import java.nio.channels.DatagramChannel;
 
-/** One bound, non-blocking UDP socket and the number by which the machine knows it. */
+/** A bound, non-blocking UDP socket with the number by which the state machine refers to it. */
 record UdpSocket(int number, DatagramChannel channel, Endpoint local) {
     /**
      * Binds a socket.
      *
-     * @param bufferBytes asked for in both directions; the kernel may grant less
+     * @param bufferBytes the requested buffer size for each direction; the kernel may grant less
      */
     static UdpSocket bind(int number, Endpoint to, int bufferBytes) throws IOException {
         DatagramChannel channel =
@@ -35,11 +35,11 @@ record UdpSocket(int number, DatagramChannel channel, Endpoint local) {
         try {
             channel.setOption(option, value);
         } catch (IOException | UnsupportedOperationException aSmallerBufferOnlyDropsMore) {
-            // What it drops is counted.
+            // A smaller buffer only causes more drops, which are counted.
         }
     }
 
-    /** Bytes granted for receiving, as the kernel accounts them. */
+    /** Returns the size of the receive buffer, as the kernel accounts it. */
     int receiveBufferBytes() throws IOException {
         return channel.getOption(StandardSocketOptions.SO_RCVBUF);
     }

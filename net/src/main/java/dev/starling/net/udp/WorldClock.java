@@ -1,14 +1,14 @@
 package dev.starling.net.udp;
 
-/** The two clocks of the real world. A seam: tests let calendar time jump. */
+/** The monotonic clock and the wall clock of a real world. Tests substitute one whose wall clock jumps. */
 public interface WorldClock {
-    /** Monotonic nanoseconds since the world began; what every deadline is compared with. */
+    /** Returns the monotonic time in nanoseconds since the world was opened. All deadlines use it. */
     long nowNs();
 
-    /** Milliseconds since 1970-01-01T00:00Z by the system's clock; may jump either way at any moment. */
+    /** Returns the wall-clock time in milliseconds since the epoch. It may jump in either direction. */
     long epochMs();
 
-    /** The system's clocks; {@link #nowNs()} counts from this call. */
+    /** Returns the system's clocks, with {@link #nowNs()} starting at zero. */
     static WorldClock system() {
         long originNs = System.nanoTime();
         return new WorldClock() {

@@ -1,5 +1,5 @@
 /**
- * UDP on real sockets: one loop a peer, on the JDK's channels.
+ * The UDP driver for real sockets: one event loop per peer, on the JDK's channels.
  *
  * <pre>
  *   any thread                  the loop's thread                        kernel
@@ -10,7 +10,7 @@
  *    ≤ 4096 commands, else   │  │        ▼                                (receive buffer full:
  *    false, counted;         └──┼─► ≤ 256 of the queue                     counted by the kernel)
  *    ≤ 1024 tasks, else         │   ≤ 64 datagrams of each ready socket
- *    the caller waits           │   sockets opened since, a tick if due
+ *    the caller waits           │   new sockets, and a tick if it is due
  *                               │        │
  *                               │        ▼  one input at a time
  *                               │   machine.handle(input, env)
@@ -21,9 +21,9 @@
  *                               └── deadline = machine.deadlineNs()
  * </pre>
  *
- * <p>Nothing in a loop waits but {@code select}. The order within a round is fixed, each source has a bound, so that a
- * flood at one socket delays commands, ticks and the other sockets by at most one round. Left out: recvmmsg and sendmmsg
- * (the JDK has neither; see docs/adr/0004-udp-on-nio.md).
+ * <p>The loop blocks only in {@code select}. Each iteration serves its sources in a fixed order and with a bound on
+ * each, so a flood on one socket delays commands, ticks and other sockets by at most one iteration. It does not use
+ * recvmmsg or sendmmsg, which the JDK lacks (docs/adr/0004-udp-on-nio.md).
  */
 @NullMarked
 package dev.starling.net.udp;

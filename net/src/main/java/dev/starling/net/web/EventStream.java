@@ -8,18 +8,18 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One reader of server-sent events. What it has not read yet waits in a queue of bounded length; when that is full the
- * reader is dropped, so that nobody waits for it. A page that was dropped connects anew and begins with an overview.
+ * A stream of server-sent events to one client. Unsent events wait in a bounded queue. If it overflows, the client is
+ * disconnected so that no sender blocks; the page then reconnects and starts with a snapshot.
  */
 public final class EventStream {
-    /** How many events wait for a reader at most: some seconds' worth. */
+    /** The capacity of the queue, which is a few seconds of events. */
     public static final int QUEUE_MAX = 64;
 
     private static final long QUEUE_BYTES_MAX = 32L << 20;
     private static final long KEEP_ALIVE_MS = 5_000;
     private static final byte[] COMMENT = ":\n\n".getBytes(StandardCharsets.US_ASCII);
 
-    /** Takes the place of the last event. */
+    /** Marks the end of the stream in the queue. */
     private static final byte[] END = new byte[0];
 
     private final BlockingQueue<byte[]> queue = new ArrayBlockingQueue<>(QUEUE_MAX);
@@ -27,14 +27,14 @@ public final class EventStream {
     private long queuedBytes;
     private volatile boolean closed;
 
-    /** A stream that the current thread will write. */
+    /** Creates a stream that the current thread will write. */
     EventStream() {}
 
     /**
-     * Sends one event. Never waits.
+     * Sends one event without blocking.
      *
-     * @param data without line ends
-     * @return false when the reader is gone, or has just been dropped because it lags
+     * @param data the event's data, without line breaks
+     * @return false if the client has disconnected or was dropped for lagging
      */
     public boolean send(byte[] data) {
         if (closed) {
@@ -52,25 +52,25 @@ public final class EventStream {
         return queuedBytes <= QUEUE_BYTES_MAX;
     }
 
-    /** Ends it, whatever still waits; also frees a writer whose reader does not read. */
+    /** Closes the stream and discards the queued events. This also unblocks a stalled writer. */
     public void close() {
         closed = true;
         writer.interrupt();
     }
 
-    /** Ends it when all that waits has been written. Never waits. */
+    /** Closes the stream after the queued events have been written. It does not block. */
     public void end() {
         if (!queue.offer(END)) {
             close();
         }
     }
 
-    /** Whether nobody reads any more. */
+    /** Tests whether the stream is closed. */
     public boolean closed() {
         return closed;
     }
 
-    /** Writes until the end. A word now and then finds out whether anybody is still there. */
+    /** Writes events until the stream ends. A periodic comment detects a client that has disconnected. */
     void writeTo(OutputStream out) throws IOException {
         try {
             out.write(COMMENT);
@@ -91,7 +91,7 @@ public final class EventStream {
                 out.flush();
             }
         } catch (InterruptedException e) {
-            // Closed while it waited; the thread ends with this request.
+            // The stream was closed during the wait, and the thread ends with this request.
             Thread.currentThread().interrupt();
         } finally {
             closed = true;

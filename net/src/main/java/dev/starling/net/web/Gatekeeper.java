@@ -9,9 +9,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may ask. A browser runs the pages of strangers, and those can send requests to this machine: by a name of theirs that
- * resolves to 127.0.0.1 (DNS rebinding), by forms and images that need no permission, by WebSocket. So the host has to be
- * ours by name and port, the origin has to be our page, and whoever asks for data has to know the token of this run.
+ * The access control of a {@link LocalServer}. Untrusted pages in a browser can send requests to this machine through
+ * DNS rebinding, forms, images and WebSockets. The Host header must therefore name this server, the Origin must be its
+ * own page, and API requests must carry the token of this run.
  */
 final class Gatekeeper {
     /** The header that carries the token. */
@@ -31,7 +31,7 @@ final class Gatekeeper {
         this.bodyBytesMax = bodyBytesMax;
     }
 
-    /** Why a request is refused, if it is; the host comes before anything else is looked at. */
+    /** Returns the error response if a request is rejected. The host is checked first. */
     Optional<WebAnswer> refusal(String method, String path, Map<String, List<String>> headers) {
         if (!ourHost(headers)) {
             return refuse(
@@ -71,7 +71,7 @@ final class Gatekeeper {
         return host != null && guard.allowsHost(host);
     }
 
-    /** A browser names the page that asks, at least when the request may change something. */
+    /** Checks the origin. A browser sends it at least with every request that may change state. */
     private boolean ourOrigin(Map<String, List<String>> headers, boolean reads) {
         String site = headers.getOrDefault("sec-fetch-site", List.of("none")).getFirst();
         if (!site.equals("same-origin") && !site.equals("none")) {
@@ -111,7 +111,7 @@ final class Gatekeeper {
                 && type.toLowerCase(Locale.ROOT).matches("application/json( *; *charset=(utf-8|\"utf-8\"))?");
     }
 
-    /** The value of a header that is there exactly once. */
+    /** Returns the value of a header that occurs exactly once, or null. */
     private static @Nullable String only(Map<String, List<String>> headers, String name) {
         List<String> values = headers.get(name);
         return values != null && values.size() == 1 ? values.getFirst() : null;

@@ -7,18 +7,18 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 
-/** Where browsers, or programs that speak as they do, come in. */
+/** Binds the listening socket of a web server. */
 public final class ListeningSocket {
     private static final int BACKLOG = 128;
 
     private ListeningSocket() {}
 
     /**
-     * Begins to listen.
+     * Binds a socket.
      *
-     * @param host an address of this machine; {@code 0.0.0.0} for all
-     * @param port 0 for any that is free
-     * @throws LocalServer.PortTaken when somebody else listens there
+     * @param host a local address, or {@code 0.0.0.0} for all
+     * @param port the port, or 0 for any free one
+     * @throws LocalServer.PortTaken if the port is in use
      */
     public static ServerSocket open(String host, int port) throws IOException {
         ServerSocket socket = new ServerSocket();

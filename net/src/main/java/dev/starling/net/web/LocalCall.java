@@ -14,23 +14,24 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Asks the local server of another process on this machine, with the token from the address that it has printed.
+ * A client for the {@link LocalServer} of another process on this machine. It uses the token from the URL that the
+ * process printed.
  *
- * @param page {@code http://localhost:PORT}
- * @param token never printed
+ * @param page the server's URL, {@code http://localhost:PORT}
+ * @param token the access token, which is never printed
  */
 public record LocalCall(URI page, String token) {
     private static final Duration CONNECT = Duration.ofSeconds(5);
     private static final Duration ANSWER = Duration.ofSeconds(90);
     private static final String FRAGMENT = "token=";
 
-    /** What it said. */
+    /** An HTTP response. */
     public record Answer(int status, String body) {}
 
     /**
-     * From an address such as {@code http://localhost:8700/#token=…}.
+     * Parses a URL such as {@code http://localhost:8700/#token=…}.
      *
-     * @throws IllegalArgumentException when it is none of this machine, or has no token
+     * @throws IllegalArgumentException if it is not on loopback or has no token
      */
     public static LocalCall of(String address) {
         URI uri;
@@ -52,19 +53,19 @@ public record LocalCall(URI page, String token) {
     }
 
     /**
-     * Reads.
+     * Sends a GET request and waits for the response.
      *
-     * @throws IOException when nobody answers
+     * @throws IOException if the server does not respond
      */
     public Answer get(String path) throws IOException {
         return ask(path, Optional.empty());
     }
 
     /**
-     * Changes something.
+     * Sends a POST request and waits for the response.
      *
      * @param json the body
-     * @throws IOException when nobody answers
+     * @throws IOException if the server does not respond
      */
     public Answer post(String path, String json) throws IOException {
         return ask(path, Optional.of(json));
@@ -105,7 +106,7 @@ public record LocalCall(URI page, String token) {
         return new Answer(Integer.parseInt(head.line().substring(9, 12)), new String(body, StandardCharsets.UTF_8));
     }
 
-    /** Without the token. */
+    /** Returns the URL without the token. */
     @Override
     public String toString() {
         return page.toString();

@@ -24,8 +24,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An HTTP server on 127.0.0.1 and [::1] and nowhere else, behind a {@link Gatekeeper}. Limits: a head of 8 KiB, ten seconds
- * for a request, 64 connections.
+ * An HTTP server that listens only on 127.0.0.1 and [::1], and checks the host, origin and token of each request. It
+ * allows 64 connections, request heads of 8 KiB, and ten seconds per request.
  */
 public final class LocalServer implements AutoCloseable {
     static final ServerLimits LIMITS = new ServerLimits(64, 32, Duration.ofSeconds(10), 8 << 10, 8 << 10, 64, true);
@@ -49,14 +49,14 @@ public final class LocalServer implements AutoCloseable {
             "DENY");
 
     /**
-     * Where to listen, and for whom.
+     * The settings of a server.
      *
-     * @param host {@code localhost}, {@code 127.0.0.1} or {@code ::1}: nothing else is served
-     * @param port 0 for any that is free
-     * @param token that requests for data have to know, see {@link Token}
+     * @param host {@code localhost}, {@code 127.0.0.1} or {@code ::1}
+     * @param port the port, or 0 for any free one
+     * @param token the {@link Token} that API requests must carry
      */
     public record Settings(String host, int port, String token, int bodyBytesMax) {
-        /** Checks that nobody but this machine is served. */
+        /** Rejects a host that is not loopback, and an invalid port. */
         public Settings {
             if (!Set.of("localhost", "127.0.0.1", "::1", "[::1]").contains(host)) {
                 throw new IllegalArgumentException(
@@ -69,7 +69,7 @@ public final class LocalServer implements AutoCloseable {
         }
     }
 
-    /** The port is in use. */
+    /** Thrown when a port is in use. */
     public static final class PortTaken extends IOException {
         private static final long serialVersionUID = 1;
 

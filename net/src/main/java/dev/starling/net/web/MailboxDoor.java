@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Where {@link Mailboxes} are reached by WebSocket: {@code ws://HOST:PORT/v1}, as magic-wormhole's programs expect it. */
+/** A magic-wormhole mailbox server. It serves {@link Mailboxes} over WebSocket at {@code ws://HOST:PORT/v1}. */
 public final class MailboxDoor implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 2_000;
     private static final int MESSAGE_BYTES_MAX = 4 << 20;
@@ -37,10 +37,10 @@ public final class MailboxDoor implements AutoCloseable {
     }
 
     /**
-     * Begins to serve.
+     * Starts the server.
      *
-     * @param port 0 for any that is free
-     * @throws LocalServer.PortTaken when somebody else listens there
+     * @param port the port, or 0 for any free one
+     * @throws LocalServer.PortTaken if the port is in use
      */
     public static MailboxDoor open(Mailboxes mailboxes, String host, int port) throws IOException {
         ServerSocket socket = ListeningSocket.open(host, port);
@@ -105,7 +105,7 @@ public final class MailboxDoor implements AutoCloseable {
         }
     }
 
-    /** Frees the port, and sends everybody away; what waits in the mailboxes stays. */
+    /** Frees the port and disconnects all clients. The mailboxes keep their messages. */
     @Override
     public void close() {
         server.stopListening();

@@ -9,8 +9,9 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The page of each room of a {@link WebDoor}, at {@code /ROOM}: cursors, a text, a drawing board and a chat. What it needs lies below
- * {@code /-/}, where {@code /-/cursors.js?room=NAME} brings cursors to any page. Nothing is loaded from elsewhere.
+ * The web page of each room of a {@link WebDoor}, at {@code /ROOM}, with cursors, a text, a drawing board and a chat.
+ * Its resources are under {@code /-/}, and {@code /-/cursors.js?room=NAME} adds cursors to any page. It loads nothing
+ * from other sites.
  */
 public final class RoomPage implements Site {
     private static final Map<String, String> TYPES = Map.of(
@@ -25,19 +26,21 @@ public final class RoomPage implements Site {
     private final UnaryOperator<String> ice;
 
     /**
-     * A page that invites others.
+     * Creates the page.
      *
-     * @param address where they reach this door, as {@code http://HOST:PORT}; empty for where the page was found
-     * @param picture an SVG of a room's address that cameras read, by the name of the room; empty for none
+     * @param address supplies the server's public URL for invitations, as {@code http://HOST:PORT}, or the empty string
+     *     for the page's own URL
+     * @param picture returns the QR code of a room's URL as SVG, or the empty string for none
      */
     public RoomPage(Supplier<String> address, UnaryOperator<String> picture) {
         this(address, picture, password -> "[]");
     }
 
     /**
-     * The same, with servers that help browsers to reach each other.
+     * Creates the page with ICE servers for WebRTC.
      *
-     * @param ice what {@code RTCPeerConnection} takes as {@code iceServers}, by the password that was given; empty for who gets none
+     * @param ice maps a password to the JSON value of {@code iceServers} for {@code RTCPeerConnection}, or to the empty
+     *     string to deny access
      */
     public RoomPage(Supplier<String> address, UnaryOperator<String> picture, UnaryOperator<String> ice) {
         this.address = address;
@@ -53,7 +56,7 @@ public final class RoomPage implements Site {
         }
         return switch (path) {
             case "/-/invite.json" ->
-                // An address has nothing that JSON would escape.
+                // A URL needs no JSON escaping.
                 WebAnswer.json(("{\"address\":\"" + address.get() + "\"}").getBytes(StandardCharsets.UTF_8));
             case Visitors.ICE -> {
                 String servers = ice.apply(request.query().getOrDefault("password", ""));
@@ -69,7 +72,7 @@ public final class RoomPage implements Site {
         };
     }
 
-    /** Names have letters and dashes, so that no path leads elsewhere. */
+    /** Serves a static resource. Names consist of letters and dashes only, which rules out path traversal. */
     private static WebAnswer file(String name) {
         if (!name.matches("[a-z-]{1,40}\\.(html|js|css|svg|txt)")) {
             return missing();
@@ -87,6 +90,6 @@ public final class RoomPage implements Site {
     }
 
     private static WebAnswer missing() {
-        return WebAnswer.refusal(404, "there is nothing here");
+        return WebAnswer.refusal(404, "not found");
     }
 }

@@ -1,11 +1,11 @@
 package dev.starling.net.web;
 
-/** What a {@link LocalServer} serves. Called from many virtual threads at once, which may wait. */
+/** The application that a {@link LocalServer} serves. It is called on many virtual threads at once and may block. */
 @FunctionalInterface
 public interface Site {
     /**
-     * Answers a request that has passed all checks. What is thrown becomes an answer of status 500 that does not tell why.
-     * GET and HEAD must change nothing.
+     * Handles a request that has passed all checks. An exception becomes a 500 response without details. GET and HEAD
+     * must not change state.
      */
     WebAnswer answer(WebRequest request);
 }

@@ -66,7 +66,7 @@ public final class TextClient implements TextLink {
     }
 
     private static HttpUrl parse(URI server) {
-        String problem = server + " is no WebSocket server; one is like ws://HOST:4000/v1";
+        String problem = server + " is not a WebSocket URL such as ws://HOST:4000/v1";
         if (!"ws".equalsIgnoreCase(server.getScheme()) && !"wss".equalsIgnoreCase(server.getScheme())) {
             throw new PeerException(PeerException.Code.BAD_ADDRESS, problem);
         }

@@ -4,15 +4,15 @@ import java.security.SecureRandom;
 import java.util.Base64;
 
 /**
- * What proves that a request comes from whoever started the program: printed once, in the fragment of the page's address,
- * which browsers send to nobody, and from then on in a header.
+ * Generates the access token that proves that a request comes from the user who started the program. It is printed once
+ * in the fragment of the page's URL, which browsers do not transmit, and is then sent in a header.
  */
 public final class Token {
     private static final int BYTES = 32;
 
     private Token() {}
 
-    /** A new one: 32 random bytes, as text that fits into an address. */
+    /** Returns a new token: 32 random bytes in URL-safe Base64. */
     public static String random() {
         byte[] bytes = new byte[BYTES];
         new SecureRandom().nextBytes(bytes);

@@ -13,7 +13,11 @@ final class Visitors {
 
     private final RequestGuard guard;
 
-    /** @param peers tests whether an origin belongs to another peer in the same rooms */
+    /**
+     * Creates the policy.
+     *
+     * @param peers tests whether an origin belongs to another peer in the same rooms
+     */
     Visitors(Set<String> origins, Predicate<String> peers) {
         guard = RequestGuard.forOrigins(origins, peers);
     }

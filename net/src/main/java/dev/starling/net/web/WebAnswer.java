@@ -3,28 +3,31 @@ package dev.starling.net.web;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 
-/** What a site answers. */
+/** The response of a {@link Site}. */
 public sealed interface WebAnswer {
     /**
-     * So many bytes.
+     * A response with a complete body.
      *
-     * @param type of the content, with its character set
+     * @param type the Content-Type, including the character set
      */
     record Content(int status, String type, byte[] body) implements WebAnswer {}
 
     /**
-     * Server-sent events, until either side ends them.
+     * A response of server-sent events, which lasts until either side closes it.
      *
-     * @param opened is handed the stream before the first byte leaves
+     * @param opened receives the stream before any event is sent
      */
     record Events(Consumer<EventStream> opened) implements WebAnswer {}
 
-    /** JSON with status 200. */
+    /** Returns a JSON response with status 200. */
     static WebAnswer json(byte[] body) {
         return new Content(200, "application/json; charset=utf-8", body);
     }
 
-    /** A refusal that says why, as {@code {"error":…}}; quotes and backslashes become apostrophes. */
+    /**
+     * Returns an error response with the body {@code {"error":…}}. Quotes and backslashes in the reason become
+     * apostrophes.
+     */
     static WebAnswer refusal(int status, String why) {
         String plain = why.replaceAll("[\"\\\\]", "'").replaceAll("\\p{Cntrl}", " ");
         return new Content(

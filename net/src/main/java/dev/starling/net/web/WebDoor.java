@@ -30,21 +30,25 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Where browsers come in: pages over HTTP, {@code y-websocket} at {@code ws://HOST:PORT/ROOM?password=…}, and the signalling of
- * {@code y-webrtc} at {@code ws://HOST:PORT/?password=…}. For a network of people who may use it; in front of the internet belongs a server with TLS.
+ * The room server for browsers. It serves pages over HTTP, {@code y-websocket} at
+ * {@code ws://HOST:PORT/ROOM?password=…}, and {@code y-webrtc} signalling at {@code ws://HOST:PORT/?password=…}. It is
+ * meant for a trusted network; on the internet it needs a reverse proxy with TLS.
  */
 public final class WebDoor implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 1_000;
     private static final int MESSAGE_BYTES_MAX = 16 << 20;
     private static final int WAITING_BYTES_MAX = 64 << 20;
-    /** Of what the JVM may have: what all slow browsers together may hold of it. */
+    /** The divisor of the maximum heap size that gives the memory limit for all slow browsers together. */
     private static final int MEMORY_SHARE = 4;
 
     private static final int QUIET_MS = 5_000;
     private static final int MESSAGES_PER_SECOND_MAX = 500;
-    /** A code of WebSocket's. */
+    /** The WebSocket close code for an oversized message. */
     private static final int TOO_BIG = 1009;
-    /** After any code below 4400 {@code y-websocket} comes back at once, and sends the same again. */
+    /**
+     * The close code that makes {@code y-websocket} give up. After a code below 4400 it reconnects and resends the
+     * message.
+     */
     private static final int TOO_LONG_FOR_GOOD = 4413;
 
     private static final int LEAVING = 1001;
@@ -59,23 +63,23 @@ public final class WebDoor implements AutoCloseable {
             "no-referrer",
             "Cache-Control",
             "no-cache",
-            // Scripts of ours may stand in pages of others; what they may do there the origins decide.
+            // Other sites may embed these scripts. The origin policy decides what they may do there.
             "Access-Control-Allow-Origin",
             "*",
             "Cross-Origin-Resource-Policy",
             "cross-origin");
 
     /**
-     * Where to listen, and for whose pages.
+     * The settings of a server.
      *
-     * @param host an address of this machine; {@code 0.0.0.0} for all
-     * @param port 0 for any that is free
-     * @param origins of pages that may come beside our own and those of other peers in the same rooms, as {@code https://example.org};
-     *     {@code *} for all
-     * @param refused told why somebody was refused, for people
+     * @param host a local address, or {@code 0.0.0.0} for all
+     * @param port the port, or 0 for any free one
+     * @param origins the allowed origins, such as {@code https://example.org}, or {@code *} for all; this server's and
+     *     those of other peers in the same rooms are always allowed
+     * @param refused receives a human-readable reason for each rejection
      */
     public record Settings(String host, int port, Set<String> origins, Consumer<String> refused) {
-        /** Checks what can be checked before it is tried. */
+        /** Validates the port and copies the origins. */
         public Settings {
             if (port < 0 || port > 65_535) {
                 throw new IllegalArgumentException("a port is 0 to 65535, not " + port);
@@ -83,7 +87,7 @@ public final class WebDoor implements AutoCloseable {
             origins = Set.copyOf(origins);
         }
 
-        /** Our own pages alone. */
+        /** Returns settings that allow no additional origins. */
         public static Settings of(String host, int port) {
             return new Settings(host, port, Set.of(), why -> {});
         }
@@ -98,7 +102,7 @@ public final class WebDoor implements AutoCloseable {
     private final Set<WebSocketConnection> connections = ConcurrentHashMap.newKeySet();
     private final AtomicLong refusals = new AtomicLong();
     private final Backlog backlog;
-    /** One thread, which ends when nobody has come for a second. */
+    /** Runs key derivation on one platform thread, which ends after a second without work. */
     private final Executor entering = new ThreadPoolExecutor(
             0,
             1,
@@ -117,7 +121,7 @@ public final class WebDoor implements AutoCloseable {
         addresses = addresses(listening);
     }
 
-    /** Where browsers reach a socket. */
+    /** Returns the URLs at which browsers reach a socket. */
     private static List<String> addresses(ServerSocket socket) {
         List<IpAddress> own = socket.getInetAddress().isAnyLocalAddress()
                 ? InterfaceAddresses.own().stream().filter(IpAddress::v4).toList()
@@ -131,10 +135,10 @@ public final class WebDoor implements AutoCloseable {
     }
 
     /**
-     * Begins to serve, and tells the rooms where.
+     * Starts the server and announces its URLs to the rooms.
      *
-     * @param site the pages; called with GET alone
-     * @throws LocalServer.PortTaken when somebody else listens there
+     * @param site the pages, which receive only GET requests
+     * @throws LocalServer.PortTaken if the port is in use
      */
     public static WebDoor open(BrowserRooms rooms, Settings settings, Site site) throws IOException {
         long together = Runtime.getRuntime().maxMemory() / MEMORY_SHARE;
@@ -149,12 +153,12 @@ public final class WebDoor implements AutoCloseable {
         return door;
     }
 
-    /** Where it listens. */
+    /** Returns the bound port. */
     public int port() {
         return server.port();
     }
 
-    /** Requests and connections that were refused. */
+    /** Returns the number of rejected requests and connections. */
     public long refusals() {
         return refusals.get();
     }
@@ -236,7 +240,7 @@ public final class WebDoor implements AutoCloseable {
 
     // ---- rooms
 
-    /** The way to a browser, and to whoever is told what it was refused. */
+    /** A connected browser. It also forwards rejections to the callback in the settings. */
     private final class Connected implements Browser {
         private final WebSocketConnection connection;
         private final String who;
@@ -277,7 +281,7 @@ public final class WebDoor implements AutoCloseable {
         boolean signals = room.isEmpty();
         Optional<Visit> signalling = signals ? rooms.signal(password, browser) : Optional.empty();
         if (signals && signalling.isEmpty()) {
-            // No WebSocket: after one that was open y-webrtc comes again without a pause.
+            // The upgrade is refused, because y-webrtc reconnects without backoff after a connection that was open.
             String why = "another password is needed, as in ws://HOST:PORT/?password=SECRET";
             browser.refused(why);
             respond(request, WebAnswer.refusal(403, why));
@@ -309,20 +313,23 @@ public final class WebDoor implements AutoCloseable {
                     QUIET_MS);
         } finally {
             if (connection.isLeftBehind()) {
-                refused(browser.who + " takes less than it is sent");
+                refused(browser.who + " reads too slowly");
                 visit.tooSlow();
             }
             visit.left();
         }
     }
 
-    /** A room's key takes a tenth of a second to make, and a virtual thread that does so keeps others from its carrier. */
+    /**
+     * Enters a room on a platform thread. Deriving a room's key takes 100 ms, which would block a virtual thread's
+     * carrier.
+     */
     private Visit enter(String room, String password, Browser browser) {
         return CompletableFuture.supplyAsync(() -> rooms.enter(room, password, browser), entering)
                 .join();
     }
 
-    /** Who says more than people can is heard more slowly; the connection holds the rest back. */
+    /** Throttles a client that exceeds the message rate. TCP backpressure holds back the rest. */
     private static final class Pace {
         private long secondNs = System.nanoTime();
         private int count;
@@ -338,7 +345,7 @@ public final class WebDoor implements AutoCloseable {
         }
     }
 
-    /** Frees the port, and sends everybody away; the rooms stay. */
+    /** Frees the port and disconnects all browsers. The rooms stay open. */
     @Override
     public void close() {
         rooms.listening(addresses, false);

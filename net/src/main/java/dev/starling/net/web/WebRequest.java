@@ -3,20 +3,23 @@ package dev.starling.net.web;
 import java.util.Map;
 
 /**
- * A request from the page, or from a program that has the token.
+ * A request to a {@link Site}.
  *
- * @param method {@code GET} or {@code POST}; a HEAD arrives here as a GET
- * @param path decoded, beginning with a slash
- * @param query the parameters, the first of each name
- * @param body of a POST, JSON as text; empty otherwise
+ * @param method {@code GET} or {@code POST}; HEAD is passed as GET
+ * @param path the decoded path, starting with a slash
+ * @param query the first value of each parameter
+ * @param body the JSON body of a POST request, or the empty string
  */
 public record WebRequest(String method, String path, Map<String, String> query, String body) {
-    /** A copy of the query. */
+    /** Copies the query. */
     public WebRequest {
         query = Map.copyOf(query);
     }
 
-    /** A parameter that is a number from {@code min} to {@code max}, or {@code otherwise} where it is missing or is none. */
+    /**
+     * Returns a numeric parameter, clamped to {@code min} and {@code max}, or {@code otherwise} if it is missing or not
+     * a number.
+     */
     public long number(String name, long min, long max, long otherwise) {
         String text = query.getOrDefault(name, "");
         if (!text.matches("-?[0-9]{1,18}")) {

@@ -7,22 +7,27 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What the connections of a server hold in memory for others who are slow: messages that wait to be sent, and those of which a part has come.
- * Each may hold so much, and all together; when that is too much, whoever holds the most is let go. From any thread.
+ * Limits the memory that a server's WebSocket connections use for queued and partly received messages. There is a limit
+ * per connection and a total limit. When the total is exceeded, the connection that holds the most is dropped.
+ * Thread-safe.
  */
 public final class Backlog {
-    /** Longer messages are counted once, however many wait for them: they are the same array. */
+    /** A message of at least this size is counted once, however many queues share its array. */
     private static final int LONG_BYTES = 4 << 10;
 
     private final int eachMax;
     private final long allMax;
     private final Set<WebSocketConnection> connections = ConcurrentHashMap.newKeySet();
-    /** How many wait for each; guarded by itself, as the sum is. */
+    /** The reference count of each shared message. Its monitor also guards the total. */
     private final IdentityHashMap<byte[], Integer> shared = new IdentityHashMap<>();
 
     private long all;
 
-    /** @param allMax of all connections together, in bytes */
+    /**
+     * Creates a budget.
+     *
+     * @param allMax the total limit in bytes
+     */
     public Backlog(int eachMax, long allMax) {
         this.eachMax = eachMax;
         this.allMax = allMax;
@@ -32,7 +37,7 @@ public final class Backlog {
         return eachMax;
     }
 
-    /** Bytes that are held now. */
+    /** Returns the bytes in use. */
     public long bytes() {
         synchronized (shared) {
             return all;
@@ -63,16 +68,16 @@ public final class Backlog {
         }
     }
 
-    /** So many bytes more, or less, that nobody shares, as those of a message that is still coming. */
+    /** Adjusts the total by unshared bytes, such as those of a partly received message. */
     void hold(int bytes) {
         synchronized (shared) {
             all += bytes;
         }
     }
 
-    /** Lets go whom it takes; by nobody who holds a lock of a connection's. */
+    /** Drops connections until the total is within the limit. The caller must not hold a connection's lock. */
     synchronized void relieve() {
-        // Those who were let go hold what they are being sent for a moment more.
+        // A dropped connection holds its memory for a moment longer, so it is not counted.
         while (bytes()
                         - connections.stream()
                                 .mapToLong(WebSocketConnection::heldForNothing)

@@ -1,6 +1,6 @@
 package dev.starling.net.websocket;
 
-/** A WebSocket frame that is not taken; the code is that of RFC 6455 §7.4.1, the message is for people. */
+/** An invalid or unsupported WebSocket frame, with its close code (RFC 6455 §7.4.1) and a human-readable reason. */
 public final class FrameException extends Exception {
     public static final int PROTOCOL_ERROR = 1002;
     public static final int UNSUPPORTED_DATA = 1003;

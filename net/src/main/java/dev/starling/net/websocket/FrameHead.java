@@ -7,7 +7,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** The heads of WebSocket frames that we send, and the mask (RFC 6455 §5.2, §5.3). */
+/** Encodes the headers of outgoing WebSocket frames and applies masks (RFC 6455 §5.2, §5.3). */
 public final class FrameHead {
     public static final int CONTINUATION = 0;
     public static final int TEXT = 1;
@@ -29,15 +29,15 @@ public final class FrameHead {
 
     private FrameHead() {}
 
-    /** Room for any head. */
+    /** Returns the size of the largest header. */
     public static int headroom(boolean masked) {
         return masked ? 10 + MASK_BYTES : 10;
     }
 
     /**
-     * Makes a frame of bytes that have {@link #headroom} in front.
+     * Turns a buffer into a frame by writing the header into its {@link #headroom}.
      *
-     * @param mask the masking key where {@code masked}
+     * @param mask the masking key, if {@code masked}
      */
     public static void seal(ByteBuf bytes, int opcode, boolean masked, int mask) {
         int length = bytes.readableBytes();
@@ -86,7 +86,7 @@ public final class FrameHead {
         return Arrays.copyOf(head.array(), head.position());
     }
 
-    /** A Close, Ping or Pong. */
+    /** Returns a Close, Ping or Pong frame. */
     public static ByteBuf control(int opcode, byte[] payload, boolean masked, int mask) {
         int headroom = headroom(masked);
         ByteBuf frame = EventLoops.buffers().directBuffer(headroom + payload.length);
@@ -95,7 +95,7 @@ public final class FrameHead {
         return frame;
     }
 
-    /** The payload of a Close. */
+    /** Returns the payload of a Close frame. */
     public static byte[] closing(int code, String reason) {
         byte[] text = reason.getBytes(StandardCharsets.US_ASCII);
         byte[] payload = new byte[2 + Math.min(text.length, CONTROL_BYTES_MAX - 2)];
@@ -106,9 +106,9 @@ public final class FrameHead {
     }
 
     /**
-     * Masks or unmasks in place, from position to limit.
+     * Masks or unmasks a buffer in place, from its position to its limit.
      *
-     * @param mask the key, its first byte uppermost, as it applies to the first byte here
+     * @param mask the big-endian key, rotated to apply to the first byte
      */
     public static void xor(ByteBuffer bytes, int mask) {
         bytes.order(ByteOrder.BIG_ENDIAN);

@@ -4,11 +4,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads WebSocket frames (RFC 6455 §5) from bytes cut anywhere. The payload of a binary frame is handed on as it comes,
- * so that a long frame costs no memory; nothing is kept but a head and the payload of a control frame.
+ * An incremental decoder of WebSocket frames (RFC 6455 §5). It passes data on as it arrives and buffers only a header
+ * and a control frame's payload, so long frames need no memory.
  */
 public final class FrameReader {
-    /** Longer ones are refused; since none is collected, this only limits what we are willing to count. */
+    /** The maximum frame length. Frames are not buffered, so this is only a sanity limit. */
     public static final long FRAME_BYTES_MAX = 1L << 30;
 
     private static final int HEAD_BYTES_MAX = 14;
@@ -18,17 +18,21 @@ public final class FrameReader {
     private static final int MASKED = 0x80;
     private static final byte[] NOTHING = {};
 
-    /** Takes what was read; called at most once in a call, but for the end of a message. */
+    /** Receives the decoded data. Each read makes at most one call, plus one for the end of a message. */
     public interface Sink {
-        /** Bytes of the stream, lent; never empty. */
+        /** Receives a non-empty part of a payload. The buffer is valid only during the call. */
         void data(ByteBuffer piece);
 
-        /** A message is complete; a byte stream has no use for that. */
+        /** Signals the end of a message, which a byte stream ignores. */
         default void end(boolean text) {}
 
         void ping(byte[] payload);
 
-        /** @param code 1005 where the frame had none */
+        /**
+         * Receives a Close frame.
+         *
+         * @param code the status code, or 1005 if the frame had none
+         */
         void close(int code, String reason);
     }
 
@@ -46,12 +50,20 @@ public final class FrameReader {
     private int mask;
     private byte[] control = NOTHING;
 
-    /** @param masked whether the frames come from a client, which masks them */
+    /**
+     * Creates a decoder for binary messages.
+     *
+     * @param masked whether the frames come from a client, which masks them
+     */
     public FrameReader(boolean masked, Sink sink) {
         this(masked, false, sink);
     }
 
-    /** @param texts whether messages may be texts, too */
+    /**
+     * Creates a decoder.
+     *
+     * @param texts whether text messages are allowed
+     */
     public FrameReader(boolean masked, boolean texts, Sink sink) {
         this.masked = masked;
         this.texts = texts;
@@ -59,10 +71,10 @@ public final class FrameReader {
     }
 
     /**
-     * Takes some bytes: the rest of a head, or as much of a payload as is there. Call until all are taken. What follows a
-     * Close is skipped.
+     * Consumes the rest of a header or the available part of a payload. The caller repeats this until the buffer is
+     * empty. Bytes after a Close frame are discarded.
      *
-     * @param in is written to, since the mask is removed in place
+     * @param in the input, which is unmasked in place
      */
     public void read(ByteBuffer in) throws FrameException {
         if (closed) {
@@ -192,7 +204,7 @@ public final class FrameReader {
         headLength = 0;
     }
 
-    /** The end of a control frame, or of an empty one. */
+    /** Completes a control frame or an empty frame. */
     private void complete() throws FrameException {
         int opcode = head[0] & 0x0f;
         byte[] payload = control;

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * What both sides say when a connection becomes a WebSocket (RFC 6455 §4). Any Origin is welcome: browsers are peers, no
- * cookie or address gives anybody a right here, and who the other side is comes out in the secure channel inside.
+ * The messages of the WebSocket opening handshake (RFC 6455 §4). It accepts any Origin: browsers are peers, cookies and
+ * addresses grant no rights, and the secure channel inside authenticates the peer.
  */
 public final class WsHandshake {
     private static final String ACCEPT_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
@@ -25,7 +25,7 @@ public final class WsHandshake {
         return Base64.getEncoder().encodeToString(key);
     }
 
-    /** The answer to a key. */
+    /** Returns the Sec-WebSocket-Accept value for a key. */
     public static String accept(String key) {
         try {
             MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
@@ -43,11 +43,11 @@ public final class WsHandshake {
     }
 
     /**
-     * Checks a request.
+     * Validates an upgrade request.
      *
-     * @param path the only one that is served; {@code /} stands for all, since proxies pass on theirs
-     * @return its key
-     * @throws HttpException with the status to answer
+     * @param path the only accepted path; {@code /} accepts all, because proxies pass on their own
+     * @return the request's key
+     * @throws HttpException with the status for the response
      */
     public static String checkRequest(HttpHead head, String path) throws HttpException {
         String[] line = head.line().split(" ", -1);
@@ -77,7 +77,7 @@ public final class WsHandshake {
         }
     }
 
-    /** The first subprotocol that is offered, as Node's {@code ws} chooses; empty for none. */
+    /** Returns the first offered subprotocol, as Node's {@code ws} does, or the empty string. */
     public static String subprotocol(HttpHead head) {
         return head.tokens("sec-websocket-protocol").stream()
                 .filter(token -> token.matches("[\\w!#$%&'*+.^`|~-]+"))
@@ -112,9 +112,9 @@ public final class WsHandshake {
     }
 
     /**
-     * Checks an answer.
+     * Validates the server's response.
      *
-     * @throws HttpException when it does not agree to a WebSocket as we know it
+     * @throws HttpException if it is not a valid upgrade
      */
     public static void checkAnswer(HttpHead head, String key) throws HttpException {
         String[] line = head.line().split(" ", 3);
@@ -129,7 +129,7 @@ public final class WsHandshake {
         require(head.tokens("sec-websocket-protocol").isEmpty(), 400, "it wants a subprotocol that was not offered");
     }
 
-    /** Mostly it is a proxy that answers so. */
+    /** Returns advice for a status, which usually comes from a proxy. */
     private static String advice(String status) {
         return switch (status) {
             case "400", "426" ->
@@ -142,7 +142,7 @@ public final class WsHandshake {
     }
 
     private static String printable(String text) {
-        return text.length() <= 3 && text.chars().allMatch(c -> c > ' ' && c < 0x7f) ? text : "that is none";
+        return text.length() <= 3 && text.chars().allMatch(c -> c > ' ' && c < 0x7f) ? text : "(invalid)";
     }
 
     private static void require(boolean condition, int status, String message) throws HttpException {

@@ -110,7 +110,7 @@ class DownloadFolderTest {
             assertThat(part.present().stream()).containsExactly(1);
         }
         assertThatThrownBy(() -> DownloadFolder.of(folder, "film").part(Listing.file("film", 5 << 20, 0, 0)))
-                .hasMessageContaining("film.part is of another download");
+                .hasMessageContaining("film.part belongs to another download");
         try (Store.Part part = DownloadFolder.of(folder, "film").part(film)) {
             assertThat(part.present().stream()).containsExactly(1);
         }

@@ -262,7 +262,7 @@ class FolderStoreTest {
             store.put(Packets.of("b"));
             store.whenDurable(answers::add);
             assertThat(answer()).isFalse();
-            assertThat(warnings).singleElement().asString().contains("a defect").contains("report it");
+            assertThat(warnings).singleElement().asString().contains("a bug").contains("report it");
         }
     }
 

@@ -52,7 +52,7 @@ class RemovedFolderTest {
             assertThat(durable(store, Packets.of("after"))).isTrue();
             assertThat(durable(store, Packets.of("later"))).isTrue();
             assertThat(warnings).hasSize(1);
-            assertThat(warnings.peek()).contains("was removed while its peer runs", "with the same secret key");
+            assertThat(warnings.peek()).contains("was removed while its peer was running", "with the same secret key");
             assertThat(folder.resolve("lock")).exists();
         }
         try (FolderState state = FolderState.open(folder, warnings::add)) {

@@ -99,7 +99,9 @@ class TlsLinksTest {
     void a_certificate_that_nobody_trusts_or_for_another_name_is_refused_with_the_reason() {
         ground.loops.tls(WebTlsOptions.NONE.certificate(both, null));
         Listening listening = listen(new Recorder());
-        assertThat(dialFails(at(listening, "/tls/ws"))).startsWith("tls ").contains("no authority that is trusted");
+        assertThat(dialFails(at(listening, "/tls/ws")))
+                .startsWith("tls ")
+                .contains("not issued by a trusted authority");
         ground.loops.tls(WebTlsOptions.NONE.certificate(both, null).trusted(certificate));
         assertThat(dialFails(at(listening, "/tls/sni/elsewhere.example/ws"))).contains("for other names");
     }

@@ -335,8 +335,8 @@ class UpgradeTest {
 
     @Test
     void a_dialer_learns_how_the_address_should_end() throws IOException {
-        assertThat(dialOfServerThatSays("\u0013/multistream/1.0.0\n")).contains("may want no /ws");
-        assertThat(dialOfServerThatSays("\u0015\u0003\u0001\0\u0002\u0002F")).contains("may want /tls/ws");
+        assertThat(dialOfServerThatSays("\u0013/multistream/1.0.0\n")).contains("without /ws");
+        assertThat(dialOfServerThatSays("\u0015\u0003\u0001\0\u0002\u0002F")).contains("with /tls/ws");
         assertThat(dialOfServerThatSays("")).contains("without an answer in HTTP", "/tls/ws", "neither");
         assertThat(dialOfServerThatSays("HTTP/1.1 200 OK\r\n\r\n")).doesNotContain("address");
     }

@@ -213,7 +213,7 @@ class WebDoorTest {
                 assertThat(backlog.bytes()).isLessThan(24 << 20);
             }
             Eventually.holds(() -> !refused.isEmpty());
-            assertThat(refused).containsExactly("a browser in the room \"busy\" takes less than it is sent");
+            assertThat(refused).containsExactly("a browser in the room \"busy\" reads too slowly");
             Eventually.holds(() -> rooms.browsers() == 2);
             assertThat(written).isBetween(18, 99);
             assertThat(slowest.isConnected() && slow.isConnected()).isTrue();

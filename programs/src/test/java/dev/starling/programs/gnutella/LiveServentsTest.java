@@ -176,7 +176,7 @@ class LiveServentsTest {
         FileFetch fetch =
                 fetch(seeker, found(seeker), new MemoryShare("copy", BYTES).taken(), Optional.of(original.sha1()));
         assertThatThrownBy(() -> fetch.complete().await(Duration.ofMinutes(1)))
-                .hasMessageContaining("copy has come to be meanwhile");
+                .hasMessageContaining("copy was created during the download");
     }
 
     @Test

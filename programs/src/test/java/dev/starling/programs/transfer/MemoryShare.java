@@ -80,7 +80,7 @@ public final class MemoryShare implements Contents, Store.Part {
     @Override
     public String finish() {
         if (taken) {
-            throw new PeerException(PeerException.Code.STORAGE, name + " has come to be meanwhile");
+            throw new PeerException(PeerException.Code.STORAGE, name + " was created during the download");
         }
         finished = true;
         return name;
