@@ -31,9 +31,9 @@ select_profile() { # select_profile ARGUMENT…
     'host '*) use streams standard server streams ciphers native-curves ;;
     'perf '*) use streams standard streams ciphers dial bulk native-curves ;;
     'call '*) use streams standard streams ciphers dial native-curves ;;
-    'send '* | 'get '*)
+    'send '* | 'get '* | 'receive '*)
       use codes host instant streams ciphers
-      [[ $1 == get ]] && argument_files+=' dial'
+      [[ $1 != send ]] && argument_files+=' dial'
       case "$1$arguments" in
         *' --text'*) ;;
         # Between two NATs, the file travels on a libp2p stream.

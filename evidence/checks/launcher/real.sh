@@ -80,7 +80,7 @@ completion() {
     echo "options:" $(offers starling publish --cl)
     echo "values:" $(offers starling completion z)
   ' _ "$WORK/completion" >"$WORK/out" 2>"$WORK/err"
-  expect 'commands are completed' grep -q '^commands:.*seed.*subscribe' "$WORK/out"
+  expect 'commands are completed' grep -q '^commands:.*send.*subscribe.*seed' "$WORK/out"
   expect 'options are completed' grep -q '^options:.*--cluster' "$WORK/out"
   expect 'values are completed' grep -qi '^values:.*zsh' "$WORK/out"
   "${bounded[@]}" "$ROOT/starling" completion zsh >"$WORK/completion" 2>"$WORK/err"

@@ -100,6 +100,13 @@ jvm_options() {
   expect 'a locale that is not installed becomes UTF-8' out_has 'locale=C.UTF-8'
 }
 
+# shellcheck disable=SC2154 # select_profile sets these variables.
+profile_of() (
+  . "$ROOT/launcher/profiles.sh"
+  select_profile "$@"
+  echo "$cache $jars $argument_files"
+)
+
 # A misspelled name in a rarely used profile would otherwise fail only for the user of that command.
 argument_files_exist() {
   local name
@@ -114,5 +121,6 @@ starting_checks() {
   which_jdk
   from_anywhere
   jvm_options
+  check 'receive has the profile of get' test "$(profile_of receive 7-a-b)" = "$(profile_of get 7-a-b)"
   check 'every argument file that a profile names exists' argument_files_exist
 }

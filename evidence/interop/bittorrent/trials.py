@@ -131,10 +131,10 @@ def broken_blocks():
     with socket.create_server(('81.2.3.3', 50000)) as listener, tempfile.TemporaryDirectory(dir=folder) as place:
         threading.Thread(target=careless_seed, args=(listener, connections), daemon=True).start()
         notes = finished(start(*command_for(place), '--peer', '81.2.3.3:50000'), place)
-    expect('81.2.3.3:50000 gave wrong pieces, and is not talked to any more' in notes, notes)
+    expect('81.2.3.3:50000 sent corrupt pieces and is banned' in notes, notes)
     expect('81.2.3.2' not in notes, notes)
     expect(len(connections) == 1, f'it was dialed {len(connections)} times')
-    return re.search(r'\d+ pieces came wrong', notes).group() + ', those on their way to the disk included'
+    return re.search(r'\d+ pieces failed verification', notes).group() + ', those on their way to the disk included'
 
 
 if MIB % 8:

@@ -103,7 +103,7 @@ def goes_on(place):
     if os.path.exists(place + '/long.ogg'):
         raise AssertionError('it was there before it could be killed')
     ended = subprocess.run([STARLING, *command], stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=TIMEOUT)
-    if ended.returncode != 0 or 'goes on' not in ended.stderr:
+    if ended.returncode != 0 or 'resuming' not in ended.stderr:
         raise AssertionError(f'it ended with {ended.returncode}: {ended.stderr}')
     same({'path': place + '/long.ogg'}, original)
 

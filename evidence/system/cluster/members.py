@@ -30,7 +30,7 @@ def equal():
     first = member()
     second = member('--cluster', first.address)
     alone, both = say(*SWEEP), say(*SWEEP, '--cluster', second.address)
-    expect('2 members lend 2 threads' in both.stderr, both.stderr)
+    expect('2 members offer 2 threads' in both.stderr, both.stderr)
     expect(alone.returncode == 0, alone.stderr)
     expect_same(alone.stdout, both.stdout)
     return f'{len(alone.stdout)} bytes'

@@ -1,4 +1,4 @@
-/** Programs on top of Starling: the command line. */
+/** The {@code starling} command line. */
 @SuppressWarnings("requires-automatic") // Jedis and Conscrypt have no module descriptor yet.
 module dev.starling.apps {
     requires static transitive org.jspecify;

@@ -5,14 +5,14 @@ import dev.starling.identity.Hashes;
 import java.nio.ByteBuffer;
 
 /**
- * Has AES-GCM compiled while a command that is about to move many bytes still looks for the other side. The JVM uses the
- * processor's AES only from code that it has optimised; until then a megabyte takes as long as a hundred afterwards.
+ * Warms up AES-GCM in the JIT compiler while a bulk transfer is still connecting. The JVM uses the processor's AES
+ * instructions only in optimized code, and encryption is about a hundred times slower until then.
  */
 final class CipherWarmUp {
-    /** The compiler counts calls, not bytes. The launcher has lowered how many it waits for. */
+    /** The JIT compiler counts calls, not bytes. The launcher lowers its thresholds. */
     private static final int MESSAGES = 1000;
 
-    /** Long enough to take the branches that a full record takes, which ends one byte behind a block. */
+    /** Long enough to take the same branches as a full record, which ends one byte after a block boundary. */
     private static final int MESSAGE_BYTES = 513;
 
     private static final int HASH_BLOCK_BYTES = 64;
@@ -36,11 +36,11 @@ final class CipherWarmUp {
         for (int i = 0; i < MESSAGES; i++) {
             sealing.seal(i, header, 0, header.length, sealed, 0, MESSAGE_BYTES, sealed, 0);
             opening.open(i, header, 0, header.length, sealed, 0, sealed.length, opened, 0);
-            // The copies to and from a socket or a file, of which the same holds.
+            // The copies to and from sockets and files need the same warm-up.
             direct.clear().put(ByteBuffer.wrap(sealed));
             ByteBuffer.wrap(opened).put(direct.flip());
             direct.flip().get(opened);
-            // Pieces from an earlier attempt or from other receivers are hashed, a mebibyte with each call.
+            // Pieces from an earlier attempt or from other receivers are hashed, 1 MiB per call.
             hash.update(opened, 0, HASH_BLOCK_BYTES);
         }
     }

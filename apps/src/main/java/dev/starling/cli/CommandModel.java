@@ -10,19 +10,22 @@ import dev.starling.cli.frame.Shell;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import picocli.CommandLine;
+import picocli.CommandLine.Help.Column;
+import picocli.CommandLine.Help.TextTable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** picocli's models of the commands: one alone to run it, all together for the overview and for completion. */
+/** Builds picocli's command models: a single command to run it, or all commands for the overview and for completion. */
 final class CommandModel {
     static final String PROGRAM = "starling";
 
     private static final int WIDTH_MIN = 60;
     private static final int WIDTH_MAX = 100;
 
-    /** Examples come before the options: they are what people look for. */
+    /** Examples come before the options, because users look for them first. */
     private static final List<String> HELP_SECTIONS = List.of(
             UsageMessageSpec.SECTION_KEY_HEADER_HEADING,
             UsageMessageSpec.SECTION_KEY_HEADER,
@@ -43,12 +46,14 @@ final class CommandModel {
 
     private CommandModel() {}
 
-    /** One command, named as it is called. */
+    /** Builds the model of one command under the name by which it was invoked. */
     static CommandLine of(String called, CliCommand command, Shell shell) {
         return dress(new CommandLine(command).setCommandName(called), shell);
     }
 
-    /** A command with all below it. It takes their options as well, since those may stand in front of the name. */
+    /**
+     * Builds a command with its subcommands. It also accepts their options, which may precede the subcommand's name.
+     */
     static CommandLine whole(String called, CliCommand command, Shell shell) {
         CommandLine line = of(called, command, shell);
         CommandSpec model = line.getCommandSpec();
@@ -64,30 +69,60 @@ final class CommandModel {
         return line;
     }
 
-    /** The program without its commands. */
+    /** Builds the program without its commands. */
     static CommandLine root(Shell shell) {
         return dress(new CommandLine(new RootCommand(shell)).setCommandName(PROGRAM), shell);
     }
 
-    /** The program with its commands, but nothing below those: the overview. */
+    /** Builds the program with its top-level commands only, for the overview. */
     static CommandLine overview(Shell shell) {
         CommandLine root = root(shell);
         for (Commands.Entry entry : CommandTable.COMMANDS.entries()) {
             root.addSubcommand(entry.name(), of(entry.name(), entry.make().apply(shell), shell));
         }
+        root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING, help -> "");
+        root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandModel::groupedCommands);
         return root;
     }
 
-    /** The program with all there is. */
+    private static String groupedCommands(CommandLine.Help help) {
+        int nameWidth = CommandTable.COMMANDS.names().stream()
+                .mapToInt(String::length)
+                .max()
+                .orElse(0);
+        StringBuilder text = new StringBuilder();
+        for (CommandTable.Group group : CommandTable.GROUPS) {
+            TextTable table = TextTable.forColumns(
+                    help.colorScheme(),
+                    new Column(nameWidth + 2, 2, Column.Overflow.SPAN),
+                    new Column(help.commandSpec().usageMessage().width() - nameWidth - 2, 2, Column.Overflow.WRAP));
+            for (Commands.Entry entry : group.entries()) {
+                CommandLine command =
+                        Objects.requireNonNull(help.commandSpec().subcommands().get(entry.name()));
+                table.addRowValues(
+                        help.colorScheme().commandText(entry.name()),
+                        help.colorScheme()
+                                .text(command.getCommandSpec().usageMessage().header()[0]));
+            }
+            text.append(help.createHeading("%n@|bold " + group.heading() + ":|@%n"))
+                    .append(table);
+        }
+        return text.toString();
+    }
+
+    /** Builds the program with all commands and subcommands. */
     static CommandLine tree(Shell shell) {
         CommandLine root = root(shell);
         for (Commands.Entry entry : CommandTable.COMMANDS.entries()) {
-            root.addSubcommand(entry.name(), whole(entry.name(), entry.make().apply(shell), shell));
+            root.addSubcommand(
+                    entry.name(),
+                    whole(entry.name(), entry.make().apply(shell), shell),
+                    entry.aliases().toArray(String[]::new));
         }
         return root;
     }
 
-    /** As wide as the terminal is, where that is known; lines of more than 100 characters are hard to read. */
+    /** Returns the terminal's width if it is known, but at most 100 columns, because longer lines are hard to read. */
     private static int width(String columns) {
         return columns.matches("[0-9]{1,4}") ? Math.clamp(Integer.parseInt(columns), WIDTH_MIN, WIDTH_MAX) : WIDTH_MAX;
     }
@@ -100,7 +135,7 @@ final class CommandModel {
         return all.toString();
     }
 
-    /** The options that every command has. */
+    /** Returns the options that every command has. */
     static CommonOptions common(CommandLine line) {
         CliCommand command = line.getCommand();
         return command.common();
@@ -109,13 +144,13 @@ final class CommandModel {
     private static CommandLine dress(CommandLine line, Shell shell) {
         line.registerConverter(Path.class, new GivenPath(shell));
         line.setCaseInsensitiveEnumValuesAllowed(true);
-        // A message may begin with @: it is text, not the name of a file to be published instead.
+        // An argument that begins with @ is message text, not the name of an argument file.
         line.setExpandAtFiles(false);
         line.setHelpFactory(HelpLines::new);
         line.setHelpSectionKeys(HELP_SECTIONS);
         UsageMessageSpec usage = line.getCommandSpec().usageMessage();
         usage.width(width(shell.environment().getOrDefault("COLUMNS", "")));
-        // Examples are there to be copied: they are not broken into lines.
+        // Examples are not wrapped, so that they can be copied.
         line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_FOOTER, CommandModel::examples);
         usage.sortOptions(false);
         usage.abbreviateSynopsis(true);

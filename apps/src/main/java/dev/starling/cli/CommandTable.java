@@ -32,43 +32,75 @@ import dev.starling.cli.topic.CursorsCommand;
 import dev.starling.cli.topic.TopicCommand;
 import dev.starling.cli.torrent.TorrentCommand;
 import dev.starling.cli.torrent.TrackerCommand;
+import java.util.ArrayList;
 import java.util.List;
 
-/** The commands. A new one is one line here. */
+/** The top-level commands, grouped by task. A new command needs one line here. */
 final class CommandTable {
-    static final Commands COMMANDS = new Commands(List.of(
-            new Commands.Entry("seed", SeedCommand::new),
-            new Commands.Entry("subscribe", SubscribeCommand::new),
-            new Commands.Entry("publish", PublishCommand::new),
-            new Commands.Entry("host", HostCommand::new),
-            new Commands.Entry("ping", PingCommand::new),
-            new Commands.Entry("identify", IdentifyCommand::new),
-            new Commands.Entry("perf", PerfCommand::new),
-            new Commands.Entry("call", CallCommand::new),
-            new Commands.Entry("topic", TopicCommand::new),
-            new Commands.Entry("chat", ChatCommand::new),
-            new Commands.Entry("cursors", CursorsCommand::new),
-            new Commands.Entry("send", SendCommand::new),
-            new Commands.Entry("get", GetCommand::new),
-            new Commands.Entry("torrent", TorrentCommand::new),
-            new Commands.Entry("tracker", TrackerCommand::new),
-            new Commands.Entry("compute", ComputeCommand::new),
-            new Commands.Entry("volunteer", VolunteerCommand::new),
-            new Commands.Entry("gnutella", LiveGnutellaCommand::new),
-            new Commands.Entry("napster", LiveNapsterCommand::new),
-            new Commands.Entry("find", FindCommand::new),
-            new Commands.Entry("provide", ProvideCommand::new),
-            new Commands.Entry("name", NameCommand::new),
-            new Commands.Entry("netcheck", NetcheckCommand::new),
-            new Commands.Entry("status", StatusCommand::new),
-            new Commands.Entry("key", KeyCommand::new),
-            new Commands.Entry("interop", InteropCommand::new),
-            new Commands.Entry("testbed", TestbedCommand::new),
-            new Commands.Entry("simulate", SimulateCommand::new),
-            new Commands.Entry("lab", LabCommand::new),
-            new Commands.Entry("bench", BenchCommand::new),
-            new Commands.Entry("inspect", InspectCommand::new),
-            new Commands.Entry("completion", CompletionCommand::new)));
+    /** The commands that the overview lists under one heading. */
+    record Group(String heading, List<Commands.Entry> entries) {}
+
+    static final List<Group> GROUPS = List.of(
+            group(
+                    "Send and share files",
+                    new Commands.Entry("send", SendCommand::new),
+                    new Commands.Entry("get", GetCommand::new, List.of("receive")),
+                    new Commands.Entry("torrent", TorrentCommand::new),
+                    new Commands.Entry("tracker", TrackerCommand::new),
+                    new Commands.Entry("gnutella", LiveGnutellaCommand::new),
+                    new Commands.Entry("napster", LiveNapsterCommand::new)),
+            group(
+                    "Chat and publish messages",
+                    new Commands.Entry("chat", ChatCommand::new),
+                    new Commands.Entry("cursors", CursorsCommand::new),
+                    new Commands.Entry("topic", TopicCommand::new),
+                    new Commands.Entry("subscribe", SubscribeCommand::new),
+                    new Commands.Entry("publish", PublishCommand::new)),
+            group(
+                    "Connect to peers and diagnose",
+                    new Commands.Entry("ping", PingCommand::new),
+                    new Commands.Entry("identify", IdentifyCommand::new),
+                    new Commands.Entry("call", CallCommand::new),
+                    new Commands.Entry("perf", PerfCommand::new),
+                    new Commands.Entry("netcheck", NetcheckCommand::new),
+                    new Commands.Entry("inspect", InspectCommand::new)),
+            group(
+                    "Run a node",
+                    new Commands.Entry("seed", SeedCommand::new),
+                    new Commands.Entry("host", HostCommand::new),
+                    new Commands.Entry("status", StatusCommand::new),
+                    new Commands.Entry("key", KeyCommand::new)),
+            group(
+                    "Use the DHT",
+                    new Commands.Entry("find", FindCommand::new),
+                    new Commands.Entry("provide", ProvideCommand::new),
+                    new Commands.Entry("name", NameCommand::new)),
+            group(
+                    "Share computing time",
+                    new Commands.Entry("compute", ComputeCommand::new),
+                    new Commands.Entry("volunteer", VolunteerCommand::new)),
+            group(
+                    "Test and measure",
+                    new Commands.Entry("testbed", TestbedCommand::new),
+                    new Commands.Entry("simulate", SimulateCommand::new),
+                    new Commands.Entry("lab", LabCommand::new),
+                    new Commands.Entry("bench", BenchCommand::new),
+                    new Commands.Entry("interop", InteropCommand::new)),
+            group("Set up your shell", new Commands.Entry("completion", CompletionCommand::new)));
+
+    static final Commands COMMANDS = all();
 
     private CommandTable() {}
+
+    private static Group group(String heading, Commands.Entry... entries) {
+        return new Group(heading, List.of(entries));
+    }
+
+    private static Commands all() {
+        List<Commands.Entry> entries = new ArrayList<>();
+        for (Group group : GROUPS) {
+            entries.addAll(group.entries());
+        }
+        return new Commands(List.copyOf(entries));
+    }
 }

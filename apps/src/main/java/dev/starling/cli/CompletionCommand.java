@@ -15,14 +15,14 @@ import picocli.CommandLine.Parameters;
 /** {@code starling completion}. */
 @Command(
         header = "Print a script that completes starling's commands, options and codes.",
-        description = "The script is for the shell named; it holds no paths and works wherever starling lies.",
+        description = "The script contains no paths, so it works wherever starling is installed.",
         footer = {
             "  source <(starling completion bash)",
             "  starling completion bash > ~/.local/share/bash-completion/completions/starling",
             "  source <(starling completion zsh)"
         })
 final class CompletionCommand extends CliCommand {
-    /** Shells whose completion can be scripted. */
+    /** The shells for which a completion script is available. */
     enum ShellName {
         BASH,
         ZSH;
@@ -33,12 +33,14 @@ final class CompletionCommand extends CliCommand {
         }
     }
 
-    /** The words of a code, after its number; everything else is left to the script before it. */
+    /**
+     * Completes the words of a transfer code after its number, and delegates everything else to the generated script.
+     */
     private static final String CODES = """
 
             _starling_or_code() {
               local word=${COMP_WORDS[COMP_CWORD]} words
-              if [[ " ${COMP_WORDS[*]} " != *' get '* || ! $word =~ ^[0-9]+-[a-z-]*$ ]]; then
+              if [[ ! " ${COMP_WORDS[*]} " =~ ' '(get|receive)' ' || ! $word =~ ^[0-9]+-[a-z-]*$ ]]; then
                 _complete_starling "$@"
                 return
               fi
@@ -55,19 +57,23 @@ final class CompletionCommand extends CliCommand {
             complete -F _starling_or_code -o default starling
             """;
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "SHELL", description = "bash or zsh.")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "SHELL",
+            description = "The shell to complete for: bash or zsh.")
     private @Nullable ShellName shellName;
 
     CompletionCommand(Shell shell) {
         super(shell);
     }
 
-    /** The script is the same for both: it turns on zsh's compatibility with bash's completion where it has to. */
+    /** Prints the script, which is the same for both shells: under zsh it enables bash completion compatibility. */
     @Override
     public int run(Console console) {
         ShellName name = shellName;
         if (name == null) {
-            throw usage("for which shell? Say bash or zsh");
+            throw usage("missing argument SHELL: specify bash or zsh");
         }
         String script = AutoComplete.bash("starling", CommandModel.tree(shell()))
                 + CODES.replace("FIRST WORDS", String.join(" ", Code.wordsAt(0)))

@@ -27,8 +27,8 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * From arguments to an exit code. The command is picked by its name before picocli is asked, and only its own model is
- * built: picocli examines each command it is given by reflection, and most runs need one.
+ * Runs a command line and returns its exit code. The command is selected by name before picocli parses anything, and
+ * only its model is built, because picocli inspects every command by reflection.
  */
 final class Dispatch {
     private static final Set<String> VERSION = Set.of("--version", "-V");
@@ -38,16 +38,16 @@ final class Dispatch {
     private final Shell shell;
     private String commandName = CommandModel.PROGRAM;
     private boolean json;
-    /** Whether help was asked for by the command of that name, which tells all. */
+    /** Whether {@code starling help} was used, which prints the unabridged help. */
     private boolean wholeHelp;
 
     Dispatch(Shell shell) {
         this.shell = shell;
     }
 
-    /** Runs what {@code arguments} say. Never throws. */
+    /** Runs the command that {@code arguments} name and returns its exit code. Never throws. */
     int run(List<String> arguments) {
-        // Also for a line that cannot be parsed; behind two dashes all is text.
+        // --json also applies if parsing fails. Arguments after "--" are not options.
         int texts = arguments.indexOf("--");
         json = arguments.subList(0, texts < 0 ? arguments.size() : texts).contains("--json");
         try {
@@ -62,8 +62,8 @@ final class Dispatch {
             return failure(String.valueOf(e.getMessage()));
         } catch (OutOfMemoryError tooMuch) {
             return failure(
-                    "this needs more memory than the " + (Runtime.getRuntime().maxMemory() >> 20)
-                            + " MiB that it may take; ask for less, or give it more with STARLING_JAVA_OPTS=-Xmx8g");
+                    "out of memory: the heap limit is " + (Runtime.getRuntime().maxMemory() >> 20)
+                            + " MiB; reduce the workload, or raise the limit with STARLING_JAVA_OPTS=-Xmx8g");
         } catch (RuntimeException | Error defect) {
             return defect(defect);
         }
@@ -92,7 +92,7 @@ final class Dispatch {
                     CommandModel.root(shell),
                     "there is no command \"" + name + "\"" + CommandTable.COMMANDS.insteadOf(name));
         }
-        String called = CommandModel.PROGRAM + " " + name;
+        String called = CommandModel.PROGRAM + " " + entry.name();
         CliCommand command = entry.make().apply(shell);
         return command.parts().entries().isEmpty()
                 ? execute(CommandModel.of(called, command, shell), others)
@@ -110,7 +110,7 @@ final class Dispatch {
 
     private int withoutCommand(List<String> options) {
         if (options.stream().anyMatch(VERSION::contains) && options.size() == (options.contains("--json") ? 2 : 1)) {
-            // The most frequent call of all by scripts: no model is needed.
+            // Scripts call this most often, and it needs no model.
             return version(options.contains("--json"));
         }
         return execute(CommandModel.overview(shell), options);
@@ -139,7 +139,7 @@ final class Dispatch {
         try {
             return line.parseArgs(arguments.toArray(String[]::new));
         } catch (ParameterException e) {
-            // picocli takes a mistyped option and its value for operands, and may complain of the value.
+            // picocli treats a mistyped option and its value as operands, and may report the value instead.
             throw Suggestions.mistyped(line.getCommandSpec(), arguments)
                     .<ParameterException>map(option -> new UnmatchedArgumentException(line, List.of(option)))
                     .orElse(e);
@@ -150,7 +150,7 @@ final class Dispatch {
         CliCommand command = line.getCommand();
         command.narrow(line.getCommandSpec());
         OneScreen help = new OneScreen(line, colored ? Ansi.ON : Ansi.OFF);
-        // The overview is the list of commands, of which none can be left out.
+        // The overview lists all commands, so it is never shortened.
         print(wholeHelp || command instanceof RootCommand ? help.whole() : help.shortened());
         return ExitCode.DONE;
     }
@@ -168,12 +168,18 @@ final class Dispatch {
     private int usageProblem(ParameterException e) {
         CommandLine line = e.getCommandLine();
         String name = line.getCommandSpec().qualifiedName();
-        Console.write(
-                shell,
-                TerminalText.inline(name + ": " + e.getMessage() + Suggestions.forOption(e)) + "\nTry '" + name
-                        + " --help'.\n");
-        tellPrograms(e.getMessage() + Suggestions.forOption(e));
+        String problem = describe(e);
+        Console.write(shell, TerminalText.inline(name + ": " + problem) + "\nTry '" + name + " --help'.\n");
+        tellPrograms(problem);
         return ExitCode.USAGE;
+    }
+
+    /** Returns the error's message. It names an argument as the help does, and not by picocli's index. */
+    private static String describe(ParameterException e) {
+        return String.valueOf(e.getMessage())
+                        .replaceFirst(
+                                "^Invalid value for positional parameter at index \\S+ \\((\\S+)\\): ", "invalid $1: ")
+                + Suggestions.forOption(e);
     }
 
     private int failure(String sentence) {
@@ -182,13 +188,13 @@ final class Dispatch {
         return ExitCode.FAILED;
     }
 
-    /** With {@code --json} a program reads stdout; people keep their sentence on stderr. */
+    /** With {@code --json}, also reports the error as a JSON event on stdout. */
     private void tellPrograms(String sentence) {
         if (json) {
             try {
                 print(JsonLine.event("failed").with("error", sentence).end());
             } catch (Output.Closed nobodyListens) {
-                // stderr has it.
+                // The error has already been written to stderr.
             }
         }
     }
@@ -198,8 +204,8 @@ final class Dispatch {
         if (!shell.variable("STARLING_DEBUG").isEmpty()) {
             defect.printStackTrace(new PrintWriter(stack));
         }
-        int code = failure("internal error, a defect of Starling: " + defect
-                + ". Run it again with STARLING_DEBUG=1 for the stack, and please report it.");
+        int code = failure("internal error (a bug in Starling): " + defect
+                + ". Run it again with STARLING_DEBUG=1 for a stack trace, and please report it.");
         Console.write(shell, TerminalText.block(stack.toString()));
         return code;
     }

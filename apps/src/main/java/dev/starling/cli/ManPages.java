@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** Manual pages from the same model as the help: what packages install for {@code man starling} and each command. */
+/** Generates the manual pages that packages install, from the same model as the help. */
 final class ManPages {
     private static final String SECTION = ".1";
 
@@ -31,7 +31,7 @@ final class ManPages {
         this.version = version;
     }
 
-    /** Puts a page for the program and one for each command into a folder. */
+    /** Writes one page for the program and one for each command into a folder. */
     static void write(Path folder, Shell shell) throws IOException {
         Files.createDirectories(folder);
         for (Map.Entry<String, String> page : all(shell).entrySet()) {
@@ -39,7 +39,7 @@ final class ManPages {
         }
     }
 
-    /** The pages by their files' names. */
+    /** Returns the pages by file name. */
     static Map<String, String> all(Shell shell) {
         ManPages pages = new ManPages(BuildInfo.load().version());
         Map<String, String> texts = new TreeMap<>();
@@ -52,10 +52,15 @@ final class ManPages {
             whole.narrow(command);
         }
         texts.put(name(command) + SECTION, page(command));
-        command.subcommands().values().forEach(below -> add(below.getCommandSpec(), texts));
+        subcommands(command).forEach(below -> add(below.getCommandSpec(), texts));
     }
 
-    /** As git names its pages. */
+    /** Returns each subcommand once, although picocli also lists it under its aliases. */
+    private static List<CommandLine> subcommands(CommandSpec command) {
+        return command.subcommands().values().stream().distinct().toList();
+    }
+
+    /** Returns the page's name in git's style, such as {@code starling-torrent-get}. */
     private static String name(CommandSpec command) {
         return command.qualifiedName("-");
     }
@@ -65,7 +70,7 @@ final class ManPages {
         UsageMessageSpec usage = command.usageMessage();
         List<String> lines = new ArrayList<>();
         lines.add(".TH \"" + name.toUpperCase(Locale.ROOT) + "\" 1 \"\" \"starling " + version + "\" \"Starling\"");
-        // Neither breaks words nor stretches lines: commands and addresses are there to be copied.
+        // Turn off hyphenation and justification, so that commands and addresses can be copied.
         lines.add(".nh");
         lines.add(".ad l");
         lines.add(".SH NAME");
@@ -108,7 +113,7 @@ final class ManPages {
     private static void commands(CommandSpec command, List<String> lines) {
         if (!command.subcommands().isEmpty()) {
             lines.add(".SH COMMANDS");
-            for (CommandLine below : command.subcommands().values()) {
+            for (CommandLine below : subcommands(command)) {
                 CommandSpec one = below.getCommandSpec();
                 item("\\fB" + text(name(one)) + "\\fR(1)", one.usageMessage().header(), lines);
             }
@@ -135,7 +140,7 @@ final class ManPages {
         }
     }
 
-    /** In the order of the help. */
+    /** Returns the options in the order of the help. */
     private static List<OptionSpec> sorted(List<OptionSpec> options) {
         return options.stream()
                 .sorted(Comparator.comparingInt(OptionSpec::order))
@@ -155,7 +160,7 @@ final class ManPages {
         lines.add(text(String.join(" ", description)));
     }
 
-    /** As it is read, whatever roff would make of its characters. */
+    /** Removes markup and escapes the characters that roff would interpret. */
     private static String text(String marked) {
         String plain = Ansi.OFF.string(marked.replace("%%", "%").replace("%n", " "));
         String escaped = plain.replace("\\", "\\e")
@@ -164,7 +169,7 @@ final class ManPages {
                 .replace("`", "\\(ga")
                 .replace("^", "\\(ha")
                 .replace("~", "\\(ti")
-                // JSON has no spaces: a line may end behind a comma.
+                // JSON has no spaces, so allow a line break after each comma.
                 .replace("\",\"", "\",\\:\"");
         return escaped.startsWith(".") ? "\\&" + escaped : escaped;
     }

@@ -16,14 +16,15 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /**
- * The help of a command, shortened until it fits a screen: first by the exit codes, then by later paragraphs and examples,
- * then by the descriptions of the last options. Its last lines name these options, and the command that tells all.
+ * Shortens a command's help until it fits one screen. It omits first the exit codes, then later paragraphs and
+ * examples, then the descriptions of the last options. The last lines name the omitted options and the command that
+ * prints the full help.
  */
 final class OneScreen {
     static final int LINES_MAX = 45;
 
     private static final int EXAMPLES_MAX = 4;
-    /** So many keep their descriptions on the narrowest terminal, too. */
+    /** The number of options that keep their descriptions even on the narrowest terminal. */
     private static final int OPTIONS_MIN = 3;
 
     private final CommandLine line;
@@ -32,7 +33,7 @@ final class OneScreen {
     private final List<OptionSpec> options;
     private int described;
 
-    /** Changes the model, which is of no other use afterwards. */
+    /** Takes over the model, which is modified and must not be used afterwards. */
     OneScreen(CommandLine line, Ansi ansi) {
         this.line = line;
         this.ansi = ansi;
@@ -44,7 +45,7 @@ final class OneScreen {
         described = options.size();
     }
 
-    /** All that there is to say, however long. */
+    /** Returns the unabridged help. */
     String whole() {
         StringWriter text = new StringWriter();
         line.usage(new PrintWriter(text), ansi);
@@ -87,10 +88,10 @@ final class OneScreen {
                 options.stream().skip(described).map(OptionSpec::longestName).collect(Collectors.joining(" "));
         String command = line.getCommandName().substring(CommandModel.PROGRAM.length());
         return (further.isEmpty() ? "" : folded("Further options: " + further))
-                + folded("All of it, with exit codes: " + CommandModel.PROGRAM + " help" + command);
+                + folded("Full help, with exit codes: " + CommandModel.PROGRAM + " help" + command);
     }
 
-    /** Breaks lines at spaces only, so that options stay whole. */
+    /** Wraps lines at spaces only, so that option names are not split. */
     private String folded(String words) {
         StringBuilder text = new StringBuilder();
         int column = 0;

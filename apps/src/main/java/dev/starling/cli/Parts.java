@@ -14,8 +14,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * A command with others below it, such as {@code simulate} with its simulations. The model of all of them is large, so it is
- * made only where an option stands in front of the name, or something is wrong.
+ * Selects a subcommand, such as a simulation of {@code simulate}. The model of all subcommands is large, so it is built
+ * only if an option precedes the subcommand's name or an error must be explained.
  */
 final class Parts {
     private final String called;
@@ -23,7 +23,11 @@ final class Parts {
     private final Shell shell;
     private @Nullable CommandLine whole;
 
-    /** @param called the command's name as it is typed */
+    /**
+     * Creates a selector for one command.
+     *
+     * @param called the command's name as typed
+     */
     Parts(String called, CliCommand command, Shell shell) {
         this.called = called;
         this.command = command;
@@ -31,13 +35,13 @@ final class Parts {
     }
 
     /**
-     * The part that is meant, and its arguments.
+     * The selected subcommand and its arguments.
      *
-     * @param line of the part alone; of the whole where no part is named
+     * @param line the subcommand's model, or the parent's if no subcommand is named
      */
     record Chosen(CommandLine line, List<String> arguments) {}
 
-    /** Finds the part's name among the arguments. */
+    /** Finds the subcommand's name among the arguments. */
     Chosen choose(List<String> arguments) {
         List<String> words = new ArrayList<>(command.respelled(arguments));
         int at = nameAt(words);
@@ -69,7 +73,7 @@ final class Parts {
         return whole;
     }
 
-    /** The same problem; where other parts take an option that this one does not know, they are named. */
+    /** Returns the error, extended by the subcommands that accept the unknown option, if there are any. */
     ParameterException explained(UnmatchedArgumentException problem) {
         CommandLine line = problem.getCommandLine();
         String option = Suggestions.unknownOption(problem);
@@ -89,7 +93,7 @@ final class Parts {
                 ? takers.getFirst() + " takes"
                 : String.join(", ", takers.subList(0, last)) + " and " + takers.get(last) + " take";
         String part = line.getCommandName().substring(line.getCommandName().lastIndexOf(' ') + 1);
-        return new ParameterException(line, option + " is no option of " + part + "; " + names + " it", problem);
+        return new ParameterException(line, option + " is not an option of " + part + "; " + names + " it", problem);
     }
 
     private static boolean takes(CommandLine part, String option) {

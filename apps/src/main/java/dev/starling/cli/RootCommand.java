@@ -10,16 +10,17 @@ import picocli.CommandLine.Command;
         header = "Peer-to-peer networking for the JVM, and the testbed that proves it.",
         synopsisSubcommandLabel = "COMMAND",
         description = {
-            "'starling COMMAND --help' tells more, with examples.",
+            "'starling COMMAND --help' shows a command's options and examples.",
             "",
             "Addresses are multiaddrs such as /ip4/192.0.2.7/udp/9001, or HOST:PORT.",
             "Environment: JAVA_HOME (a JDK 25 or newer), NO_COLOR, STARLING_SECRET, STARLING_DEBUG (stack traces),"
                     + " STARLING_NO_BUILD, STARLING_RECORD, STARLING_JAVA_OPTS."
         },
         footer = {
-            "  starling seed --listen 127.0.0.1:9001",
-            "  starling subscribe --cluster cursors --bootstrap 127.0.0.1:9001",
-            "  starling publish --cluster cursors --bootstrap 127.0.0.1:9001 hello"
+            "  starling send holiday/                  send a folder; prints a code",
+            "  starling get 7-crossover-clockwork      receive it with that code",
+            "  starling chat kitchen --mdns            chat on the local network",
+            "  starling ping /ip4/192.0.2.7/tcp/4001   test the connection to a peer"
         })
 final class RootCommand extends CliCommand {
     RootCommand(Shell shell) {
@@ -28,6 +29,6 @@ final class RootCommand extends CliCommand {
 
     @Override
     public int run(Console console) {
-        throw usage("which command? There are " + String.join(", ", CommandTable.COMMANDS.names()) + ".");
+        throw usage("missing command: specify one of " + String.join(", ", CommandTable.COMMANDS.names()) + ".");
     }
 }

@@ -13,18 +13,18 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** The program {@code starling}. */
+/** The entry point of the {@code starling} program. */
 public final class Starling {
     private Starling() {}
 
     /**
-     * Runs one command and exits with its {@link ExitCode}. The build has words of its own: {@code --train}, and
-     * {@code --man-pages FOLDER}.
+     * Runs one command and exits with its {@link ExitCode}. The options {@code --train} and {@code --man-pages FOLDER}
+     * are for the build only.
      */
     public static void main(String[] args) throws IOException {
         // picocli would open every jar to look for Groovy.
         System.setProperty("picocli.disable.closures", "true");
-        // Times have converters of our own; picocli's would set up the JDK's calendars and databases.
+        // Durations have our own converters; picocli's would load the JDK's date and SQL classes.
         System.setProperty("picocli.converters.excludes", "java\\.(sql|time)\\..*");
         if (Boolean.getBoolean("starling.nativeCurves")) {
             NativeCurves.loadWhenBusy();
@@ -57,14 +57,15 @@ public final class Starling {
             System.exit(ExitCode.DONE);
         }
         int code = new Dispatch(shell).run(List.of(args));
-        // Who only tells the version has begun no thread, and spares the search of every jar for a logger that exit
-        // makes.
+        // --version starts no thread, so it can skip System.exit, which searches every jar for a logger.
         if (code != ExitCode.DONE || !List.of(args).equals(List.of("--version"))) {
             System.exit(code);
         }
     }
 
-    /** Under a locale that is not installed the JVM reads ASCII and puts one character in the place of all others. */
+    /**
+     * Detects undecodable arguments: if the locale is not installed, the JVM decodes as ASCII and substitutes U+FFFD.
+     */
     private static boolean hasLostCharacters(String[] args) {
         return !"UTF-8".equalsIgnoreCase(System.getProperty("sun.jnu.encoding"))
                 && Arrays.stream(args).anyMatch(argument -> argument.indexOf('\ufffd') >= 0);

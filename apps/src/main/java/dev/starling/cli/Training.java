@@ -34,12 +34,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The workload that {@code launcher/train} runs, so that the JVM writes down which classes a start needs, keeps them loaded
- * and linked in a file (JEP 483, JEP 514), and knows from the first second which methods are worth compiling (JEP 515).
- * Does the work of later starts, on loopback where peers are needed; prints nothing.
+ * The workload that {@code launcher/train} runs to build the AOT caches, which hold loaded and linked classes (JEP 483,
+ * JEP 514) and method profiles (JEP 515). It runs typical commands, on loopback where they need peers, and prints
+ * nothing.
  */
 final class Training {
-    /** A PING with the body {@code {}}, which is refused; the second lacks everything behind the magic. */
+    /**
+     * Two invalid datagrams: a PING with an empty JSON object as its body, and one that ends after the magic number.
+     */
     private static final String DATAGRAMS = "03050b11" + "01" + "0006" + "00000001" + "00000000" + "ffffffff"
             + "01499700" + "000100".repeat(9) + "00027b7d" + "000100\n03050b11\n";
 
@@ -52,7 +54,7 @@ final class Training {
     private static final Pattern TEXT = Pattern.compile("\"(text)\"");
     private static final Pattern MULTIADDR = Pattern.compile("\"(/ip4/[^\"]+)\"");
     private static final Pattern INVITATION = Pattern.compile("--bootstrap (/ip4/\\S+)\\s");
-    /** Enough for the compilers to have seen all that bulk needs. */
+    /** Enough data for the JIT compilers to profile the bulk transfer paths. */
     private static final String BULK = "128MiB";
 
     private static final String LITTLE = "4MiB";
@@ -63,7 +65,7 @@ final class Training {
     private final BlockingQueue<Stop> stops = new LinkedBlockingQueue<>();
 
     private final RealWorlds real;
-    /** Has its reason already, so that a signal counts as the second one and ends the process. */
+    /** Already triggered, so that any signal counts as the second one and ends the process. */
     private final Stop impatient = new Stop();
 
     private Training(RealWorlds real) {
@@ -71,7 +73,7 @@ final class Training {
         impatient.with(ExitCode.FAILED);
     }
 
-    /** Goes through the kind of work that {@code -Dstarling.train} names: one for each of the launcher's AOT caches. */
+    /** Runs the workload that {@code -Dstarling.train} names. There is one for each of the launcher's AOT caches. */
     static void run(RealWorlds worlds) {
         Training training = new Training(worlds);
         String part = System.getProperty("starling.train", "");
@@ -87,11 +89,11 @@ final class Training {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException noRoom) {
-            // What could not be gone through stays untrained.
+            // The rest of the workload stays untrained.
         }
     }
 
-    /** What has no recording of its own. */
+    /** Runs the commands that have no AOT cache of their own. */
     private void others() throws InterruptedException {
         texts();
         relay();
@@ -102,7 +104,7 @@ final class Training {
         command("", "simulate", "gossip", "--peers", "100");
     }
 
-    /** A line in a topic, and one in a room. */
+    /** Sends one line to a topic and one to a chat room. */
     private void rooms() throws InterruptedException {
         for (String kind : List.of("topic", "chat")) {
             List<Thread> threads = new ArrayList<>();
@@ -127,7 +129,7 @@ final class Training {
         command(new String(key, StandardCharsets.US_ASCII), "key", "show", "-", "--json");
     }
 
-    /** The shortest talk with a host. */
+    /** Pings and identifies a host. */
     private void ping() throws InterruptedException {
         List<Thread> threads = new ArrayList<>();
         for (String address :
@@ -139,7 +141,7 @@ final class Training {
         end(threads);
     }
 
-    /** Two seeds, a subscriber and a publisher. Where loopback cannot be used, that part stays untrained. */
+    /** Runs two seeds, a subscriber and a publisher. They stay untrained if loopback is unavailable. */
     private void relay() throws InterruptedException {
         List<Thread> threads = new ArrayList<>();
         List<String> ports =
@@ -153,7 +155,7 @@ final class Training {
         end(threads);
     }
 
-    /** A libp2p host, and each command that talks to one. */
+    /** Runs a libp2p host and each command that connects to one. */
     private void hosts(String bulk) throws InterruptedException {
         List<Thread> threads = new ArrayList<>();
         String tcp = "/ip4/127.0.0.1/tcp/0";
@@ -172,7 +174,9 @@ final class Training {
         end(threads);
     }
 
-    /** Two who meet by a code. The file goes by a relay, since else they would listen beyond loopback. */
+    /**
+     * Runs {@code send} and {@code get}. The file goes through a relay, so that neither side listens beyond loopback.
+     */
     private void codes() throws InterruptedException, IOException {
         Path folder = Files.createTempDirectory("starling");
         Path letter = folder.resolve("letter");
@@ -180,7 +184,7 @@ final class Training {
         List<Thread> threads = new ArrayList<>();
         try {
             Files.write(letter, new byte[LETTER_BYTES]);
-            // For what listening takes.
+            // Loads the classes that listening needs.
             real.ownAddresses();
             said(background(threads, "host", "--listen", "/ip4/127.0.0.1/tcp/0", "--json"), MULTIADDR);
             ByteArrayOutputStream seed = background(
@@ -201,7 +205,7 @@ final class Training {
         }
     }
 
-    /** A file that one gives and another fetches. */
+    /** Seeds and downloads a torrent. */
     private void torrents() throws InterruptedException, IOException {
         Path folder = Files.createTempDirectory("starling");
         Path film = folder.resolve("film");
@@ -251,7 +255,7 @@ final class Training {
         }
     }
 
-    /** Where a command in the background listens, once it has said so; empty where it does not. */
+    /** Waits until a background command's output matches, and returns the matches, or an empty list after a timeout. */
     private static List<String> said(ByteArrayOutputStream out, Pattern where) throws InterruptedException {
         for (long i = 0; i < SECONDS_MAX * 100; i++) {
             List<String> found = where.matcher(out.toString(StandardCharsets.UTF_8))
@@ -275,7 +279,7 @@ final class Training {
         return new Shell(in, out, out, Map.of(), false, false, new StoppableWorlds());
     }
 
-    /** The real ones, with stops for Ctrl-C. */
+    /** Delegates to the real environment, and collects the commands' stop signals so that training can end them. */
     private final class StoppableWorlds implements Worlds {
         @Override
         public World open(Consumer<String> problems) {

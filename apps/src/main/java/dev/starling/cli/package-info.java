@@ -1,8 +1,8 @@
 /**
- * The program {@code starling}: from arguments to one command of the table, which alone is built, and to an exit code; and
- * what is made of all commands together: completion, manual pages, the recording of a start.
+ * The {@code starling} program: it selects a command from the arguments, builds only that command, and runs it. This
+ * package also has the features that need all commands: completion, manual pages and AOT training.
  *
- * <p>Packages below import {@code frame} and never each other; only the table knows them all.
+ * <p>Subpackages import {@code frame}; only the command table depends on all of them.
  */
 @NullMarked
 package dev.starling.cli;

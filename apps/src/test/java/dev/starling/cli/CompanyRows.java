@@ -53,22 +53,22 @@ final class CompanyRows {
         return Stream.of(
                         inSwarms(
                                 "torrent get nothing.torrent",
-                                row("torrent get", "which torrent"),
+                                row("torrent get", "missing argument TORRENT"),
                                 row("torrent get magnet:?dn=x", "xt=urn:btih:"),
                                 row("torrent get x --output " + EMPTY, "--output")),
                         inSwarms(
                                 "torrent seed nothing.torrent",
-                                row("torrent seed", "which torrent"),
+                                row("torrent seed", "missing argument TORRENT"),
                                 row("torrent seed x --files " + EMPTY, "--files")),
                         Stream.of(
                                 row("torrent", "create, get or seed"),
                                 row("torrent fetch", "fetch"),
-                                row("torrent create", "Name a file"),
+                                row("torrent create", "specify a file"),
                                 row("torrent create x --output " + EMPTY, "--output"),
                                 row("torrent create x --tracker example.org", "--tracker", "example.org"),
                                 row("torrent create x --piece-size 1000", "--piece-size", "power of two"),
                                 row("tracker --listen 6969", "--listen", "6969"),
-                                row("compute", "which program"),
+                                row("compute", "missing argument PROGRAM"),
                                 row("compute x.wasm", "--inputs"),
                                 row("compute x.wasm --inputs x", "--out"),
                                 row("compute x.wasm --inputs " + EMPTY, "--inputs"),

@@ -45,6 +45,10 @@ class CompletionTest {
         assertThat(offers(shell, script, "get", "7-cross"))
                 .contains("7-crossover-")
                 .doesNotContain("crowfoot");
+        assertThat(offers(shell, script, "rec")).contains("receive");
+        assertThat(offers(shell, script, "receive", "--out")).contains("--output");
+        assertThat(offers(shell, script, "receive", "7-cross")).contains("7-crossover-");
+        assertThat(offers(shell, script, "publish", "--gr")).contains("--group");
         assertThat(offers(shell, script, "get", "7-crossover-clockw").strip()).isEqualTo("7-crossover-clockwork");
     }
 

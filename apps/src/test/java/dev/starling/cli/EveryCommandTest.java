@@ -140,7 +140,7 @@ class EveryCommandTest {
                     .call("help", "host")
                     .out();
             assertThat(help)
-                    .contains("/ip4/127.0.0.1/tcp/0", "/ip4/0.0.0.0/tcp/0", "\"open|closed|refused\"", "/echo/1.0.0:")
+                    .contains("/ip4/127.0.0.1/tcp/0", "/ip4/0.0.0.0/tcp/0", "\"open|closed|refused\"", "/echo/1.0.0,")
                     .doesNotContainPattern("[\\ue000-\\uf8ff\\u2010]");
         }
     }

@@ -209,7 +209,7 @@ class NonsenseValuesTest {
                                 row("host --certificate " + EMPTY, "--certificate"),
                                 row("host --certificate-key " + EMPTY, "--certificate-key"),
                                 row("host --dht perhaps", "--dht", "perhaps"),
-                                row("host --certificate-key key.pem", "--certificate-key", "--certificate, which")))
+                                row("host --certificate-key key.pem", "--certificate-key", "requires --certificate")))
                 .flatMap(rows -> rows);
     }
 
@@ -250,7 +250,9 @@ class NonsenseValuesTest {
                         hostSettings(whole),
                         streamAddresses(command),
                         streamAddresses(whole + "--bootstrap"),
-                        Stream.of(row(command, "MULTIADDR", "/ip4/192.0.2.7/tcp/4001"), row(whole + " extra", "extra")))
+                        Stream.of(
+                                row(command, "missing argument PEER", "/ip4/192.0.2.7/tcp/4001"),
+                                row(whole + " extra", "extra")))
                 .flatMap(rows -> rows);
     }
 

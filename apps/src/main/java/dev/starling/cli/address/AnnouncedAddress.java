@@ -6,7 +6,7 @@ import dev.starling.peer.PeerOptions;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** A multiaddr of a byte stream at which somebody can be reached: not with any port, nor at any address. */
+/** Parses a stream multiaddr to announce to other peers. Port 0 and wildcard addresses are rejected. */
 public final class AnnouncedAddress implements ITypeConverter<Multiaddr> {
     public AnnouncedAddress() {}
 

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * @param scope from where they can be reached
  */
 public record JoinAddresses(List<Multiaddr> addresses, Scope scope) {
-    /** From where an address can be reached, widest first. */
+    /** The scope in which an address is reachable, widest first. */
     public enum Scope {
         INTERNET,
         LOCAL_NETWORK,
@@ -37,7 +37,7 @@ public record JoinAddresses(List<Multiaddr> addresses, Scope scope) {
         }
     }
 
-    /** Chooses for a running peer. */
+    /** Chooses the addresses for a running peer. */
     public static JoinAddresses of(Peer peer) {
         return of(ProtocolHost.of(peer).bootstrap(), peer.addresses());
     }

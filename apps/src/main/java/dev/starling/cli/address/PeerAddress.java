@@ -6,7 +6,7 @@ import dev.starling.text.Texts;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Whom to talk to: a multiaddr of a byte stream, or a peer id alone, which becomes {@code /p2p/ID}. */
+/** Parses a remote peer: a stream multiaddr, or a bare peer id, which becomes {@code /p2p/ID}. */
 public final class PeerAddress implements ITypeConverter<Multiaddr> {
     private static final String ID = "/p2p/";
 
@@ -23,11 +23,11 @@ public final class PeerAddress implements ITypeConverter<Multiaddr> {
             return Multiaddr.parse(ID + PeerId.parse(id));
         } catch (IllegalArgumentException e) {
             throw new TypeConversionException("\"" + id + "\" is neither an address nor a peer id (" + e.getMessage()
-                    + "); say e.g. /ip4/192.0.2.7/tcp/4001 or 12D3Koo…");
+                    + "); expected e.g. /ip4/192.0.2.7/tcp/4001 or 12D3Koo…");
         }
     }
 
-    /** Whether it only says who the peer is. */
+    /** Returns whether the address consists of a peer id only. */
     public static boolean isId(Multiaddr address) {
         return address.withoutPeerId().isEmpty();
     }

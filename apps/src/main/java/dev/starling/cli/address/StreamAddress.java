@@ -6,7 +6,7 @@ import dev.starling.peer.PeerException;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** A multiaddr of a byte stream. */
+/** Parses the multiaddr of a stream transport. */
 public final class StreamAddress implements ITypeConverter<Multiaddr> {
     public StreamAddress() {}
 

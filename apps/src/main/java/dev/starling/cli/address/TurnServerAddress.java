@@ -4,11 +4,11 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * A TURN server, and who we are to it, as people write it: {@code NAME:PASSWORD@HOST:PORT}, with or without {@code turn:} before it. A
- * password may have colons and at signs; a name that ends at some time has one colon after its digits.
+ * A TURN server with credentials, written as {@code NAME:PASSWORD@HOST:PORT} with an optional {@code turn:} prefix. The
+ * password may contain colons and at signs. A time-limited user name has one colon after its timestamp.
  */
 public record TurnServerAddress(String user, String password, UdpAddress at) {
-    /** Reads what was typed. */
+    /** Parses the option's value. */
     public static final class Converter implements ITypeConverter<TurnServerAddress> {
         public Converter() {}
 
@@ -23,7 +23,7 @@ public record TurnServerAddress(String user, String password, UdpAddress at) {
             }
             if (colon < 1 || at < colon + 2) {
                 throw new TypeConversionException(
-                        "\"" + text + "\" is no TURN server; expected NAME:PASSWORD@HOST:PORT");
+                        "\"" + text + "\" is not a valid TURN server; expected NAME:PASSWORD@HOST:PORT");
             }
             return new TurnServerAddress(
                     bare.substring(0, colon), bare.substring(colon + 1, at), UdpAddress.parse(bare.substring(at + 1)));

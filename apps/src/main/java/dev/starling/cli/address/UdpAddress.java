@@ -14,13 +14,13 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * A UDP address as a user writes it: what {@link Addresses#udp} takes, and also names, as {@code HOST:PORT} or {@code
- * /dns4/HOST/udp/PORT}. Names are resolved when the address is used.
+ * A UDP address from the command line: any form that {@link Addresses#udp} accepts, or a host name as {@code HOST:PORT}
+ * or {@code /dns4/HOST/udp/PORT}. Names are resolved when the address is used.
  *
- * @param text as written
- * @param known the endpoint; null where there is a name to be resolved
- * @param host the name, empty where the endpoint is known
- * @param port the port beside the name
+ * @param text the address as written
+ * @param known the endpoint, or null if a name must be resolved
+ * @param host the host name, or empty if the endpoint is known
+ * @param port the port that goes with the host name
  */
 public record UdpAddress(String text, @Nullable Endpoint known, String host, int port) {
     /** STUN servers are often written as a URI (RFC 7064). */
@@ -32,13 +32,13 @@ public record UdpAddress(String text, @Nullable Endpoint known, String host, int
             Pattern.compile("(?i)(/(?:ip[46]|dns[46]?)/[^/]+)/tcp/([0-9]{1,5})(?:/(?:p2p|ipfs)/[^/]+)?/?");
     private static final Pattern HOST_PORT_NAME = Pattern.compile("([^:/\\[\\]]+):([0-9]{1,5})");
     /**
-     * RFC 1123 §2.1, with the underscores that containers' names have and the dot that ends a whole one; with a letter
-     * somewhere, so that 1.2.3 is a mistyped address and no name.
+     * A host name (RFC 1123 §2.1), also with underscores, which container names have, and a trailing dot. It must
+     * contain a letter, so that 1.2.3 counts as a mistyped IP address.
      */
     private static final Pattern NAME = Pattern.compile(
             "(?=.*[A-Za-z])[A-Za-z0-9_]([A-Za-z0-9_-]*[A-Za-z0-9_])?(\\.[A-Za-z0-9_]([A-Za-z0-9_-]*[A-Za-z0-9_])?)*\\.?");
 
-    /** For picocli. */
+    /** Parses an option's value. */
     public static final class Converter implements ITypeConverter<UdpAddress> {
         public Converter() {}
 
@@ -83,7 +83,7 @@ public record UdpAddress(String text, @Nullable Endpoint known, String host, int
         return parse(tcp.matches() ? tcp.group(1) + "/udp/" + tcp.group(2) : given);
     }
 
-    /** A name with umlauts as the domain name system has it. */
+    /** Converts an internationalized name to its ASCII form. */
     private static String ascii(String name) {
         try {
             return IDN.toASCII(name);
@@ -92,7 +92,7 @@ public record UdpAddress(String text, @Nullable Endpoint known, String host, int
         }
     }
 
-    /** Whether {@link #parseSeed} takes it. */
+    /** Returns whether {@link #parseSeed} accepts the text. */
     public static boolean isAddress(String text) {
         try {
             parseSeed(text);
@@ -103,9 +103,9 @@ public record UdpAddress(String text, @Nullable Endpoint known, String host, int
     }
 
     /**
-     * The endpoint; asks {@code worlds} where there is a name.
+     * Returns the endpoint, resolving the host name if there is one.
      *
-     * @throws CommandFailed when the name has no address
+     * @throws CommandFailed if the name cannot be resolved
      */
     public Endpoint endpoint(Worlds worlds) {
         if (known != null) {
@@ -113,7 +113,7 @@ public record UdpAddress(String text, @Nullable Endpoint known, String host, int
         }
         return worlds.lookUp(host)
                 .map(ip -> new Endpoint(ip, port))
-                .orElseThrow(() -> new CommandFailed("no address is known for the name \"" + host + "\" in \"" + text
+                .orElseThrow(() -> new CommandFailed("cannot resolve the host name \"" + host + "\" in \"" + text
                         + "\"; check its spelling and the network, or give an IP address"));
     }
 

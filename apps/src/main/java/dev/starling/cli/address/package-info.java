@@ -1,4 +1,4 @@
-/** Where others are, as people write it on a command line. */
+/** Parsers for the addresses that users give on the command line. */
 @NullMarked
 package dev.starling.cli.address;
 

@@ -6,17 +6,17 @@ import dev.starling.cli.frame.Shell;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/** {@code starling bench}: each protocol's benchmark is a command of its own. */
+/** {@code starling bench}, with one subcommand for each protocol. */
 @Command(
-        header = "Measure what a protocol costs on this machine.",
+        header = "Benchmark a protocol on this machine.",
         synopsisSubcommandLabel = "ACTION",
-        description = "All traffic stays on loopback. The figures mean something on an idle machine only.",
+        description = "All traffic stays on loopback. The results are meaningful only on an idle machine.",
         footer = "  starling bench srp")
 public final class BenchCommand extends ActionsCommand {
     public BenchCommand(Shell shell) {
         super(
                 shell,
                 new Commands(List.of(new Commands.Entry("srp", SrpBenchCommand::new))),
-                "which protocol? There is srp");
+                "missing protocol: specify srp");
     }
 }

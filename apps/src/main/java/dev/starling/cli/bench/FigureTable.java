@@ -9,9 +9,9 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Prints figures of the Stream Relay Protocol as they come, a row each, and counts those that miss their aims. */
+/** Prints one row for each measurement of the Stream Relay Protocol, and counts those that miss their targets. */
 public final class FigureTable implements Consumer<Figure> {
-    /** For help texts. */
+    /** The description of the JSON output, for help texts. */
     public static final String JSON =
             "With --json each row is {\"event\":\"figure\",\"name\",\"claim\",\"source\",\"value\",\"unit\",\"aim\",\"runs\",\"holds\"},"
                     + " the last line {\"event\":\"summary\",\"aims\",\"missed\"}.";
@@ -28,9 +28,9 @@ public final class FigureTable implements Consumer<Figure> {
     }
 
     /**
-     * The parts that {@code --only} names; all without it.
+     * Returns the parts that {@code --only} names, or all parts without it.
      *
-     * @throws IllegalArgumentException for a word that is none
+     * @throws IllegalArgumentException if a name is unknown
      */
     public static <E extends Enum<E>> List<E> parts(List<E> all, @Nullable List<String> only) {
         if (only == null) {
@@ -41,7 +41,7 @@ public final class FigureTable implements Consumer<Figure> {
         for (String word : only.isEmpty() ? List.of(",") : only) {
             if (!words.contains(word)) {
                 throw new IllegalArgumentException(
-                        "--only takes some of " + String.join(", ", words) + ", not \"" + word + "\"");
+                        "--only takes one or more of " + String.join(", ", words) + ", not \"" + word + "\"");
             }
         }
         return all.stream()
@@ -85,7 +85,7 @@ public final class FigureTable implements Consumer<Figure> {
         return figure.aim().isSet() ? line.with("holds", figure.holds()) : line.withNull("holds");
     }
 
-    /** Says how many aims were met; returns whether all were. */
+    /** Prints how many targets were met, and returns whether all were. */
     public boolean end() {
         console.result(
                 () -> JsonLine.event("summary").with("aims", aims).with("missed", missed),

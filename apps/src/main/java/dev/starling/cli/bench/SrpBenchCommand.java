@@ -18,10 +18,10 @@ import picocli.CommandLine.Option;
 
 /** {@code starling bench srp}. */
 @Command(
-        header = "The Stream Relay Protocol: comparing caches, relaying, opening, memory.",
+        header = "Benchmark the Stream Relay Protocol: cache sync, relaying, decryption and memory.",
         description = {
-            "Takes two minutes. Relaying is measured on real sockets with messages of 500 bytes; what makes the load shares the machine."
-                    + " The exit code is 1 where an aim is missed.",
+            "Takes two minutes. Relaying is measured on real sockets with 500-byte messages, and"
+                    + " the load generator runs on the same machine." + " The exit code is 1 if a target is missed.",
             "",
             FigureTable.JSON
         },
@@ -33,14 +33,15 @@ final class SrpBenchCommand extends CliCommand {
             names = "--only",
             paramLabel = "LIST",
             split = ",",
-            description = "Some of sync, relay, open, memory. Default: all.")
+            description = "Comma-separated benchmarks to run: sync, relay, open, memory. Default: all.")
     private @Nullable List<String> only;
 
     @Option(
             names = "--beside",
             paramLabel = "PORT",
-            description = "Also compare with and load a seed of any make that has just been started at 127.0.0.1:PORT."
-                    + " In a checkout, evidence/interop/srp/bench does it with the reference.")
+            description =
+                    "Also benchmark a freshly started seed of any implementation at 127.0.0.1:PORT, for comparison."
+                            + " In a checkout, evidence/interop/srp/bench does this with the reference implementation.")
     private @Nullable Integer beside;
 
     SrpBenchCommand(Shell shell) {
@@ -71,7 +72,7 @@ final class SrpBenchCommand extends CliCommand {
         parts.forEach(bench::run);
         boolean met = table.end();
         if (parts.contains(Bench.Part.OPEN)) {
-            console.note("the curves were those of " + CurveProvider.name().orElse("BouncyCastle"));
+            console.note("elliptic-curve provider: " + CurveProvider.name().orElse("BouncyCastle"));
         }
         return met ? ExitCode.DONE : ExitCode.FAILED;
     }
@@ -79,7 +80,7 @@ final class SrpBenchCommand extends CliCommand {
     private static long liveHeapBytes() {
         MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
         long least = Long.MAX_VALUE;
-        // The serial collector leaves garbage lying in three of four collections.
+        // The serial collector compacts fully only in every fourth collection.
         for (int i = 0; i < 4; i++) {
             memory.gc();
             least = Math.min(least, memory.getHeapMemoryUsage().getUsed());

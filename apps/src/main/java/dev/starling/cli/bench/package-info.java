@@ -1,4 +1,4 @@
-/** {@code starling bench}, and the table in which figures stand beside their aims. */
+/** {@code starling bench}, and the table that compares measurements with their targets. */
 @NullMarked
 package dev.starling.cli.bench;
 

@@ -6,7 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/** Whether this computer runs on its battery, as Linux and macOS tell; others are taken to be on mains. */
+/**
+ * Detects whether this computer runs on battery, on Linux and macOS. Other systems are assumed to be on mains power.
+ */
 record Battery(Path supplies) {
     private static final Path LINUX = Path.of("/sys/class/power_supply");
     private static final Path MAC = Path.of("/usr/bin/pmset");
@@ -23,7 +25,7 @@ record Battery(Path supplies) {
         }
     }
 
-    /** A battery that gets empty; a mouse has one, too, which is of scope Device. */
+    /** Looks for a discharging battery, ignoring those of peripherals such as a mouse (scope Device). */
     private boolean linux() throws IOException {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(supplies)) {
             for (Path one : all) {

@@ -41,15 +41,18 @@ import picocli.CommandLine.Parameters;
 
 /** {@code starling compute}. */
 @Command(
-        header = "Run a program for many inputs, here and on computers that others lend.",
+        header = "Run a program on many inputs, locally and on volunteers' computers.",
         description = {
-            "The program is WebAssembly with WASI, as C, Rust and Go make it: it reads one input on stdin and writes its result to stdout. It reaches"
-                    + " nothing else of a computer, and gives the same result on every one. Interrupted, the same command goes on.",
+            "The program is a WebAssembly module for WASI, compiled from C, Rust or Go, for example."
+                    + " It reads one input from stdin and writes its"
+                    + " result to stdout. It runs in a sandbox and gives the same result on every"
+                    + " computer. Run the same command again to resume.",
             "",
-            "Others help by 'starling volunteer', and see program and inputs. What they say counts when two agree, or one who was right"
-                    + " often; where two differ this computer looks itself.",
+            "Volunteers join with 'starling volunteer' and can see the program and the inputs. A"
+                    + " result is accepted when two volunteers agree, or"
+                    + " when it comes from one with a good record. If two disagree, this computer computes the result itself.",
             "",
-            "With --json {\"event\":\"page\",\"url\"}, {\"event\":\"failed-unit\",\"unit\",\"reason\"}, for each that has helped"
+            "With --json {\"event\":\"page\",\"url\"}, {\"event\":\"failed-unit\",\"unit\",\"reason\"}, for each volunteer"
                     + " {\"event\":\"helper\",\"peer\",\"credit\",\"caught\"}, and at the end"
                     + " {\"event\":\"summary\",\"units\",\"done\",\"failed\",\"computations\"}."
         },
@@ -63,45 +66,48 @@ public final class ComputeCommand extends CliCommand {
     private static final int COPIES_MAX = 9;
     private static final Set<String> WITH_OTHERS =
             Set.of("--copies", "--page", "--bootstrap", "--listen", "--mdns", "--private");
-    /** By then a connection is there, or something is wrong. */
+    /** The time after which a missing connection is reported. */
     private static final Duration REACHED = Duration.ofSeconds(10);
 
     private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
     private static final int OTHERS_TOLD = 3;
 
-    @Parameters(arity = "0..1", paramLabel = "PROGRAM", description = "A .wasm file, built for wasm32-wasi.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "PROGRAM",
+            description = "The program to run: a .wasm file built for wasm32-wasi.")
     private @Nullable Path program;
 
     @Option(
             names = "--inputs",
             paramLabel = "PATH",
             order = 1,
-            description = "A folder, each file of which is an input, or a file with one on each line.")
+            description = "The inputs: a folder with one input per file, or a file with one input per line. Required.")
     private @Nullable Path inputs;
 
     @Option(
             names = "--out",
             paramLabel = "FOLDER",
             order = 2,
-            description = "Where results go, under the names of the inputs or on the same lines.")
+            description = "Folder for the results, which get the file names or line numbers of their inputs. Required.")
     private @Nullable Path out;
 
-    @Option(names = "--local", order = 3, description = "On this computer alone, without any network.")
+    @Option(names = "--local", order = 3, description = "Compute only on this computer, without using the network.")
     private boolean local;
 
     @Option(
             names = "--copies",
             paramLabel = "N",
             order = 7,
-            description =
-                    "How many have to agree on a result, whoever they are; 1 where all are friends. Default: two, or one who was right"
-                            + " ten times.")
+            description = "Number of volunteers that must agree on a result; use 1 if you trust them all."
+                    + " Default: 2, or 1 for a volunteer with ten" + " correct results.")
     private @Nullable Integer copies;
 
     @Option(
             names = "--page",
             order = 8,
-            description = "Serve a page on this machine: each input, who has it, where two differ, and who is trusted.")
+            description =
+                    "Serve a local web page that shows each input's progress, disputed results and trusted volunteers.")
     private boolean page;
 
     @Mixin
@@ -114,7 +120,8 @@ public final class ComputeCommand extends CliCommand {
             names = "--cores",
             paramLabel = "N",
             order = 4,
-            description = "How many inputs at once here; 0 leaves all to others. Default: all cores.")
+            description =
+                    "Number of inputs to compute in parallel on this computer; 0 leaves all work to volunteers. Default: all cores.")
     private @Nullable Integer cores;
 
     @Option(
@@ -122,14 +129,14 @@ public final class ComputeCommand extends CliCommand {
             paramLabel = "SIZE",
             order = 5,
             converter = ByteSize.class,
-            description = "How much the program may have for each input. Default: 64MiB.")
+            description = "Memory limit of the program for each input. Default: 64MiB.")
     private Long memory = Limits.DEFAULT.memoryBytes();
 
     @Option(
             names = "--fuel",
             paramLabel = "STEPS",
             order = 6,
-            description = "How many steps it may take for each input. Default: 1000000000000, half an hour or so.")
+            description = "Limit on the WebAssembly steps for each input. Default: 1000000000000 (about half an hour).")
     private Long fuel = Limits.DEFAULT.fuel();
 
     public ComputeCommand(Shell shell) {
@@ -138,22 +145,22 @@ public final class ComputeCommand extends CliCommand {
 
     @Override
     public int run(Console console) {
-        Path module = given(program, "which program? Name a .wasm file");
-        Path from = given(inputs, "--inputs names a folder or a file with what is to be computed");
-        Path to = given(out, "--out names a folder for the results");
+        Path module = given(program, "missing argument PROGRAM: specify a .wasm file");
+        Path from = given(inputs, "--inputs is required: specify a folder or a file with the inputs");
+        Path to = given(out, "--out is required: specify a folder for the results");
         settings.check(this);
         given().stream()
                 .filter(option -> local && WITH_OTHERS.contains(option))
                 .findFirst()
                 .ifPresent(option -> {
-                    throw usage("--local is without others: leave out " + option);
+                    throw usage("--local uses no network, so it cannot be combined with " + option);
                 });
         if (copies != null && (copies < 1 || copies > COPIES_MAX)) {
-            throw usage("--copies is 1 to " + COPIES_MAX + ", not " + copies);
+            throw usage("--copies must be from 1 to " + COPIES_MAX + ", not " + copies);
         }
         int many = cores == null ? Runtime.getRuntime().availableProcessors() : cores;
         if (many < (local ? 1 : 0) || many > CORES_MAX) {
-            throw usage("--cores is " + (local ? 1 : 0) + " to " + CORES_MAX + ", not " + many);
+            throw usage("--cores must be from " + (local ? 1 : 0) + " to " + CORES_MAX + ", not " + many);
         }
         Limits limits = limits();
         try {
@@ -172,7 +179,7 @@ public final class ComputeCommand extends CliCommand {
                 }
             }
         } catch (ProgramRefused refused) {
-            throw new CommandFailed(module + " is not run: " + refused.getMessage());
+            throw new CommandFailed("cannot run " + module + ": " + refused.getMessage());
         } catch (IOException e) {
             String where = e instanceof FileSystemException at && at.getFile() != null ? at.getFile() : to.toString();
             throw new CommandFailed(where + ": " + Problems.text(e));
@@ -203,8 +210,9 @@ public final class ComputeCommand extends CliCommand {
             return exitCode;
         }
         if (bytes.length > Jobs.PROGRAM_BYTES_MAX) {
-            throw new CommandFailed(program + " has " + bytes.length + " bytes, and others get up to "
-                    + Jobs.PROGRAM_BYTES_MAX + ": build it without debug information, or use --local");
+            throw new CommandFailed(
+                    program + " has " + bytes.length + " bytes, but the limit for sending a program to volunteers is "
+                            + Jobs.PROGRAM_BYTES_MAX + ": build it without debug information, or use --local");
         }
         JobOptions options = JobOptions.of(String.valueOf(given(program, "").getFileName()))
                 .limits(limits())
@@ -226,7 +234,7 @@ public final class ComputeCommand extends CliCommand {
             units.recall(job);
             job.begin();
             String invitation = invitation(session.peer());
-            console.note("others help by  " + invitation);
+            console.note("volunteers can join with  " + invitation);
             int needed = copies == null ? 2 : copies;
             if (options.cores() == 0 && needed > 1) {
                 console.note("with --cores 0 it takes " + needed
@@ -259,7 +267,7 @@ public final class ComputeCommand extends CliCommand {
         return settings.hasKey() || settings.state() != null;
     }
 
-    /** A job that goes on is who it was, and where. */
+    /** Opens the session. A resumed job reuses its identity and port, so that its volunteers find it again. */
     private HostSession session(Console console, Path folder) throws IOException {
         ReturnAddress before = ReturnAddress.read(folder);
         settings.identity(hasIdentity() ? null : before.identity());
@@ -285,12 +293,12 @@ public final class ComputeCommand extends CliCommand {
             }
             return opened;
         } catch (IOException e) {
-            console.note("no page: " + e.getMessage());
+            console.note("cannot serve the web page: " + e.getMessage());
             return null;
         }
     }
 
-    /** What others type, wherever they are. */
+    /** Returns the command that volunteers run to join. */
     private static String invitation(Peer peer) {
         JoinAddresses join = JoinAddresses.of(peer);
         return "starling volunteer " + join.options()
@@ -298,7 +306,7 @@ public final class ComputeCommand extends CliCommand {
                     case INTERNET -> "";
                     case LOCAL_NETWORK -> "  # in this network only; other networks need a 'starling seed --relay'";
                     case THIS_MACHINE ->
-                        "  # on this computer alone; --mdns lets in those of the local network, --bootstrap others";
+                        "  # on this computer only; add --mdns for the local network, or --bootstrap for other networks";
                 };
     }
 
@@ -311,16 +319,16 @@ public final class ComputeCommand extends CliCommand {
 
     private Limits limits() {
         if (fuel < 1) {
-            throw usage("--fuel is at least 1, not " + fuel);
+            throw usage("--fuel must be at least 1, not " + fuel);
         }
         try {
             return new Limits(fuel, memory, Limits.DEFAULT.outputBytes(), Duration.ofDays(1));
         } catch (IllegalArgumentException e) {
-            throw usage("--memory is 64KiB to less than 2GiB, not " + ByteSize.text((double) memory));
+            throw usage("--memory must be at least 64KiB and less than 2GiB, not " + ByteSize.text((double) memory));
         }
     }
 
-    /** By what results of this program, with these limits, are told apart. */
+    /** Returns a fingerprint of the program and its limits, which identifies the results that they produce. */
     private String told(byte[] bytes) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes);
@@ -330,11 +338,11 @@ public final class ComputeCommand extends CliCommand {
         }
     }
 
-    /** What is in the folder and no input. */
+    /** Describes the folder entries that were skipped. */
     private static String beside(List<String> others) {
         return others.isEmpty()
                 ? ""
-                : "; left out, as hidden or no files: "
+                : "; skipped hidden or special files: "
                         + String.join(", ", others.subList(0, Math.min(others.size(), OTHERS_TOLD)))
                         + (others.size() > OTHERS_TOLD ? " and " + (others.size() - OTHERS_TOLD) + " more" : "");
     }

@@ -15,11 +15,11 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Each file of a folder is a unit; its result has the same name in another one.
+ * Work units from a folder: each file is one input, and its result gets the same name in the result folder.
  *
- * @param edition names, lengths and times of the inputs
- * @param others what is in the folder and no input: hidden files, as systems make them, and what is no file
- * @param undecodable the relative paths that no string can name because they are not valid UTF-8, by their percent-encoded names
+ * @param edition the names, sizes and modification times of the inputs
+ * @param others the skipped entries: hidden files and anything that is not a regular file
+ * @param undecodable the relative paths that are not valid UTF-8, by their percent-encoded names
  */
 record FolderUnits(
         Path inputs,
@@ -30,7 +30,7 @@ record FolderUnits(
         Map<String, Path> undecodable)
         implements Units {
     private static final long INPUT_MAX = 1L << 30;
-    /** Hidden, and so never the name of a result. */
+    /** The prefix of temporary files. Hidden files are never inputs, so it cannot collide with a result. */
     private static final String PART = ".starling-part-";
 
     /** The JVM puts this character in place of bytes that it cannot decode. */
@@ -62,7 +62,7 @@ record FolderUnits(
 
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                // A link to a file is one.
+                // A symbolic link to a file counts as a file.
                 boolean isInput = Files.isRegularFile(file) && !Files.isHidden(file);
                 Path relative = inputs.relativize(file);
                 String name = relative.toString();
@@ -101,7 +101,7 @@ record FolderUnits(
     public byte[] input(String name) throws IOException {
         Path file = resolve(inputs, name, undecodable);
         if (Files.size(file) > INPUT_MAX) {
-            throw new IOException("an input has up to 1 GiB, not " + Files.size(file) + " bytes");
+            throw new IOException("an input may have at most 1 GiB, but this one has " + Files.size(file) + " bytes");
         }
         return Files.readAllBytes(file);
     }

@@ -16,15 +16,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Units for which others compute as well. */
+/** Connects the inputs and results on disk to a job that volunteers help to compute. */
 final class Helped implements JobUnits {
-    /** A single look may fall between two units. */
+    /** A single poll may fall between two units, so idleness is reported only after this many. */
     private static final int IDLE_LOOKS = 2;
 
     private final Results units;
     private final Report report;
     private final List<String> names;
-    /** Units whose result rests on the word of one volunteer. */
+    /** The units whose result comes from a single volunteer. */
     private final Set<Integer> unconfirmed = ConcurrentHashMap.newKeySet();
 
     private final Map<Integer, Set<String>> noted = new ConcurrentHashMap<>();
@@ -37,7 +37,7 @@ final class Helped implements JobUnits {
         names = units.names();
     }
 
-    /** What an earlier run has found out. */
+    /** Restores the state of an earlier run into the job. */
     void recall(Job job) {
         for (int unit = 0; unit < names.size(); unit++) {
             Journal.Entry entry = units.known().get(names.get(unit));
@@ -60,7 +60,7 @@ final class Helped implements JobUnits {
         }
     }
 
-    /** What an input is called. */
+    /** Returns the name of a unit's input. */
     String name(int unit) {
         return names.get(unit);
     }
@@ -103,7 +103,7 @@ final class Helped implements JobUnits {
 
     @Override
     public void unsettled(int unit, String note) throws IOException {
-        // A volunteer who takes a unit and returns it again and again must not fill the disk.
+        // A volunteer that repeatedly takes and returns a unit must not fill the disk.
         if (noted.computeIfAbsent(unit, _ -> new HashSet<>()).add(note)) {
             units.unsettled(names.get(unit), note);
         }
@@ -125,12 +125,12 @@ final class Helped implements JobUnits {
     @Override
     public void caught(String worker) throws IOException {
         units.caught(worker);
-        report.note(worker + " was wrong: nothing of it counts");
+        report.note(worker + " returned a wrong result; all its results are discarded");
     }
 
     @Override
     public void helps(String worker) {
-        report.note(worker + " helps");
+        report.note(worker + " joined as a volunteer");
     }
 
     /** Reports once, until the job moves again, that answers wait for confirmation or that no volunteer is computing. */
@@ -138,8 +138,8 @@ final class Helped implements JobUnits {
         boolean now = picture.lacksOpinions();
         if (now && !stalled) {
             report.note(
-                    "results wait for another opinion, and nobody is there to give it: add a volunteer (on the internet, from another network),"
-                            + " or start again with --cores 1, or among friends with --copies 1");
+                    "results need confirmation, but no other volunteer is available: add one (on the internet, from another network),"
+                            + " or restart with --cores 1, or with --copies 1 if you trust the volunteers");
         }
         stalled = now;
         idleLooks = !now && picture.held().isEmpty() ? idleLooks + 1 : 0;
@@ -150,12 +150,12 @@ final class Helped implements JobUnits {
         }
     }
 
-    /** The last word where the user has ended it. */
+    /** Prints the summary after the user has interrupted the job. */
     void interrupted(JobStatus status) {
         report.interrupted(status.computations());
     }
 
-    /** Who has helped, and the last word; the exit code. */
+    /** Prints the volunteers' contributions and the summary, and returns the exit code. */
     int finish(JobStatus status) throws IOException {
         List<Helper> helpers = status.workers().stream()
                 .filter(one -> !one.peer().equals(Job.OWN) && (one.credit() > 0 || one.caught()))
@@ -170,11 +170,11 @@ final class Helped implements JobUnits {
                             .end()));
         }
         if (!unconfirmed.isEmpty()) {
-            report.note("results on the word of one volunteer: " + unconfirmed.size() + " of " + names.size()
+            report.note("results computed by only one volunteer: " + unconfirmed.size() + " of " + names.size()
                     + "; a job with --copies 2 has each one confirmed");
         }
         if (status.disputes() > 0) {
-            report.note("units on which volunteers differed: " + status.disputes());
+            report.note("units on which volunteers disagreed: " + status.disputes());
         }
         long all = status.workers().stream().mapToLong(Helper::credit).sum();
         long theirs = helpers.stream().mapToLong(Helper::credit).sum();
@@ -184,7 +184,7 @@ final class Helped implements JobUnits {
                         ? ""
                         : String.format(
                                 Locale.ROOT,
-                                "; %d helped with %.0f %% of the steps, and %.2f computations a unit were needed",
+                                "; %d volunteer(s) did %.0f %% of the work, with %.2f computations per unit",
                                 helpers.size(),
                                 100.0 * theirs / Math.max(1, all),
                                 (double) status.computations()

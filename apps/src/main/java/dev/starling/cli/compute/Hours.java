@@ -5,9 +5,9 @@ import java.time.format.DateTimeParseException;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** A part of the day, such as 22:00-07:00; it may go past midnight. */
+/** A daily time range, such as 22:00-07:00, which may span midnight. */
 record Hours(LocalTime from, LocalTime to) {
-    /** From what users write. */
+    /** Parses an option's value. */
     static final class Converter implements ITypeConverter<Hours> {
         @Override
         public Hours convert(String text) {
@@ -20,9 +20,10 @@ record Hours(LocalTime from, LocalTime to) {
                     }
                 }
             } catch (DateTimeParseException notThat) {
-                // As any other text.
+                // Reported below, like any other invalid value.
             }
-            throw new TypeConversionException("not hours: \"" + text + "\"; say two times such as 22:00-07:00");
+            throw new TypeConversionException(
+                    "invalid time range \"" + text + "\"; expected two times such as 22:00-07:00");
         }
     }
 

@@ -10,21 +10,22 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * From which inputs results are, and on whose word they rest, so that after a restart those of a liar are found, and those of inputs that have changed. A line for
- * each of them: {@code settled ANSWER WORKER,WORKER INPUT UNIT}, {@code unsettled NOTE INPUT UNIT}, {@code reopened UNIT} or {@code caught WORKER}.
+ * Records the input and the workers of each result, so that a resumed job can discard the results of cheating workers
+ * and of changed inputs. Each line is {@code settled ANSWER WORKER,WORKER INPUT UNIT},
+ * {@code unsettled NOTE INPUT UNIT}, {@code reopened UNIT} or {@code caught WORKER}.
  */
 final class Journal {
     /**
-     * What is known of a result.
+     * The record of an accepted result.
      *
-     * @param input its digest
+     * @param input the input's digest
      */
     record Entry(String answer, List<String> workers, String input) {}
 
     /**
-     * What a job has noted of a unit without a result.
+     * The job's saved state for a unit that has no result yet.
      *
-     * @param input its digest
+     * @param input the input's digest
      */
     record Note(String text, String input) {}
 
@@ -53,7 +54,7 @@ final class Journal {
         }
     }
 
-    /** Those of earlier runs, by unit. */
+    /** Returns the entries of earlier runs, by unit. */
     Map<String, Entry> entries() {
         return entries;
     }
@@ -69,7 +70,7 @@ final class Journal {
         }
     }
 
-    /** Those of earlier runs, oldest first. */
+    /** Returns a unit's notes from earlier runs, oldest first. */
     List<Note> notes(String unit) {
         return notes.getOrDefault(unit, List.of());
     }
@@ -80,7 +81,7 @@ final class Journal {
         }
     }
 
-    /** Names of files may have more than one line; such a unit is computed again. */
+    /** A unit whose file name contains a line break is not recorded, so it is computed again. */
     private static boolean isOneLine(String unit) {
         return unit.indexOf('\n') < 0 && unit.indexOf('\r') < 0;
     }

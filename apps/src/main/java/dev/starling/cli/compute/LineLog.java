@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 
-/** A file that grows by whole lines. What was being written when the power went or the disk was full is cut off, so that nothing is taken for more than it is. */
+/** An append-only file of lines. A partial last line, left by a power failure or a full disk, is truncated. */
 final class LineLog {
     private static final int LOOK = 8 << 10;
 
@@ -23,7 +23,7 @@ final class LineLog {
         return Files.exists(file);
     }
 
-    /** What is in it from earlier runs. */
+    /** Returns the lines that earlier runs wrote. */
     List<String> lines() throws IOException {
         if (!exists()) {
             return List.of();
@@ -34,13 +34,13 @@ final class LineLog {
         return Files.readAllLines(file);
     }
 
-    /** Up to where there are whole lines. */
+    /** Returns the offset after the last complete line. */
     private static long whole(FileChannel all) throws IOException {
         for (long to = all.size(); to > 0; ) {
             long from = Math.max(0, to - LOOK);
             ByteBuffer some = ByteBuffer.allocate((int) (to - from));
             while (some.hasRemaining() && all.read(some, from + some.position()) >= 0) {
-                // A read may bring less than there is.
+                // A read may return fewer bytes than requested.
             }
             for (int i = some.position() - 1; i >= 0; i--) {
                 if (some.get(i) == '\n') {

@@ -17,12 +17,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 
 /**
- * Each line of a file is a unit, but for blank ones; its result stands on the same line of a file of the same name, where it is one line itself. What is there so
- * far stands in {@code NAME.part}: numbers of lines and results, and {@code -} with a number where one does not hold any more.
+ * Work units from a file: each non-blank line is one input, and its one-line result goes on the same line of a result
+ * file with the same name. Progress is logged in {@code NAME.part}, as a line number with its result, or as {@code -}
+ * and a line number for a discarded result.
  */
 final class LineUnits implements Units {
     private static final String FORGOTTEN = "-";
-    /** What stands where there is no result. */
+    /** The placeholder for a missing result. */
     private static final String MISSING = "null";
 
     private final List<String> lines;
@@ -116,12 +117,11 @@ final class LineUnits implements Units {
     public synchronized void keep(String name, byte[] result) throws IOException {
         String text = new String(result, StandardCharsets.UTF_8);
         if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), result)) {
-            throw new IllegalArgumentException("its result is no text; give the program files, one for each input");
+            throw new IllegalArgumentException("its result is not UTF-8 text; use a folder with one file per input");
         }
         text = text.stripTrailing();
         if (text.contains("\n") || text.contains("\r")) {
-            throw new IllegalArgumentException(
-                    "its result has several lines; give the program files, one for each input");
+            throw new IllegalArgumentException("its result has several lines; use a folder with one file per input");
         }
         part.add(name + " " + text);
         results.put(Integer.parseInt(name), text);

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** One run over all units on this computer alone, on several threads that each have a process. */
+/** Computes all units on this computer, on several threads that each drive one worker process. */
 final class LocalRound {
     private final Results units;
     private final Stop stop;
@@ -73,7 +73,7 @@ final class LocalRound {
         } catch (RuntimeException e) {
             stopped(e);
         } catch (IOException e) {
-            stopped(new CommandFailed("a result cannot be kept: " + Problems.text(e)));
+            stopped(new CommandFailed("cannot save a result: " + Problems.text(e)));
         }
     }
 

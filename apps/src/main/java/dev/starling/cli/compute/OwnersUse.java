@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the owner of this computer needs it himself. Not at every twitch: it is in use when others than us have needed a quarter of it for ten seconds,
- * and free when they have not for a minute.
+ * Decides whether volunteering must pause for the computer's owner. The computer counts as in use once other processes
+ * have taken a quarter of its CPU for ten seconds, and as idle once they have stayed below that for a minute.
  */
 final class OwnersUse {
     static final Duration EVERY = Duration.ofSeconds(5);
@@ -18,9 +18,12 @@ final class OwnersUse {
     private static final int BUSY_LOOKS = 2;
     private static final int FREE_LOOKS = 12;
 
-    /** What can be known of the computer. */
+    /** The measurements that the decision is based on. */
     interface Computer {
-        /** The share of all cores that others than us needed since the last time; negative where that is not known. */
+        /**
+         * Returns the fraction of all cores that other processes used since the last call, or a negative number if it
+         * is unknown.
+         */
         double usedByOthers();
 
         boolean onBattery();
@@ -34,20 +37,27 @@ final class OwnersUse {
     private int free = FREE_LOOKS;
     private boolean used;
 
-    /** @param hours in which it may be used; null for all */
+    /**
+     * Creates a monitor.
+     *
+     * @param hours the hours in which computing is allowed, or null for all day
+     */
     OwnersUse(Computer computer, @Nullable Hours hours) {
         this.computer = computer;
         this.hours = hours;
     }
 
-    /** Looks once more; why nothing is to be computed now, or empty where it may. To be asked each {@link #EVERY}. */
+    /**
+     * Takes a sample and returns the reason to pause, or an empty string if there is no reason. Call it at intervals of
+     * {@link #EVERY}.
+     */
     String objection() {
         boolean now = computer.usedByOthers() > SHARE;
         busy = now ? busy + 1 : 0;
         free = now ? 0 : free + 1;
         used = used ? free < FREE_LOOKS : busy >= BUSY_LOOKS;
         if (hours != null && !hours.contains(computer.time())) {
-            return "it is not " + hours;
+            return "the time is outside " + hours;
         }
         if (computer.onBattery()) {
             return "the computer is on battery";
@@ -55,7 +65,7 @@ final class OwnersUse {
         return used ? "the computer is in use" : "";
     }
 
-    /** The one that we are on. */
+    /** Returns the measurements of the local computer. */
     static Computer thisComputer() {
         Battery battery = Battery.ofThisComputer();
         return new Computer() {
@@ -89,7 +99,7 @@ final class OwnersUse {
         };
     }
 
-    /** What this process and those that it has begun have needed. */
+    /** Returns the CPU time of this process and its descendants, in nanoseconds. */
     private static long ownNs() {
         ProcessHandle self = ProcessHandle.current();
         return Stream.concat(Stream.of(self), self.descendants())

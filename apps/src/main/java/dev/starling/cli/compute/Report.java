@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Tells how far a job is, and what came of it. Safe to use from any thread. */
+/** Prints the progress and the summary of a job. Thread-safe. */
 final class Report {
     private static final int SAID_MAX = 300;
 
@@ -32,14 +32,14 @@ final class Report {
         return console;
     }
 
-    /** A unit has its result. */
+    /** Counts a unit as done. */
     void done(String unit) {
         failed.remove(unit);
         done.add(unit);
         progress.at("units", done.size(), all);
     }
 
-    /** What was said of a unit does not hold. */
+    /** Counts a unit as pending again. */
     void undone(String unit) {
         done.remove(unit);
         failed.remove(unit);
@@ -62,7 +62,7 @@ final class Report {
         }
     }
 
-    /** A sentence between the steps of the progress. */
+    /** Prints a message without garbling the progress line. */
     void note(String sentence) {
         progress.clear();
         console.note(sentence);
@@ -72,16 +72,16 @@ final class Report {
         progress.clear();
     }
 
-    /** The last word; the exit code. */
+    /** Prints the summary and returns the exit code. */
     int finish(long computations, String more) throws IOException {
         units.finish();
         last(computations, more);
         return done.size() == all ? ExitCode.DONE : ExitCode.FAILED;
     }
 
-    /** The last word where the user has ended it. */
+    /** Prints the summary after the user has interrupted the job. */
     void interrupted(long computations) {
-        last(computations, "; the same command goes on");
+        last(computations, "; run the same command again to resume");
     }
 
     private void last(long computations, String more) {
@@ -96,12 +96,12 @@ final class Report {
                         + more);
     }
 
-    /** Why a process has ended, with what to do where that is known. */
+    /** Appends a remedy, if one is known, to the reason why a worker process ended. */
     static String advised(String reason) {
         return reason.endsWith("too little memory") ? reason + "; allow more with --memory" : reason;
     }
 
-    /** Without half a character. */
+    /** Returns the end of the text without splitting a surrogate pair. */
     private static String last(String text) {
         int from = text.length() - SAID_MAX;
         return text.substring(Character.isLowSurrogate(text.charAt(from)) ? from + 1 : from);
@@ -109,16 +109,16 @@ final class Report {
 
     private static String reason(Outcome outcome) {
         String said = outcome.said().strip();
-        // Why a program has given up stands at the end of what it says.
+        // The cause of a failure is at the end of the program's stderr.
         said = said.isEmpty() ? "" : ": " + (said.length() <= SAID_MAX ? said : "… " + last(said));
         return switch (outcome.kind()) {
-            case ENDED -> "the program ended with " + outcome.code() + said;
-            case FAULT -> "the program has a fault" + said;
-            case OUT_OF_FUEL -> "it took more steps than it may; allow more with --fuel" + said;
-            case TOO_DEEP -> "more than 10000 calls were within each other" + said;
-            case TOO_LONG -> "its result has more than 16 MiB" + said;
+            case ENDED -> "the program exited with code " + outcome.code() + said;
+            case FAULT -> "the program crashed" + said;
+            case OUT_OF_FUEL -> "the program exceeded its step limit; allow more with --fuel" + said;
+            case TOO_DEEP -> "stack overflow: more than 10000 nested calls" + said;
+            case TOO_LONG -> "the result is larger than 16 MiB" + said;
             case LATE, GONE -> advised(outcome.said());
-            case REFUSED -> "it cannot be run" + said;
+            case REFUSED -> "the program cannot be run" + said;
         };
     }
 }

@@ -14,11 +14,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Where results go: a folder for one program with its limits, and for one run at a time. */
+/** The locked output folder of a job. It belongs to one program with its limits, and to one run at a time. */
 final class ResultFolder implements AutoCloseable {
     private static final String RECORD = ".starling-compute";
     private static final int RECORD_MAX = 1_000;
-    /** The program's digest, its memory and its fuel. */
+    /** Matches a fingerprint: the program's digest, memory limit and fuel limit. */
     private static final Pattern LIMITED = Pattern.compile("(\\w+) (\\d+) (\\d+)");
 
     private final FileChannel record;
@@ -28,10 +28,10 @@ final class ResultFolder implements AutoCloseable {
     }
 
     /**
-     * Begins or goes on.
+     * Opens the folder for a new or resumed job.
      *
-     * @param program what results of others are told apart by
-     * @throws CommandFailed when there is something else in it
+     * @param program the fingerprint of the program and its limits
+     * @throws CommandFailed if the folder is in use or contains other results
      */
     static ResultFolder open(Path folder, String program, Units units) throws IOException {
         Files.createDirectories(folder);
@@ -39,8 +39,8 @@ final class ResultFolder implements AutoCloseable {
         boolean goesOn = Files.exists(file);
         if (!goesOn) {
             units.names().stream().filter(units::has).findFirst().ifPresent(name -> {
-                throw new CommandFailed(folder + " has files that are no results of this program, and would be"
-                        + " written over (" + name + "): name another folder with --out");
+                throw new CommandFailed(folder + " has files that are not results of this program and would be"
+                        + " overwritten (" + name + "): name another folder with --out");
             });
         }
         FileChannel record =
@@ -58,7 +58,7 @@ final class ResultFolder implements AutoCloseable {
             } else if (!known.equals(program)) {
                 throw new CommandFailed(
                         folder
-                                + " has results of another program, or with other limits that were higher: name another folder with --out");
+                                + " has results of another program, or of a run with higher limits: name another folder with --out");
             }
             return new ResultFolder(record);
         } catch (IOException | RuntimeException e) {
@@ -67,7 +67,10 @@ final class ResultFolder implements AutoCloseable {
         }
     }
 
-    /** Whether it is the same program with no lower limit: what was done stays when the rest gets more. */
+    /**
+     * Returns whether the program is the same and no limit is lower. Existing results stay valid when limits are
+     * raised.
+     */
     private static boolean allowsAsMuch(String program, String known) {
         Matcher now = LIMITED.matcher(program);
         Matcher before = LIMITED.matcher(known);
@@ -85,12 +88,12 @@ final class ResultFolder implements AutoCloseable {
         } catch (OverlappingFileLockException ofThisProcess) {
             return false;
         } catch (IOException none) {
-            // Some network folders have no locks.
+            // Some network file systems do not support locks.
             return true;
         }
     }
 
-    /** Another run may go on. */
+    /** Releases the lock. */
     @Override
     public void close() throws IOException {
         record.close();

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Units with what is known of their results: one counts only for the input that it was computed from. */
+/** Combines the units with their journal. A stored result is valid only for the input that it was computed from. */
 final class Results {
-    /** Enough to tell the inputs of one name from each other. */
+    /** Enough to distinguish different contents of one input. */
     private static final int DIGEST_BYTES = 12;
 
     private final Units units;
@@ -22,7 +22,7 @@ final class Results {
     private final Map<String, Journal.Entry> known = new HashMap<>();
     private final Map<String, String> inputs = new ConcurrentHashMap<>();
 
-    /** Looks through what there is; results of other inputs are taken away. */
+    /** Loads the stored results, and deletes those that are no longer valid. */
     Results(Units units, Journal journal) throws IOException {
         this.units = units;
         this.journal = journal;
@@ -44,17 +44,17 @@ final class Results {
         return units.names();
     }
 
-    /** Another one when there are other inputs. */
+    /** Returns a digest that changes whenever the inputs do. */
     String edition() {
         return digest(units.edition().getBytes(StandardCharsets.UTF_8));
     }
 
-    /** What an earlier run has found out, by unit. */
+    /** Returns the valid results of earlier runs, by unit. */
     Map<String, Journal.Entry> known() {
         return known;
     }
 
-    /** Who was wrong in an earlier run. */
+    /** Returns the workers that returned a wrong result in an earlier run. */
     Set<String> caught() {
         return journal.caught();
     }
@@ -65,7 +65,11 @@ final class Results {
         return input;
     }
 
-    /** @throws IllegalArgumentException for a result that has no place there, with the reason */
+    /**
+     * Stores a result.
+     *
+     * @throws IllegalArgumentException if the output format cannot hold the result
+     */
     void keep(String name, SettledUnit settled) throws IOException {
         units.keep(name, settled.outcome().output());
         journal.settled(name, new Journal.Entry(settled.answer(), settled.workers(), digestOf(name)));
@@ -75,7 +79,7 @@ final class Results {
         journal.unsettled(name, new Journal.Note(note, digestOf(name)));
     }
 
-    /** What earlier runs have noted of a unit without a result, for the input that it has now. */
+    /** Returns the notes of earlier runs about an unfinished unit, for its current input. */
     List<String> notes(String name) {
         return journal.notes(name).stream()
                 .filter(note -> note.input().equals(digestOf(name)))
@@ -83,13 +87,13 @@ final class Results {
                 .toList();
     }
 
-    /** A volunteer may bring the result of an input that only an earlier run has read. */
+    /** Returns an input's digest. A volunteer may deliver the result of an input that only an earlier run has read. */
     private String digestOf(String name) {
         String read = inputs.get(name);
         try {
             return read == null ? digest(units.input(name)) : read;
         } catch (IOException gone) {
-            // The next run does this unit again, and says what is wrong with its input.
+            // The next run repeats this unit and reports the problem with its input.
             return "unread";
         }
     }

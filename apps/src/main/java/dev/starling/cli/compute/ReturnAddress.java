@@ -12,18 +12,18 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who an unfinished job was and where it listened, so that its volunteers find it again and hand in what they have. It is kept in the folder of
- * the results until the job ends.
+ * The identity and port of an unfinished job, so that its volunteers can reconnect and deliver their results. They are
+ * stored in the result folder until the job ends.
  *
- * @param identity one that was made for this job alone; null for none
- * @param port 0 for any
+ * @param identity the identity generated for this job, or null
+ * @param port the port, or 0 for any
  */
 record ReturnAddress(@Nullable Identity identity, int port) {
     private static final String FILE = ".starling-compute-peer";
     private static final Pattern FORM = Pattern.compile("([0-9]{1,5})(?: ([0-9a-f]{64}))?");
     private static final int PORT_MAX = 65_535;
 
-    /** What an earlier run has left, or no identity and any port. */
+    /** Reads the values of an earlier run. Without one, returns no identity and port 0. */
     static ReturnAddress read(Path folder) throws IOException {
         Path file = folder.resolve(FILE);
         if (!Files.exists(file)) {
@@ -40,7 +40,7 @@ record ReturnAddress(@Nullable Identity identity, int port) {
     }
 
     void write(Path folder) throws IOException {
-        // Only its owner can read a temporary file.
+        // A temporary file is readable only by its owner.
         Path next = Files.createTempFile(folder, FILE, ".new");
         try {
             Files.writeString(

@@ -4,37 +4,37 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What is to be computed, one piece after another, and where the results go. */
+/** The inputs of a job and the storage for their results. */
 interface Units {
-    /** Their names, in order. */
+    /** Returns the names of the units, in order. */
     List<String> names();
 
-    /** All that a change of the inputs changes. */
+    /** Returns a text that changes whenever the inputs do. */
     String edition();
 
     byte[] input(String name) throws IOException;
 
     /**
-     * Keeps a result, so that another run finds it even if this one is killed.
+     * Stores a result so that a later run finds it, even if this process is killed.
      *
-     * @throws IllegalArgumentException for one that has no place there, with the reason
+     * @throws IllegalArgumentException if the output format cannot hold the result
      */
     void keep(String name, byte[] result) throws IOException;
 
-    /** A result does not hold after all. */
+    /** Deletes a result that turned out to be invalid. */
     void forget(String name) throws IOException;
 
-    /** Whether a result is there from an earlier run. */
+    /** Returns whether a result is stored for the unit. */
     boolean has(String name);
 
-    /** Where a {@link Journal} of them has its place. */
+    /** Returns the path of the {@link Journal}. */
     Path journal();
 
-    /** What lies beside the inputs, and is none. */
+    /** Returns the entries that were skipped because they are not inputs. */
     default List<String> others() {
         return List.of();
     }
 
-    /** All that can be had is there. */
+    /** Completes the output after the last result. */
     default void finish() throws IOException {}
 }

@@ -22,12 +22,12 @@ import picocli.CommandLine.Option;
 
 /** {@code starling volunteer}. */
 @Command(
-        header = "Lend this computer to the jobs of others.",
+        header = "Donate this computer's idle time to other people's jobs.",
         description = {
-            "Computes for whoever is connected and runs 'starling compute'. Their programs reach nothing of this computer: no files, no"
-                    + " network. Stays until Ctrl-C, which ends them at once; what was done is credited.",
+            "Computes for any connected peer that runs 'starling compute'. Programs run in a sandbox without access to files or the"
+                    + " network. Ctrl-C stops them at once; finished work is still credited.",
             "",
-            "Waits while the computer is used by others than itself, and while it is on battery.",
+            "Pauses while other programs keep the computer busy, and while it runs on battery.",
             "",
             "With --json {\"event\":\"job\",\"submitter\",\"name\",\"refused\"}, {\"event\":\"paused\",\"reason\"}, {\"event\":\"resumed\"}"
                     + " and at the end {\"event\":\"summary\",\"jobs\",\"done\",\"credit\"}."
@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
         })
 public final class VolunteerCommand extends CliCommand {
     private static final int CORES_MAX = 1_024;
-    /** By then a connection is there, or something is wrong. */
+    /** The number of samples after which a missing connection is reported. */
     private static final int REACHED_LOOKS = 2;
 
     private static final long MEMORY_MIN = 64 << 10;
@@ -47,7 +47,7 @@ public final class VolunteerCommand extends CliCommand {
             names = "--cores",
             paramLabel = "N",
             order = 1,
-            description = "How many units at once. Default: as many as there are cores.")
+            description = "Number of inputs to compute in parallel. Default: the number of cores.")
     private @Nullable Integer cores;
 
     @Option(
@@ -55,7 +55,7 @@ public final class VolunteerCommand extends CliCommand {
             paramLabel = "SIZE",
             order = 2,
             converter = ByteSize.class,
-            description = "What a program may have on each core; jobs that want more are refused. Default: 256MiB.")
+            description = "Memory limit for each running program; jobs that need more are refused. Default: 256MiB.")
     private Long memory = VolunteerOptions.DEFAULT.memoryBytes();
 
     @Option(
@@ -63,10 +63,10 @@ public final class VolunteerCommand extends CliCommand {
             paramLabel = "FROM-TO",
             order = 3,
             converter = Hours.Converter.class,
-            description = "Only in these hours, such as 22:00-07:00.")
+            description = "Compute only during these hours (local time), such as 22:00-07:00. Default: all day.")
     private @Nullable Hours hours;
 
-    @Option(names = "--always", order = 4, description = "Also while the computer is used, or on battery.")
+    @Option(names = "--always", order = 4, description = "Do not pause while the computer is in use or on battery.")
     private boolean always;
 
     @Mixin
@@ -84,13 +84,13 @@ public final class VolunteerCommand extends CliCommand {
         settings.check(this);
         int many = cores == null ? Runtime.getRuntime().availableProcessors() : cores;
         if (many < 1 || many > CORES_MAX) {
-            throw usage("--cores is 1 to " + CORES_MAX + ", not " + many);
+            throw usage("--cores must be from 1 to " + CORES_MAX + ", not " + many);
         }
         if (memory < MEMORY_MIN) {
-            throw usage("--memory is at least 64KiB, not " + ByteSize.text((double) memory));
+            throw usage("--memory must be at least 64KiB, not " + ByteSize.text((double) memory));
         }
         if (always && hours != null) {
-            throw usage("--always or --hours, not both");
+            throw usage("--always and --hours cannot be combined");
         }
         VolunteerOptions options = new VolunteerOptions(many, memory, VolunteerOptions.DEFAULT.time());
         Told told = new Told(console);
@@ -98,8 +98,8 @@ public final class VolunteerCommand extends CliCommand {
                 Volunteer volunteer = Volunteer.on(session.peer(), options, told::news)) {
             console.note(
                     company.isExpected()
-                            ? "lends " + many + (many == 1 ? " core" : " cores") + "; Ctrl-C ends it"
-                            : "waits for jobs; Ctrl-C ends it");
+                            ? "offering " + many + (many == 1 ? " core" : " cores") + "; press Ctrl-C to stop"
+                            : "waiting for jobs; press Ctrl-C to stop");
             if (company.isIsolated()) {
                 console.note(
                         "no way to find jobs was given: add --mdns for the local network, or the --bootstrap option that"
@@ -120,7 +120,7 @@ public final class VolunteerCommand extends CliCommand {
         return 0;
     }
 
-    /** Whose computer it is comes first. */
+    /** Pauses and resumes computing, so that the computer's owner has priority. */
     private void mind(HostSession session, Volunteer volunteer, int many, Console console) {
         OwnersUse use = new OwnersUse(OwnersUse.thisComputer(), hours);
         String before = "";
@@ -138,7 +138,7 @@ public final class VolunteerCommand extends CliCommand {
                                             : JsonLine.event("paused").with("reason", now))
                                     .end());
                 } else {
-                    console.note(now.isEmpty() ? "goes on" : "waits: " + now);
+                    console.note(now.isEmpty() ? "resumed" : "paused: " + now);
                 }
                 before = now;
             }
@@ -147,7 +147,7 @@ public final class VolunteerCommand extends CliCommand {
         }
     }
 
-    /** What a person, or a program, hears of the jobs. */
+    /** Prints the accepted and refused jobs, and the summary. */
     private static final class Told {
         private final Console console;
         private final Map<String, Employment> known = new HashMap<>();

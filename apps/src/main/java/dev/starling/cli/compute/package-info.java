@@ -1,4 +1,7 @@
-/** {@code starling compute}: other people's programs for many inputs. */
+/**
+ * {@code starling compute} and {@code starling volunteer}: run a WebAssembly program on many inputs across several
+ * computers.
+ */
 @NullMarked
 package dev.starling.cli.compute;
 

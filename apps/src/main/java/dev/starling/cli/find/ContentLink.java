@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Content and names as people copy them: {@code ipfs://…}, {@code /ipfs/…/}, a gateway's URL, or the bare id. */
+/** Parses IPFS and IPNS links: {@code ipfs://…}, {@code /ipfs/…/}, a gateway URL, or a bare id. */
 final class ContentLink {
     private static final String CONTENT = "/ipfs/";
     private static final String KIND = "(?<kind>ip[fn]s)";
@@ -36,9 +36,9 @@ final class ContentLink {
     }
 
     /**
-     * The id in a path, or alone.
+     * Parses a bare CID or the CID in a path.
      *
-     * @throws IllegalArgumentException when there is none, or more than it
+     * @throws IllegalArgumentException if the CID is invalid or followed by a subpath
      */
     static Cid cid(String path) {
         String id = isContent(path) ? path.substring(CONTENT.length()) : path;

@@ -24,14 +24,14 @@ import picocli.CommandLine.Parameters;
 
 /** {@code starling find}. */
 @Command(
-        header = "Find a peer, who has some content, or what a name stands for.",
+        header = "Look up a peer, the providers of a CID, or an IPNS name in the DHT.",
         description = {
-            "Asks the members of a Kademlia network, the public one of IPFS or any other with the same protocol, each for"
-                    + " those that are closer to what is wanted. Ends with 1 where nobody knows it.",
+            "Queries a Kademlia DHT: the public one of IPFS, or any other that uses the same protocol."
+                    + " The exit code is 1 if nothing is found.",
             "",
-            "With --json {\"event\":\"found\",\"peerId\",\"addresses\",\"reached\"} for a peer, reached where it"
-                    + " answers now,"
-                    + " {\"event\":\"provider\",\"peerId\",\"addresses\"} for each that has the content, as soon as it is known,"
+            "With --json {\"event\":\"found\",\"peerId\",\"addresses\",\"reached\"} for a peer (reached is true"
+                    + " if it accepts a connection),"
+                    + " {\"event\":\"provider\",\"peerId\",\"addresses\"} for each provider as soon as it is found,"
                     + " and {\"event\":\"value\",\"value\"} for a name."
         },
         footer = {
@@ -44,7 +44,7 @@ public final class FindCommand extends CliCommand {
             arity = "0..1",
             paramLabel = "PEER|CID|NAME",
             converter = Wanted.Converter.class,
-            description = "A peer id, a content id, or a name such as /ipns/k51….")
+            description = "The peer id, content id (CID) or IPNS name (/ipns/k51…) to look up.")
     private @Nullable Wanted wanted;
 
     @Option(
@@ -68,10 +68,10 @@ public final class FindCommand extends CliCommand {
     public int run(Console console) {
         Wanted what = wanted;
         if (what == null) {
-            throw usage("what to find? Say a peer id (12D3Koo…), a CID (bafy…) or a name (/ipns/k51…)");
+            throw usage("missing argument: specify a peer id (12D3Koo…), a CID (bafy…) or a name (/ipns/k51…)");
         }
         if (count != null && count < 1) {
-            throw usage("--count is at least 1, not " + count);
+            throw usage("--count must be at least 1, not " + count);
         }
         try (NetworkSession session =
                 NetworkSession.open(this, console, settings, network, Mode.CLIENT, options -> {})) {
@@ -86,7 +86,7 @@ public final class FindCommand extends CliCommand {
 
     private static void peer(NetworkSession session, PeerId peer, Console console) {
         if (peer.equals(session.host().peer().peerId())) {
-            throw new CommandFailed("this is the peer itself, whose key is in use here");
+            throw new CommandFailed("cannot look up this peer id: it belongs to the key that this command uses");
         }
         KadPeer found = session.await(session.dht().findPeer(peer));
         boolean reached = session.reaches(found);
@@ -94,7 +94,7 @@ public final class FindCommand extends CliCommand {
         console.result(
                 () -> json("found", found, addresses).with("reached", reached),
                 () -> text(found, addresses, console)
-                        + (reached ? "" : "\n  (the network has heard of it there; nobody answers now)"));
+                        + (reached ? "" : "\n  (the DHT lists these addresses, but the peer does not respond)"));
     }
 
     private void content(NetworkSession session, Cid cid, Console console) {
@@ -112,7 +112,8 @@ public final class FindCommand extends CliCommand {
             if (!any.get()) {
                 throw session.tooLate();
             }
-            console.note("not all members were heard in time, so there may be more; wait longer with --timeout");
+            console.note(
+                    "not all DHT nodes responded in time, so there may be more providers; wait longer with --timeout");
         }
     }
 
@@ -121,7 +122,7 @@ public final class FindCommand extends CliCommand {
         console.result(() -> json(event, peer, addresses), () -> text(peer, addresses, console));
     }
 
-    /** Each with the peer's id, as every command takes them. */
+    /** Returns the addresses with the peer id appended, the form that every command accepts. */
     private static List<String> addresses(KadPeer peer) {
         return peer.addresses().stream()
                 .map(address -> address.withPeerId(peer.id()).toString())

@@ -6,11 +6,12 @@ import dev.starling.cli.frame.Shell;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/** {@code starling name}: what is done with names are commands of their own. */
+/** {@code starling name}, with the subcommands {@code publish} and {@code resolve}. */
 @Command(
-        header = "Publish what a name stands for, or look it up (IPNS).",
+        header = "Publish or resolve an IPNS name.",
         synopsisSubcommandLabel = "ACTION",
-        description = "A name is a peer's key: whoever has it says what the name stands for, and changes it.",
+        description = "An IPNS name is derived from a peer's public key. The holder of the private key"
+                + " sets and updates the path that it points to.",
         footer = {
             "  starling name publish /ipfs/bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy --key site.key --bootstrap /dnsaddr/bootstrap.libp2p.io",
             "  starling name resolve k51qzi5uqu5dlvj2baxnqndepeb86cbk3ng7n3i46uzyxzyqj2xjonzllnv0v8 --bootstrap /dnsaddr/bootstrap.libp2p.io"
@@ -22,6 +23,6 @@ public final class NameCommand extends ActionsCommand {
                 new Commands(List.of(
                         new Commands.Entry("publish", PublishNameCommand::new),
                         new Commands.Entry("resolve", ResolveNameCommand::new))),
-                "publish or resolve a name?");
+                "missing action: specify publish or resolve");
     }
 }

@@ -5,7 +5,7 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.encoding.PeerId;
 
-/** Says what a name stands for. */
+/** Resolves an IPNS name and prints its value. */
 final class NameLines {
     private NameLines() {}
 

@@ -13,20 +13,20 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** Which network is asked, and where one gets into it. */
+/** The options that select a DHT and its bootstrap peers. */
 final class NetworkOptions {
     @Option(
             names = "--bootstrap",
             paramLabel = "MULTIADDR",
             converter = StreamAddress.class,
             order = 10,
-            description = "A member to begin with, or /dnsaddr/NAME for a list; may be repeated.")
+            description = "Bootstrap peer of the DHT, or /dnsaddr/NAME for a list; may be repeated.")
     private List<Multiaddr> bootstrap = new ArrayList<>();
 
     @Option(
             names = "--private",
             order = 11,
-            description = "The network has private addresses, such as 127.0.0.1 or 10.0.0.7.")
+            description = "Use a DHT whose nodes have private addresses, such as 127.0.0.1 or 10.0.0.7.")
     private boolean privateAddresses;
 
     NetworkOptions() {}
@@ -35,17 +35,17 @@ final class NetworkOptions {
         return bootstrap;
     }
 
-    /** Refuses what cannot lead into a network. */
+    /** Rejects options with which the DHT cannot be joined. */
     void check(CliCommand command, HostSettings settings) {
         if (bootstrap.isEmpty() && settings.state() == null) {
-            throw command.usage("whom to ask first? Say --bootstrap MULTIADDR with a member of the network, such as"
-                    + " /dnsaddr/bootstrap.libp2p.io for the one of IPFS");
+            throw command.usage("missing option --bootstrap MULTIADDR: specify a DHT node, such as"
+                    + " /dnsaddr/bootstrap.libp2p.io for the IPFS network");
         }
         for (Multiaddr address : bootstrap) {
             Optional<IpAddress> ip = address.endpoint().map(Endpoint::ip);
             if (!privateAddresses
                     && ip.filter(at -> at.isLoopback() || at.isPrivate()).isPresent()) {
-                throw command.usage(ip.get() + " is no public address; say --private for a network of such ones");
+                throw command.usage(ip.get() + " is not a public address; add --private to use a private network");
             }
         }
     }
@@ -58,7 +58,9 @@ final class NetworkOptions {
         return privateAddresses ? DhtOptions.nearby() : DhtOptions.open();
     }
 
-    /** Where others can reach whoever has something to offer. */
+    /**
+     * Returns the default listen address: loopback if all bootstrap peers are on loopback, otherwise all interfaces.
+     */
     String listening() {
         boolean here = !bootstrap.isEmpty()
                 && bootstrap.stream()

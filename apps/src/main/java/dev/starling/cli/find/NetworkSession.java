@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** One command's host that has joined the network. */
+/** A command's host after it has joined the DHT. */
 final class NetworkSession implements AutoCloseable {
     private static final Duration JOIN_WITHIN = Duration.ofSeconds(10);
     private static final Duration REACH_WITHIN = Duration.ofSeconds(5);
@@ -35,7 +35,7 @@ final class NetworkSession implements AutoCloseable {
         this.dht = dht;
     }
 
-    /** Opens a host and gets it into the network. */
+    /** Opens a host and joins the DHT. */
     static NetworkSession open(
             CliCommand command,
             Console console,
@@ -68,14 +68,14 @@ final class NetworkSession implements AutoCloseable {
             return;
         }
         for (Multiaddr address : network.bootstrap()) {
-            // Fails with the reason where it cannot be reached.
+            // Throws with the reason if the peer is unreachable.
             session.connect(address, settings);
         }
         throw new CommandFailed(
                 network.bootstrap().isEmpty()
-                        ? "none of the members that this peer knew answers; say --bootstrap MULTIADDR"
-                        : "the peer to begin with answers, but is no member of the network that others may ask. A 'starling host' is one"
-                                + " as soon as a stranger has reached it, or at once with --dht server");
+                        ? "none of the stored DHT nodes responds; specify --bootstrap MULTIADDR"
+                        : "the bootstrap peer responds, but is not a DHT server. A 'starling host' becomes one"
+                                + " when it is publicly reachable, or at once with --dht server");
     }
 
     HostSession host() {
@@ -87,9 +87,9 @@ final class NetworkSession implements AutoCloseable {
     }
 
     /**
-     * Waits for what comes of it.
+     * Waits for the query's result.
      *
-     * @throws CommandFailed with the reason where nothing does
+     * @throws CommandFailed if the query times out
      */
     <T> T await(Quest<T> quest) {
         return inTime(quest).orElseThrow(this::tooLate);
@@ -99,7 +99,7 @@ final class NetworkSession implements AutoCloseable {
         return new CommandFailed("nothing was found within " + Durations.text(within) + "; wait longer with --timeout");
     }
 
-    /** What comes of it; empty when the time is over first. */
+    /** Waits for the query's result, and returns empty on a timeout. */
     <T> Optional<T> inTime(Quest<T> quest) {
         try {
             return Optional.of(session.await("search", () -> quest.await(within)));
@@ -111,7 +111,7 @@ final class NetworkSession implements AutoCloseable {
         }
     }
 
-    /** Whether somebody who was found answers: what the network says may be half an hour old. */
+    /** Returns whether a peer that was found accepts a connection. The DHT's addresses may be half an hour old. */
     boolean reaches(KadPeer found) {
         Duration wait = within.compareTo(REACH_WITHIN) < 0 ? within : REACH_WITHIN;
         return session.await("reach", () -> {

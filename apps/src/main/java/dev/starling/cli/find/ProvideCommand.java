@@ -27,30 +27,34 @@ import picocli.CommandLine.TypeConversionException;
 
 /** {@code starling provide}. */
 @Command(
-        header = "Tell a network that this peer has some content.",
+        header = "Announce in the DHT that this peer provides a CID.",
         description = {
-            "Leaves with the members closest to the content's id where this peer is, stays to be found, and leaves it anew"
-                    + " every 22 hours, until Ctrl-C. Others forget it after 48 hours. The content itself is not served.",
+            "Stores a provider record on the DHT nodes closest to the CID, and republishes it every 22 hours until Ctrl-C."
+                    + " Records expire after 48 hours. The content itself is not served.",
             "",
-            "With --json {\"event\":\"provided\",\"holders\"}: how many members keep it in mind."
+            "With --json {\"event\":\"provided\",\"holders\"}: the number of nodes that store the record."
         },
         footer = {
             "  starling provide bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy --bootstrap /dnsaddr/bootstrap.libp2p.io",
             "  starling provide bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy --once --key host.key --private --bootstrap /ip4/127.0.0.1/tcp/4001"
         })
 public final class ProvideCommand extends CliCommand {
-    /** A relay's place or a stranger's visit takes a moment. */
+    /** The time allowed for a relay reservation or a reachability check. */
     private static final Duration REACHED_WITHIN = Duration.ofSeconds(20);
 
-    @Parameters(arity = "0..1", paramLabel = "CID", converter = ContentId.class, description = "The content's id.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "CID",
+            converter = ContentId.class,
+            description = "The content id (CID) to announce.")
     private @Nullable Cid cid;
 
     @Option(
             names = "--once",
             order = 12,
             description =
-                    "Leave as soon as others keep it in mind. They are sent to the 'starling host' that runs on this"
-                            + " machine with the same --key, or to --announce.")
+                    "Exit as soon as the record is stored. The record points to the 'starling host' that runs on this"
+                            + " machine with the same --key, or to the --announce addresses.")
     private boolean once;
 
     @Option(
@@ -58,7 +62,7 @@ public final class ProvideCommand extends CliCommand {
             paramLabel = "MULTIADDR",
             converter = StreamAddress.class,
             order = 13,
-            description = "Where others reach this peer; may be repeated. Default: any port of every interface.")
+            description = "Address to listen on; may be repeated. Default: a free port on every interface.")
     private List<Multiaddr> listen = new ArrayList<>();
 
     @Option(
@@ -67,8 +71,8 @@ public final class ProvideCommand extends CliCommand {
             converter = AnnouncedAddress.class,
             order = 14,
             description =
-                    "Where this peer is reached besides, such as by a program of yours with the same --key; with --once others"
-                            + " are told of nothing else. May be repeated.")
+                    "Additional address to advertise, such as that of your own program with the same --key; with --once, only"
+                            + " these addresses are advertised. May be repeated.")
     private List<Multiaddr> announce = new ArrayList<>();
 
     @Mixin
@@ -85,7 +89,7 @@ public final class ProvideCommand extends CliCommand {
     public int run(Console console) {
         Cid content = cid;
         if (content == null) {
-            throw usage("what to provide? Say the content's CID, such as bafkrei…");
+            throw usage("missing argument CID: specify a content id such as bafkrei…");
         }
         if (once && announce.isEmpty()) {
             announce = settings.ofKey(shell().worlds())
@@ -93,22 +97,23 @@ public final class ProvideCommand extends CliCommand {
                     .orElse(List.of());
             if (announce.isEmpty()) {
                 throw new CommandFailed(
-                        "with --once nobody would be there for those who come: leave it out, or say --key with"
-                                + " that of a 'starling host' that runs here, or --announce MULTIADDR with where the content is served");
+                        "with --once the record would point to a peer that has exited: omit --once, give the --key of"
+                                + " a 'starling host' that runs on this machine, or give --announce MULTIADDR"
+                                + " with the address that serves the content");
             }
         }
         Mode mode = once ? Mode.CLIENT : Mode.AUTO;
         try (NetworkSession session = NetworkSession.open(this, console, settings, network, mode, this::apply)) {
             if (!session.host().await("reach", () -> session.dht().awaitReached(REACHED_WITHIN))) {
-                throw new CommandFailed("nobody could come for it: strangers do not reach this peer, and none of the"
-                        + " peers to begin with relays for it; say --listen with a port that the router lets in");
+                throw new CommandFailed("this peer is not publicly reachable, and no bootstrap peer relays for it;"
+                        + " use --listen with a port that the router forwards");
             }
             int holders = session.await(session.dht().provide(content.hash())).size();
             console.result(
                     () -> JsonLine.event("provided").with("holders", holders),
-                    () -> holders + (holders == 1 ? " member keeps" : " members keep") + " in mind that "
+                    () -> "provider record stored on " + holders + (holders == 1 ? " node: " : " nodes: ")
                             + session.host().peer().peerId() + " has " + content
-                            + (once ? "" : "\n" + console.paint().faint("(Ctrl-C ends it)")));
+                            + (once ? "" : "\n" + console.paint().faint("(press Ctrl-C to stop)")));
             if (!once) {
                 session.host().stop().await();
             }
@@ -125,7 +130,7 @@ public final class ProvideCommand extends CliCommand {
         }
     }
 
-    /** A CID, alone or as a link. */
+    /** Parses a bare CID or a link to one. */
     static final class ContentId implements ITypeConverter<Cid> {
         ContentId() {}
 
@@ -135,7 +140,8 @@ public final class ProvideCommand extends CliCommand {
             try {
                 return ContentLink.cid(ContentLink.path(bare));
             } catch (IllegalArgumentException e) {
-                throw new TypeConversionException("\"" + bare + "\" is no CID such as bafkrei…: " + e.getMessage());
+                throw new TypeConversionException(
+                        "\"" + bare + "\" is not a valid CID (such as bafkrei…): " + e.getMessage());
             }
         }
     }

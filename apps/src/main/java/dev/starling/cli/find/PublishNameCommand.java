@@ -17,9 +17,9 @@ import picocli.CommandLine.Parameters;
 
 /** {@code starling name publish}. */
 @Command(
-        header = "Have this peer's name stand for something.",
+        header = "Point this peer's IPNS name to a path.",
         description = {
-            "The name is that of --key or --state, and holds for 48 hours.",
+            "The name is derived from the key in --key or --state. The record is valid for 48 hours.",
             "",
             "With --json {\"event\":\"provided\",\"holders\",\"name\"}."
         },
@@ -29,7 +29,7 @@ public final class PublishNameCommand extends CliCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "VALUE",
-            description = "A path, such as /ipfs/CID or /ipns/NAME; a CID alone is one, too.")
+            description = "The path that the name points to: /ipfs/CID, /ipns/NAME or a bare CID.")
     private @Nullable String value;
 
     @Mixin
@@ -46,9 +46,8 @@ public final class PublishNameCommand extends CliCommand {
     public int run(Console console) {
         String path = path();
         if (settings.state() == null && !settings.hasKey()) {
-            console.note(
-                    "a name is a key, and this one's is gone when the command ends: nobody can ever change what it stands"
-                            + " for. Name one with --key FILE ('starling key generate') or --state DIR");
+            console.note("this name uses a temporary key, so it cannot be updated after the command ends."
+                    + " To reuse a key, give --key FILE ('starling key generate') or --state DIR");
         }
         try (NetworkSession session =
                 NetworkSession.open(this, console, settings, network, Mode.CLIENT, options -> {})) {
@@ -56,8 +55,8 @@ public final class PublishNameCommand extends CliCommand {
             int holders = session.await(session.dht().publish(path)).size();
             console.result(
                     () -> JsonLine.event("provided").with("holders", holders).with("name", name),
-                    () -> console.paint().strong(name) + " stands for " + path + ", as " + holders
-                            + (holders == 1 ? " member knows" : " members know"));
+                    () -> console.paint().strong(name) + " points to " + path + "; record stored on " + holders
+                            + (holders == 1 ? " node" : " nodes"));
             return ExitCode.DONE;
         }
     }
@@ -65,7 +64,7 @@ public final class PublishNameCommand extends CliCommand {
     private String path() {
         String given = value;
         if (given == null) {
-            throw usage("what is the name to stand for? Say a path, such as /ipfs/bafkrei…");
+            throw usage("missing argument VALUE: specify a path such as /ipfs/bafkrei…");
         }
         String literal = ContentLink.path(Texts.stripped(given));
         // Every character of a file name below the CID counts, also a final full stop.
@@ -76,7 +75,7 @@ public final class PublishNameCommand extends CliCommand {
         try {
             return "/ipfs/" + Cid.parse(bare);
         } catch (IllegalArgumentException e) {
-            throw usage("a name stands for a path, such as /ipfs/bafkrei…, not for \"" + bare + '"');
+            throw usage("VALUE must be a path such as /ipfs/bafkrei…, not \"" + bare + '"');
         }
     }
 }

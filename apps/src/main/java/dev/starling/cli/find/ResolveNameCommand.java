@@ -18,8 +18,8 @@ import picocli.CommandLine.TypeConversionException;
 
 /** {@code starling name resolve}. */
 @Command(
-        header = "Look up what a name stands for.",
-        description = "With --json {\"event\":\"value\",\"value\"}. Ends with 1 where nobody knows the name.",
+        header = "Look up the path that an IPNS name points to.",
+        description = "With --json {\"event\":\"value\",\"value\"}. The exit code is 1 if the name is not found.",
         footer =
                 "  starling name resolve k51qzi5uqu5dlvj2baxnqndepeb86cbk3ng7n3i46uzyxzyqj2xjonzllnv0v8 --bootstrap /dnsaddr/bootstrap.libp2p.io")
 public final class ResolveNameCommand extends CliCommand {
@@ -27,7 +27,7 @@ public final class ResolveNameCommand extends CliCommand {
             arity = "0..1",
             paramLabel = "NAME",
             converter = Name.class,
-            description = "The name: k51…, 12D3Koo…, or either with /ipns/ before it.")
+            description = "The IPNS name: k51… or 12D3Koo…, with or without the prefix /ipns/.")
     private @Nullable PeerId name;
 
     @Mixin
@@ -44,7 +44,7 @@ public final class ResolveNameCommand extends CliCommand {
     public int run(Console console) {
         PeerId wanted = name;
         if (wanted == null) {
-            throw usage("which name? Say it, such as k51… or /ipns/12D3Koo…");
+            throw usage("missing argument NAME: specify an IPNS name such as k51… or /ipns/12D3Koo…");
         }
         try (NetworkSession session =
                 NetworkSession.open(this, console, settings, network, Mode.CLIENT, options -> {})) {
@@ -53,7 +53,7 @@ public final class ResolveNameCommand extends CliCommand {
         }
     }
 
-    /** A name in either of its texts. */
+    /** Parses an IPNS name in either of its text forms. */
     static final class Name implements ITypeConverter<PeerId> {
         Name() {}
 
@@ -63,8 +63,8 @@ public final class ResolveNameCommand extends CliCommand {
             try {
                 return IpnsName.parse(ContentLink.path(bare));
             } catch (IllegalArgumentException e) {
-                throw new TypeConversionException(
-                        "\"" + bare + "\" is no name such as k51… or /ipns/12D3Koo…: " + e.getMessage());
+                throw new TypeConversionException("\"" + bare
+                        + "\" is not a valid IPNS name (such as k51… or /ipns/12D3Koo…): " + e.getMessage());
             }
         }
     }

@@ -7,13 +7,13 @@ import java.time.Duration;
 import java.util.List;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The hosts that the same user runs on this machine, as {@code starling status} knows them. */
+/** Queries the hosts that this user runs on this machine, as {@code starling status} does. */
 final class RunningHosts {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private RunningHosts() {}
 
-    /** Where the one of this peer is reached; empty where there is none. */
+    /** Returns the addresses of the running host with this peer id, or an empty list. */
     static List<Multiaddr> addresses(Shell shell, PeerId peer) {
         JsonMapper json = new JsonMapper();
         return shell.worlds().running(shell.environment(), null, TIMEOUT).answers().stream()

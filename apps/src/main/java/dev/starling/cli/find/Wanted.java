@@ -7,7 +7,7 @@ import dev.starling.text.Texts;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** What is looked for: told apart by how it is written. */
+/** The target of a DHT lookup. Its syntax determines its kind. */
 sealed interface Wanted {
     /** {@code 12D3Koo…}, {@code /p2p/…} */
     record OfPeer(PeerId peer) implements Wanted {}
@@ -18,7 +18,7 @@ sealed interface Wanted {
     /** {@code /ipns/…}, {@code k51…} */
     record OfName(PeerId name) implements Wanted {}
 
-    /** Reads one. */
+    /** Parses the argument. */
     final class Converter implements ITypeConverter<Wanted> {
         private static final String PEER = "/p2p/";
         private static final String NAME = "/ipns/";
@@ -47,7 +47,7 @@ sealed interface Wanted {
             if (ContentLink.isContent(text)) {
                 return new OfContent(ContentLink.cid(text));
             }
-            // Qm… is both; whoever means an RSA peer says /p2p/Qm….
+            // Qm… may be a CID or an RSA peer id. It is taken as a CID; a peer is written /p2p/Qm….
             if (text.startsWith("1")) {
                 return new OfPeer(PeerId.parse(text));
             }

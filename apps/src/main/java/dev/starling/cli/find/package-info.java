@@ -1,4 +1,4 @@
-/** Commands that look for something in a network that nobody runs: peers, content, names. */
+/** The commands that use the Kademlia DHT to find peers, content providers and IPNS names. */
 @NullMarked
 package dev.starling.cli.find;
 

@@ -9,15 +9,15 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
 /**
- * What the help says when a command's action is named already: one screen about that one.
+ * The help of a single action of a command.
  *
- * @param name the action's
- * @param arguments what stands behind it; optional arguments in brackets
- * @param text what it does
- * @param options the longest names of those that it uses, besides every command's
+ * @param name the action's name
+ * @param arguments the synopsis of its arguments, with optional ones in brackets
+ * @param text its description
+ * @param options the longest names of its options, without the common ones
  */
 public record ActionHelp(String name, String arguments, String text, Set<String> options) {
-    /** Leaves out of a model what is about other actions; all stays where the action is none of these. */
+    /** Removes the other actions' help from the model. Does nothing if the action is unknown. */
     public static void narrow(CommandSpec whole, String action, List<ActionHelp> all) {
         for (ActionHelp help : all) {
             if (help.name.equals(action)) {

@@ -6,15 +6,19 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Parameters;
 
-/** A command that only has others below it. */
+/** A command that only groups subcommands. */
 public abstract class ActionsCommand extends CliCommand {
     private final Commands actions;
     private final String question;
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "ACTION", description = "What to do.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "ACTION", description = "The action to run.")
     private String action = "";
 
-    /** @param question asked of who names none */
+    /**
+     * Creates the command.
+     *
+     * @param question the error message for a missing action
+     */
     public ActionsCommand(Shell shell, Commands actions, String question) {
         super(shell);
         this.actions = actions;
@@ -26,13 +30,13 @@ public abstract class ActionsCommand extends CliCommand {
         return actions;
     }
 
-    /** Runs only where no action was named. */
+    /** Reports a missing or unknown action. It is not called otherwise. */
     @Override
     public final int run(Console console) {
         throw usage(action.isEmpty() ? question : "there is no action \"" + action + "\"" + actions.insteadOf(action));
     }
 
-    /** The actions' options are in their own help. */
+    /** Removes the actions' options, which their own help pages describe. */
     @Override
     public final void narrow(CommandSpec whole) {
         for (OptionSpec option : List.copyOf(whole.options())) {

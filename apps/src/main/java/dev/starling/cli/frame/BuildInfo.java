@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Properties;
 
 /**
- * What was built.
+ * The version of this build.
  *
- * @param version of Starling
- * @param commit empty where the build did not know it; ends in {@code -dirty} when files differed from it
+ * @param version Starling's version
+ * @param commit the commit, or empty if it is unknown; ends in {@code -dirty} if there were uncommitted changes
  */
 public record BuildInfo(String version, String commit) {
-    /** The highest version of the Stream Relay Protocol that is spoken. */
+    /** The highest supported version of the Stream Relay Protocol. */
     private static final String SRP = "6";
-    /** Transports, security and muxers of a host. */
+    /** The supported libp2p transports, security protocols and multiplexers. */
     private static final List<String> LIBP2P = List.of("tcp", "ws", "quic-v1", "noise", "tls", "yamux");
 
-    /** Reads what the build has written down. */
+    /** Reads the properties that the build generated. */
     public static BuildInfo load() {
         Properties properties = new Properties();
         try (InputStream in = BuildInfo.class.getResourceAsStream("/dev/starling/cli/build.properties")) {
@@ -33,12 +33,12 @@ public record BuildInfo(String version, String commit) {
                 properties.getProperty("commit", "").strip());
     }
 
-    /** Version and commit in one. */
+    /** Returns the version with the commit. */
     public String name() {
         return version + (commit.isEmpty() ? "" : " (" + commit + ")");
     }
 
-    /** For people. */
+    /** Returns the human-readable form. */
     public String[] lines() {
         return new String[] {
             "starling " + name(),
@@ -48,7 +48,7 @@ public record BuildInfo(String version, String commit) {
         };
     }
 
-    /** For programs. */
+    /** Returns the JSON form. */
     public JsonLine json() {
         JsonLine line = JsonLine.event("version").with("version", version);
         return (commit.isEmpty() ? line.withNull("commit") : line.with("commit", commit))

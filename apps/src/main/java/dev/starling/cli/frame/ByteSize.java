@@ -4,7 +4,7 @@ import dev.starling.text.Sizes;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Numbers of bytes as {@link Sizes} reads them. */
+/** Parses byte counts with {@link Sizes}, and formats them. */
 public final class ByteSize implements ITypeConverter<Long> {
     ByteSize() {}
 
@@ -17,7 +17,7 @@ public final class ByteSize implements ITypeConverter<Long> {
         }
     }
 
-    /** For people: three digits and a unit of powers of two. */
+    /** Formats a byte count with a binary unit, such as {@code 1.50 MiB}. */
     public static String text(double bytes) {
         String[] units = {"B", "KiB", "MiB", "GiB", "TiB"};
         int unit = 0;
@@ -29,7 +29,7 @@ public final class ByteSize implements ITypeConverter<Long> {
         if (unit == 0) {
             return Math.round(value) + " B";
         }
-        // A format would set up the JDK's locales.
+        // String.format would load the JDK's locale data.
         long hundredths = Math.round(100 * value);
         return hundredths / 100 + (hundredths % 100 < 10 ? ".0" : ".") + hundredths % 100 + " " + units[unit];
     }

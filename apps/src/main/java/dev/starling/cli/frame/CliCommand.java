@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** A command: its options, by annotations, and what it does. */
+/** The base class of all commands. Subclasses declare their options with picocli annotations. */
 public abstract class CliCommand {
     private final Shell shell;
 
@@ -25,32 +25,32 @@ public abstract class CliCommand {
     }
 
     /**
-     * Does it.
+     * Runs the command.
      *
      * @return the exit code
-     * @throws CommandFailed when it cannot be done
-     * @throws ParameterException when options do not fit together; see {@link #usage}
+     * @throws CommandFailed if the command fails
+     * @throws ParameterException if the options are inconsistent; see {@link #usage}
      */
     public abstract int run(Console console);
 
-    /** The commands below this one, which the word behind its name picks from. Most commands have none. */
+    /** Returns the subcommands. Most commands have none. */
     public Commands parts() {
         return Commands.NONE;
     }
 
-    /** The arguments of a command with parts, where an old way to say something has another meaning to picocli. */
+    /** Rewrites legacy spellings that picocli would misread, before a subcommand is selected. */
     public List<String> respelled(List<String> arguments) {
         return arguments;
     }
 
-    /** Leaves out of the help what the words of the command line have ruled out already. */
+    /** Removes from the help whatever does not apply to the given arguments. */
     public void narrow(CommandSpec whole) {}
 
     public final Shell shell() {
         return shell;
     }
 
-    /** Whether every command has this option. */
+    /** Returns whether every command has this option. */
     protected static boolean isCommon(OptionSpec option) {
         return CommonOptions.has(option);
     }
@@ -59,19 +59,19 @@ public abstract class CliCommand {
         return common;
     }
 
-    /** The last word of what it is called by. */
+    /** Returns the last word of the command's name. */
     protected final String commandName() {
         return model().name().substring(model().name().lastIndexOf(' ') + 1);
     }
 
-    /** The longest names of the options that were given. */
+    /** Returns the longest names of the options that were given. */
     public final List<String> given() {
         return model().commandLine().getParseResult().matchedOptions().stream()
                 .map(OptionSpec::longestName)
                 .toList();
     }
 
-    /** The options that were given, each in one word, but for those with these longest names. */
+    /** Returns the given options as one argument each, except the common ones and those named in {@code without}. */
     protected final List<String> givenWords(Set<String> without) {
         return model().commandLine().getParseResult().matchedOptions().stream()
                 .filter(option -> !without.contains(option.longestName()) && !isCommon(option))
@@ -88,7 +88,7 @@ public abstract class CliCommand {
         return spec;
     }
 
-    /** An error in the command line. */
+    /** Creates a usage error, which leads to exit code 2. */
     public final ParameterException usage(String problem) {
         return new ParameterException(model().commandLine(), problem);
     }

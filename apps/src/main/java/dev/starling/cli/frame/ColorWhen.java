@@ -2,14 +2,14 @@ package dev.starling.cli.frame;
 
 import java.util.Locale;
 
-/** {@code --color}. */
+/** The values of {@code --color}. */
 public enum ColorWhen {
-    /** On a terminal that can, unless {@code NO_COLOR} is set to anything (no-color.org). */
+    /** Uses color on a capable terminal, unless {@code NO_COLOR} is set (no-color.org). */
     AUTO,
     ALWAYS,
     NEVER;
 
-    /** Whether to colour what goes to a stream of {@code shell}. */
+    /** Returns whether to color the output to a stream of {@code shell}. */
     public boolean on(Shell shell, boolean isTerminal) {
         return switch (this) {
             case ALWAYS -> true;

@@ -1,13 +1,14 @@
 package dev.starling.cli.frame;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands by name, of which a word of the command line picks one.
+ * A table of commands by name.
  *
- * @param entries in the order in which help lists them
+ * @param entries the commands, in the order in which the help lists them
  */
 public record Commands(List<Entry> entries) {
     static final Commands NONE = new Commands(List.of());
@@ -16,28 +17,36 @@ public record Commands(List<Entry> entries) {
      * A command.
      *
      * @param name its name on the command line
-     * @param make builds it; nothing of it is loaded before
+     * @param make its factory, so that its classes are loaded only when needed
+     * @param aliases other names that select it
      */
-    public record Entry(String name, Function<Shell, CliCommand> make) {}
+    public record Entry(String name, Function<Shell, CliCommand> make, List<String> aliases) {
+        /** Creates an entry without aliases. */
+        public Entry(String name, Function<Shell, CliCommand> make) {
+            this(name, make, List.of());
+        }
+    }
 
-    /** The command with this name; null where there is none. */
+    /** Returns the command with this name or alias, or null. */
     public @Nullable Entry find(String name) {
         for (Entry entry : entries) {
-            if (entry.name().equals(name)) {
+            if (entry.name().equals(name) || entry.aliases().contains(name)) {
                 return entry;
             }
         }
         return null;
     }
 
-    /** All names, in order. */
+    /** Returns all names, in order. */
     public List<String> names() {
         return entries.stream().map(Entry::name).toList();
     }
 
-    /** What follows "there is no command NAME". */
+    /** Returns the suggestion to append to the error about an unknown name. */
     public String insteadOf(String name) {
-        String suggestion = Suggestions.sentence(name, names());
+        List<String> known = new ArrayList<>(names());
+        entries.forEach(entry -> known.addAll(entry.aliases()));
+        String suggestion = Suggestions.sentence(name, known);
         return suggestion.isEmpty() ? "; there are " + String.join(", ", names()) : suggestion;
     }
 }

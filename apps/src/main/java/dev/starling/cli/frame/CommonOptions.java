@@ -4,8 +4,8 @@ import java.util.Set;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
-/** What every command understands. */
-@SuppressWarnings("UnusedVariable") // picocli asks the model, not the fields, for help and version.
+/** The options that every command has. */
+@SuppressWarnings("UnusedVariable") // picocli reads help and version from the model, not from the fields.
 public final class CommonOptions {
     private static final Set<String> NAMES = Set.of("--help", "--version", "--json", "--color");
 
@@ -27,20 +27,20 @@ public final class CommonOptions {
             names = "--json",
             order = 102,
             description =
-                    "Print one JSON object a line on stdout, a failure as {\"event\":\"failed\",\"error\"}; everything"
-                            + " else goes to stderr.")
+                    "Print results on stdout as one JSON object per line, and a failure as {\"event\":\"failed\",\"error\"}.")
     public boolean json;
 
     @Option(
             names = "--color",
             paramLabel = "WHEN",
             order = 103,
-            description = "Colour: auto, always or never. auto is on a terminal without NO_COLOR. Default: auto.")
+            description =
+                    "When to use colour: always, never or auto (on a terminal, unless NO_COLOR is set). Default: auto.")
     public ColorWhen color = ColorWhen.AUTO;
 
     CommonOptions() {}
 
-    /** Whether an option is one of these. */
+    /** Returns whether an option is one of these. */
     static boolean has(OptionSpec option) {
         return NAMES.contains(option.longestName());
     }

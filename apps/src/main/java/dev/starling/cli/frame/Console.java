@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** How one command speaks: results on stdout, everything else on stderr. */
+/** The output of a command: results go to stdout, and everything else to stderr. */
 public final class Console {
     private final Shell shell;
     private final String commandName;
@@ -17,9 +17,11 @@ public final class Console {
     private volatile @Nullable Consumer<String> editor;
 
     /**
-     * @param commandName as it was called; begins each note
+     * Creates a console.
+     *
+     * @param commandName the prefix of each note
      * @param json whether results are JSON lines
-     * @param color when to colour
+     * @param color when to use color
      */
     public Console(Shell shell, String commandName, boolean json, ColorWhen color) {
         this.shell = shell;
@@ -29,12 +31,12 @@ public final class Console {
         output = new Output(shell.out());
     }
 
-    /** Whether {@code --json} was given. */
+    /** Returns whether {@code --json} was given. */
     public boolean json() {
         return json;
     }
 
-    /** Colours for stdout. */
+    /** Returns the text styles for stdout. */
     public Paint paint() {
         return paint;
     }
@@ -43,7 +45,7 @@ public final class Console {
         return output;
     }
 
-    /** A result in the form that was asked for, at once. The text must be safe for a terminal. */
+    /** Prints a result as JSON or as text, and flushes it. The text must already be safe for a terminal. */
     public void result(Supplier<JsonLine> line, Supplier<String> text) {
         Consumer<String> above = editor;
         if (above == null) {
@@ -53,7 +55,7 @@ public final class Console {
         }
     }
 
-    /** Who prints to the terminal while a line is edited there; null when that is over. */
+    /** Redirects terminal output to a line editor, or ends the redirection if {@code above} is null. */
     void printBy(@Nullable Consumer<String> above) {
         editor = above;
     }
@@ -74,13 +76,13 @@ public final class Console {
         }
     }
 
-    /** Writes to stderr; what cannot be written there has no other place to go. */
+    /** Writes to stderr and ignores failures. */
     public static void write(Shell shell, String text) {
         try {
             shell.err().write(text.getBytes(StandardCharsets.UTF_8));
             shell.err().flush();
         } catch (IOException nobodyListens) {
-            // Nothing is left to tell it to.
+            // There is nowhere left to report this.
         }
     }
 }

@@ -3,17 +3,17 @@ package dev.starling.cli.frame;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 
-/** Numbers for people. */
+/** Formats decimal numbers without loading locale data. */
 public final class Decimals {
-    /** With the seven before the point they fit a long. */
+    /** Together with seven digits before the point, this many fit a long. */
     private static final int DIGITS_MAX = 9;
 
     private Decimals() {}
 
     /**
-     * As {@code String.format} with {@code %.Nf} writes a finite number, without its ten milliseconds for languages at the first use.
+     * Formats a finite number like {@code %.Nf}, but without the 10 ms that {@code String.format} takes on first use.
      *
-     * @param digits behind the point
+     * @param digits the number of decimal places
      */
     public static String text(double value, int digits) {
         String plain = Double.toString(value);
@@ -22,7 +22,7 @@ public final class Decimals {
                     .setScale(digits, RoundingMode.HALF_UP)
                     .toPlainString();
         }
-        // BigDecimal takes as long to begin, so the usual numbers are rounded here.
+        // BigDecimal loads just as slowly, so ordinary numbers are rounded here.
         int point = plain.indexOf('.');
         String all = plain.substring(0, point) + plain.substring(point + 1) + "0".repeat(digits);
         String rounded = Long.toString((Long.parseLong(all.substring(0, point + digits + 1)) + 5) / 10);

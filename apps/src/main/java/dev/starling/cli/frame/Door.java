@@ -4,7 +4,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** Where browsers come in; open until it is closed. */
+/** A running HTTP or WebSocket server. */
 public interface Door extends AutoCloseable {
     int port();
 
@@ -12,15 +12,16 @@ public interface Door extends AutoCloseable {
     void close();
 
     /**
-     * What a door is to be like.
+     * The settings of a room server.
      *
-     * @param host the address of this machine to listen at
-     * @param port 0 for any that is free
-     * @param origins of others' pages that may come in
-     * @param refused told in sentences for people who was not let in
-     * @param address of this door for others, by its port, as {@code http://HOST:PORT}
-     * @param ice STUN and TURN servers for programs with WebRTC, as JSON, by the password that was given; empty for who is not let in
-     * @param picture an SVG of a room's address, by that address
+     * @param host the local address to listen on
+     * @param port the port, or 0 for any free one
+     * @param origins the foreign origins whose pages may connect
+     * @param refused receives a message for each refused client
+     * @param address maps the bound port to the public URL, {@code http://HOST:PORT}
+     * @param ice maps a client's password to the STUN and TURN servers for WebRTC as JSON, or to an empty string if it
+     *     is refused
+     * @param picture maps a room's URL to its QR code as SVG
      */
     record Plan(
             String host,

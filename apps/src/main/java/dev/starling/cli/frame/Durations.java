@@ -5,7 +5,7 @@ import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Times as options have them, see {@link Times}; a bare number is seconds, and a millisecond the least. */
+/** Parses and formats durations with {@link Times}. A bare number means seconds, and the minimum is one millisecond. */
 public final class Durations implements ITypeConverter<Duration> {
     Durations() {}
 
@@ -23,7 +23,7 @@ public final class Durations implements ITypeConverter<Duration> {
         return Duration.ofMillis(time.toMillis());
     }
 
-    /** For people: the largest unit that leaves a short number. */
+    /** Formats a duration in the largest unit that gives a short number. */
     public static String text(Duration duration) {
         return Times.text(Duration.ofMillis(duration.toMillis()));
     }

@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Files and folders of the user, for those who give and take them. */
+/** Access to the user's files and folders, for sending and receiving. */
 public interface FileDoor {
     /**
-     * What is to be given.
+     * The files to send.
      *
-     * @param leftOut what is there and cannot be given, for people
+     * @param leftOut descriptions of the entries that cannot be sent
      */
     record Given(Contents contents, List<String> leftOut) {
-        /** What will not be on the other side as it is here, for people. */
+        /** Returns warnings about entries that are skipped or renamed. */
         public List<String> notes() {
             Listing listing = contents.listing();
             return Stream.concat(
@@ -26,56 +26,56 @@ public interface FileDoor {
                                             listing.entries().stream().map(Listing.Entry::path))
                                     .distinct()
                                     .filter(path -> path.indexOf('\uFFFD', path.lastIndexOf('/') + 1) >= 0)
-                                    .map(path -> "a name has bytes that are no text, and is given as "
+                                    .map(path -> "a file name is not valid UTF-8 and is sent as "
                                             + TerminalText.inline(path)))
                     .toList();
         }
     }
 
     /**
-     * Looks at files and folders; several become one folder.
+     * Lists files and folders for sending; several paths become one folder.
      *
-     * @throws dev.starling.peer.PeerException with STORAGE where it cannot be read
+     * @throws dev.starling.peer.PeerException with STORAGE if a path cannot be read
      */
     Given give(List<Path> paths);
 
     /**
-     * Looks at a folder or a file of which others may have what can be read.
+     * Lists the readable part of a folder or file for sharing.
      *
-     * @throws dev.starling.peer.PeerException with STORAGE where that is nothing
+     * @throws dev.starling.peer.PeerException with STORAGE if nothing is readable
      */
     Given share(Path path);
 
     /**
-     * Files that are there and should be those of a listing; nothing can be written to them.
+     * Opens existing files that should match a listing, read-only.
      *
-     * @param pieces how many they are looked at in
-     * @throws dev.starling.peer.PeerException with STORAGE where one is missing or has another length
+     * @param pieces the number of pieces that they are divided into
+     * @throws dev.starling.peer.PeerException with STORAGE if a file is missing or has a different length
      */
     Store.Part there(Path path, Listing listing, int pieces);
 
     /** Returns the path of each entry of a listing below {@code path}, whether it exists or not. */
     List<Path> locate(Path path, Listing listing);
 
-    /** Where something goes that a stranger has named. */
+    /** Returns the destination in a folder for a name that an untrusted peer chose. */
     Place place(Path folder, String offered);
 
-    /** Where something goes that the user has named. */
+    /** Returns the destination at a path that the user chose. */
     Place place(Path target);
 
-    /** A name in a folder. */
+    /** The destination of a download. */
     interface Place {
         Path target();
 
         boolean exists();
 
-        /** Whether an earlier attempt has left a part there. */
+        /** Returns whether an earlier attempt left a partial download. */
         boolean begun();
 
-        /** Whether something stands there that an attempt at this would replace, and was not left by one. */
+        /** Returns whether the download would overwrite something other than its own partial download. */
         boolean inTheWay(Listing listing);
 
-        /** A name beside it that is free. */
+        /** Returns a destination with an unused name in the same folder. */
         Place beside();
 
         Store store();

@@ -5,40 +5,40 @@ import java.nio.file.Path;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A page on which people of the same network fetch files and leave some; open until it is closed. */
+/** A running web page from which browsers download files and to which they upload files. */
 public interface FileTable extends AutoCloseable {
     int port();
 
-    /** Whether somebody is leaving a file just now. */
+    /** Returns whether an upload is in progress. */
     boolean isTaking();
 
     @Override
     void close();
 
-    /** Told what happens there, from many threads; {@code who} is an address. */
+    /** Receives the page's events, on many threads. {@code who} is the client's address. */
     interface Watch {
         void entered(String who);
 
         void gave(String what, long bytes, String who);
 
-        /** Somebody has all that there is to fetch. */
+        /** Called when a client has downloaded everything. */
         void hasAll(String who);
 
         void took(String where, long bytes, String who);
 
-        /** Something did not go as it was meant to, for people. */
+        /** Called with a human-readable description of a failure. */
         void problem(String what);
     }
 
     /**
-     * What it is to be like.
+     * The page's settings.
      *
-     * @param host the address of this machine to listen at
-     * @param port 0 for any that is free
-     * @param code that lets people in
-     * @param contents to be fetched; null for nothing
-     * @param text to be read; empty for none
-     * @param into the folder for what people leave
+     * @param host the local address to listen on
+     * @param port the port, or 0 for any free one
+     * @param code the access code
+     * @param contents the files to download, or null
+     * @param text the text to show, or empty
+     * @param into the folder for uploads
      * @param hostNames the public DNS names that the page may be requested by
      */
     record Plan(

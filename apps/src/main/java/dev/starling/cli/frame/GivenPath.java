@@ -11,8 +11,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * A path that was given. An empty one, such as from a variable that is not set, would mean the current folder; and a tilde at
- * the beginning is the home folder, since a shell leaves it alone behind an equals sign, as in {@code --state=~/x}.
+ * Parses a path argument. An empty path, such as an unset variable, is rejected because it would mean the current
+ * folder. A leading tilde is expanded, because shells do not expand it in {@code --state=~/x}.
  */
 public final class GivenPath implements ITypeConverter<Path> {
     private final Shell shell;
@@ -24,7 +24,7 @@ public final class GivenPath implements ITypeConverter<Path> {
     @Override
     public Path convert(String text) {
         if (text.isEmpty()) {
-            throw new TypeConversionException("\"\" is no path");
+            throw new TypeConversionException("\"\" is not a valid path: it is empty");
         }
         try {
             if (!text.equals("~") && !text.startsWith("~/")) {
@@ -32,14 +32,17 @@ public final class GivenPath implements ITypeConverter<Path> {
             }
             Path home = home(shell.environment())
                     .orElseThrow(() -> new TypeConversionException(
-                            "\"" + text + "\" begins in a home folder, and there is none: HOME is not set"));
+                            "\"" + text + "\" refers to the home folder, but HOME is not set"));
             return text.length() <= 2 ? home : home.resolve(text.substring(2));
         } catch (InvalidPathException e) {
-            throw new TypeConversionException("\"" + text + "\" is no path: " + e.getReason());
+            throw new TypeConversionException("\"" + text + "\" is not a valid path: " + e.getReason());
         }
     }
 
-    /** Arguments may say - for a pipe. An option would take it for a file of that name, and write a key into it. */
+    /**
+     * Rejects {@code -} as the value of a path option, which would otherwise create a file of that name instead of
+     * using a pipe.
+     */
     public static void refuseDashes(CommandLine line, CommandLine.ParseResult given) {
         for (OptionSpec option : given.matchedOptions()) {
             if (option.getValue() instanceof Path path && path.toString().equals("-")) {
@@ -51,7 +54,7 @@ public final class GivenPath implements ITypeConverter<Path> {
         }
     }
 
-    /** The user's home folder; empty for a user without one, as containers have them. */
+    /** Returns the user's home folder, or empty if there is no home folder, as in some containers. */
     public static Optional<Path> home(Map<String, String> environment) {
         for (String folder : new String[] {environment.getOrDefault("HOME", ""), System.getProperty("user.home", "")}) {
             if (folder.startsWith("/")) {

@@ -8,7 +8,7 @@ import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Has another core set up what every host needs, Netty and the ciphers, while the command line is still being read. */
+/** Initializes Netty and the ciphers on another thread while the command line is being parsed. */
 final class HeadStart {
     private final CompletableFuture<Boolean> sockets = new CompletableFuture<>();
 
@@ -24,7 +24,7 @@ final class HeadStart {
         try (World world = worlds.get()) {
             world.links();
         } catch (PeerException sameForTheCommand) {
-            // Its own world will meet that, too, and say so.
+            // The command's own world will fail in the same way and report it.
         } finally {
             sockets.complete(true);
         }
@@ -33,10 +33,10 @@ final class HeadStart {
         new ChaCha20Poly1305(new byte[ChaCha20Poly1305.KEY_BYTES]).seal(0, new byte[0], sealed, 0, 0, sealed, 0);
     }
 
-    /** Returns when a world may be opened: two threads that initialise Netty's classes could wait for each other. */
+    /** Blocks until a world may be opened. Two threads that initialize Netty's classes at once could deadlock. */
     void await() {
         if (!sockets.isDone()) {
-            // Meanwhile the tables of the curve, which the first key needs.
+            // Meanwhile, build the curve's tables, which the first key needs.
             Identity.generate(new SecureRandom());
         }
         sockets.join();

@@ -7,14 +7,14 @@ import picocli.CommandLine.Help.ColorScheme;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * Help whose addresses, paths and names of fields stay whole, so that they can be copied and searched for. picocli breaks a
- * line wherever Unicode allows it, which is behind slashes and quotes as well. While it lays the lines out, other characters
- * of the same width stand in for these, and {@link #restored} puts them back.
+ * Lays out help without splitting addresses, paths and field names, so that they can be copied and searched for.
+ * picocli wraps wherever Unicode allows it, also after slashes and quotes. During layout these characters are replaced
+ * by placeholders, which {@link #restored} converts back.
  */
 public final class HelpLines extends Help {
-    /** The first of the characters that Unicode leaves to private use: letters to whatever breaks lines. */
+    /** The start of Unicode's private use area, whose characters never allow a line break. */
     private static final char PRIVATE = '\ue000';
-    /** Parts lines behind itself; stands in for the comma between names of fields, since lists of them are long. */
+    /** The placeholder for a comma between field names. It allows a line break, because these lists are long. */
     private static final char HYPHEN = '\u2010';
 
     private static final Pattern INSIDE = Pattern.compile("[/\"?!|}\\].,:;](?=\\S)");
@@ -45,7 +45,7 @@ public final class HelpLines extends Help {
         return (parameter, labels, colors) -> whole(usual.render(parameter, labels, colors));
     }
 
-    /** The description is the last column. */
+    /** Protects the descriptions, which are in the last column. */
     private Text[][] whole(Text[][] rows) {
         for (Text[] row : rows) {
             row[row.length - 1] = ansi().text(whole(row[row.length - 1].plainString()));
@@ -59,7 +59,7 @@ public final class HelpLines extends Help {
                         found -> String.valueOf((char) (PRIVATE + found.group().charAt(0))));
     }
 
-    /** The text that was meant. */
+    /** Replaces the placeholders with the original characters. */
     public static String restored(String help) {
         StringBuilder text = new StringBuilder(help.length());
         for (int i = 0; i < help.length(); i++) {

@@ -8,8 +8,8 @@ import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * One JSON object on one line, its fields in the order of the calls. Characters that a terminal could obey are written
- * as escapes, so that a line may be looked at as well as parsed.
+ * Builds a one-line JSON object with the fields in call order. Terminal control characters are escaped, so the line is
+ * also safe to display.
  */
 public final class JsonLine {
     private static final JsonFactory FACTORY = new JsonFactory();
@@ -21,12 +21,12 @@ public final class JsonLine {
         generator.writeStartObject();
     }
 
-    /** An object without fields. */
+    /** Starts an empty object. */
     public static JsonLine object() {
         return new JsonLine();
     }
 
-    /** An object that begins with {@code "event":name}. */
+    /** Starts an object with the field {@code "event":name}. */
     public static JsonLine event(String name) {
         return new JsonLine().with("event", name);
     }
@@ -41,7 +41,7 @@ public final class JsonLine {
         return this;
     }
 
-    /** Numbers that are none (NaN) become null. */
+    /** Adds a number, or null if it is not finite. */
     public JsonLine with(String name, double value) {
         if (Double.isFinite(value)) {
             generator.writeNumberProperty(name, value);
@@ -51,7 +51,7 @@ public final class JsonLine {
         return this;
     }
 
-    /** A row of numbers; those that are none become null. */
+    /** Adds an array of numbers, with null for those that are not finite. */
     public JsonLine with(String name, double[] numbers) {
         generator.writeArrayPropertyStart(name);
         for (double number : numbers) {
@@ -67,7 +67,7 @@ public final class JsonLine {
         return this;
     }
 
-    /** An object within the object, filled by the caller. */
+    /** Adds a nested object, which {@code fields} fills. */
     public JsonLine within(String name, Consumer<JsonLine> fields) {
         generator.writeObjectPropertyStart(name);
         fields.accept(this);
@@ -75,7 +75,7 @@ public final class JsonLine {
         return this;
     }
 
-    /** A row of objects, each filled by {@code fields}. */
+    /** Adds an array of objects, each of which {@code fields} fills. */
     public <T> JsonLine with(String name, Iterable<T> all, BiConsumer<JsonLine, ? super T> fields) {
         generator.writeArrayPropertyStart(name);
         for (T one : all) {
@@ -104,7 +104,7 @@ public final class JsonLine {
         return this;
     }
 
-    /** The line, without its end; the last call. */
+    /** Finishes the object and returns it without a line terminator. This must be the last call. */
     public String end() {
         generator.writeEndObject();
         generator.close();

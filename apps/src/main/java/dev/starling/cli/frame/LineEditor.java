@@ -20,13 +20,17 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jline.utils.InfoCmp.Capability;
 
-/** The line that a person types at the process's terminal: it can be edited, has any length, and stays below what is printed meanwhile. */
+/** An editable input line of any length on the terminal. Other output is printed above it. */
 public final class LineEditor implements AutoCloseable {
     private static final int SIGINT = 2;
     private static final String PASTES_MARKED = "\u001b[?2004h";
     private static final String PASTES_UNMARKED = "\u001b[?2004l";
 
-    /** @param pasted whether its beginning was, as far as the terminal tells; so it is with several lines */
+    /**
+     * The input up to Enter.
+     *
+     * @param pasted whether the terminal reported that its beginning was pasted; always true for several lines
+     */
     public record Entered(List<String> lines, boolean pasted) {}
 
     private final Terminal terminal;
@@ -39,7 +43,7 @@ public final class LineEditor implements AutoCloseable {
         this.console = console;
         reader = LineReaderBuilder.builder()
                 .terminal(terminal)
-                // These are words, and no commands of a shell: '!' and '\' mean nothing.
+                // The input is plain text, not a shell command, so '!' and '\' have no special meaning.
                 .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
                 .parser(new DefaultParser().escapeChars(null).quoteChars(new char[0]))
                 .variable(LineReader.DISABLE_COMPLETION, true)
@@ -55,7 +59,10 @@ public final class LineEditor implements AutoCloseable {
         });
     }
 
-    /** While a line is edited Ctrl-Z is a key like any other. Returns when the job goes on. */
+    /**
+     * Suspends the process for Ctrl-Z, which arrives as an ordinary key during editing. Returns when the process
+     * resumes.
+     */
     private boolean suspend(Attributes usual) {
         Attributes editing = terminal.getAttributes();
         leaveLine();
@@ -78,7 +85,7 @@ public final class LineEditor implements AutoCloseable {
         terminal.flush();
     }
 
-    /** Empty where nobody types, or the terminal cannot do it; then stdin is read as it comes. */
+    /** Opens an editor, or returns empty if stdin is not a capable terminal. The caller then reads stdin directly. */
     public static Optional<LineEditor> open(Shell shell, Console console) {
         if (!shell.worlds().isTyped()
                 || console.json()
@@ -105,7 +112,7 @@ public final class LineEditor implements AutoCloseable {
     /**
      * Waits for Enter.
      *
-     * @return empty at Ctrl-D, and when the terminal is gone
+     * @return the input, or empty on Ctrl-D or if the terminal has closed
      * @throws Stop.Stopped on Ctrl-C
      */
     public Optional<Entered> next(String prompt) {
@@ -120,7 +127,7 @@ public final class LineEditor implements AutoCloseable {
         }
     }
 
-    /** Leaves the terminal as it was, also in the middle of a line. */
+    /** Restores the terminal's settings, also in the middle of a line. */
     @Override
     public void close() {
         console.printBy(null);
@@ -129,7 +136,7 @@ public final class LineEditor implements AutoCloseable {
                 leaveLine();
             }
         } catch (IOException | IOError gone) {
-            // A terminal that was hung up has nothing to be set back.
+            // A terminal that has hung up needs no restoring.
         }
     }
 }

@@ -13,19 +13,19 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lines from a stream, none longer than a limit: of UTF-8 with or without a byte-order mark, or of UTF-16, which is
- * what PowerShell writes. UTF-16 without a mark is recognized if it starts with two Latin-1 characters.
+ * Reads lines of limited length from a stream in UTF-8, with or without a byte-order mark, or in UTF-16, which
+ * PowerShell writes. UTF-16 without a mark is recognized if it starts with two Latin-1 characters.
  */
 public final class Lines {
     public static final int BYTES_MAX = 1 << 20;
 
-    /** What is wrong with a line. */
+    /** The reason why a line is invalid. */
     public enum Problem {
         NONE(""),
         TOO_LONG("a line has more than " + BYTES_MAX + " bytes"),
         NOT_UTF_8("a line is not text in UTF-8");
 
-        /** For people. */
+        /** The human-readable description. */
         public final String text;
 
         Problem(String text) {
@@ -34,9 +34,9 @@ public final class Lines {
     }
 
     /**
-     * A line without its end.
+     * A line without its terminator.
      *
-     * @param text empty where there is a problem
+     * @param text the line, or empty if it is invalid
      */
     public record Line(String text, Problem problem) {}
 
@@ -64,7 +64,7 @@ public final class Lines {
         return new Lines(in, true);
     }
 
-    /** The next line; null at the end of the stream. A last line needs no end. */
+    /** Returns the next line, or null at the end of the stream. The last line needs no terminator. */
     @Nullable
     public Line next() throws IOException {
         if (!begun) {
@@ -114,7 +114,9 @@ public final class Lines {
         }
     }
 
-    /** Takes a byte-order mark off. Nothing waits for further bytes but where the first are those of a mark. */
+    /**
+     * Detects the encoding and skips a byte-order mark. Blocks for more input only if the first byte may start a mark.
+     */
     private void begin() throws IOException {
         if (!fill()) {
             return;
@@ -149,7 +151,7 @@ public final class Lines {
         at = end;
     }
 
-    /** Another encoding as UTF-8. */
+    /** Transcodes another encoding to UTF-8. */
     private static final class Recoded extends InputStream {
         private final InputStreamReader reader;
         private final char[] characters = new char[8 * 1024];
@@ -200,7 +202,7 @@ public final class Lines {
         return end > 0;
     }
 
-    /** Whether more can be had without waiting. */
+    /** Returns whether more input is available without blocking. */
     public boolean hasBuffered() throws IOException {
         if (afterCarriageReturn && at < end && buffer[at] == '\n') {
             afterCarriageReturn = false;

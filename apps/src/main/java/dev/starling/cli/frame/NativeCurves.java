@@ -3,16 +3,19 @@ package dev.starling.cli.frame;
 import dev.starling.identity.CurveProvider;
 import org.conscrypt.Conscrypt;
 
-/** BoringSSL's curves, where Conscrypt has a library for this machine. Only speed depends on them; {@code starling bench srp} says which are used. */
+/**
+ * Loads BoringSSL's elliptic curves if Conscrypt has a native library for this machine. They affect only speed;
+ * {@code starling bench srp} reports which provider is used.
+ */
 public final class NativeCurves {
     private NativeCurves() {}
 
-    /** Most commands are over before it would pay. */
+    /** Loads the library only under load, because most commands end before it would pay off. */
     public static void loadWhenBusy() {
         CurveProvider.whenBusy(() -> Thread.ofPlatform().daemon().name("curves").start(NativeCurves::load));
     }
 
-    /** Takes some tenths of a second. */
+    /** Loads the library, which takes a few tenths of a second. */
     private static void load() {
         try {
             if (Conscrypt.isAvailable()) {

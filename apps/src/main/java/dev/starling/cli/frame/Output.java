@@ -8,14 +8,14 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Lines of UTF-8 on stdout, whole ones from any thread. */
+/** Writes UTF-8 lines to stdout. Thread-safe: lines are never interleaved. */
 public final class Output {
-    /** Nobody reads on: {@code starling … | head}. No failure; the program ends quietly. */
+    /** Thrown when the reader has closed the pipe, as in {@code starling … | head}. The program then exits quietly. */
     public static final class Closed extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         Closed(IOException cause) {
-            super("nobody reads the output any more", cause);
+            super("the output was closed by its reader", cause);
         }
     }
 
@@ -29,10 +29,10 @@ public final class Output {
     }
 
     /**
-     * Writes a line; it leaves with the next {@link #flush}, or earlier.
+     * Buffers a line until the next {@link #flush} at the latest.
      *
-     * @throws Closed when the reader has gone
-     * @throws CommandFailed when it cannot be written, for instance because a disk is full
+     * @throws Closed if the reader has closed the pipe
+     * @throws CommandFailed if writing fails, for example because the disk is full
      */
     public void line(String text) {
         lock.lock();
@@ -46,7 +46,7 @@ public final class Output {
         }
     }
 
-    /** As {@link #line}, and let it leave at once. */
+    /** Writes a line like {@link #line} and flushes it. */
     public void lineNow(String text) {
         lock.lock();
         try {
@@ -57,7 +57,7 @@ public final class Output {
         }
     }
 
-    /** Lets everything leave; throws as {@link #line}. */
+    /** Flushes the buffer. Throws the same exceptions as {@link #line}. */
     public void flush() {
         lock.lock();
         try {
@@ -69,7 +69,7 @@ public final class Output {
         }
     }
 
-    /** As {@link #flush} before the end, but without waiting for a thread that a reader who stands still holds up. */
+    /** Flushes before exit, unless another thread is blocked on a stalled reader. */
     public void flushLast() {
         try {
             if (lock.tryLock(LAST_MS, TimeUnit.MILLISECONDS)) {
@@ -84,7 +84,7 @@ public final class Output {
         }
     }
 
-    /** What is thrown for a failed write: {@link Closed} or {@link CommandFailed}. */
+    /** Translates a failed write into {@link Closed} or {@link CommandFailed}. */
     public static RuntimeException failure(IOException e) {
         String reason = String.valueOf(e.getMessage());
         String lower = reason.toLowerCase(Locale.ROOT);

@@ -4,14 +4,14 @@ import dev.starling.core.IpAddress;
 import java.util.Comparator;
 import java.util.List;
 
-/** Where people open a page that this machine serves. */
+/** Finds the addresses at which browsers can open a page that this machine serves. */
 public final class PageHost {
-    /** All addresses of this machine. */
+    /** The wildcard address. */
     public static final String EVERYWHERE = "0.0.0.0";
 
     private PageHost() {}
 
-    /** For an address to listen at, those that others say, the likeliest first. */
+    /** Returns the hosts to put in URLs for a listen address, the most likely one first. */
     public static List<String> reachedAt(Worlds worlds, String host) {
         if (!host.equals(EVERYWHERE)) {
             return List.of(host.contains(":") ? "[" + host + "]" : host);

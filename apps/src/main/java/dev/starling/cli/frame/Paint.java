@@ -1,26 +1,26 @@
 package dev.starling.cli.frame;
 
-/** Colours, or none. Never the only carrier of a meaning. */
+/** Text styles, with or without ANSI colors. Color must never be the only carrier of a meaning. */
 public enum Paint {
     PLAIN,
     ANSI;
 
-    /** What matters most. */
+    /** Makes text bold. */
     public String strong(String text) {
         return sgr("1", text);
     }
 
-    /** What matters least. */
+    /** Dims text. */
     public String faint(String text) {
         return sgr("2", text);
     }
 
-    /** Well. */
+    /** Colors text green, for success. */
     public String good(String text) {
         return sgr("32", text);
     }
 
-    /** Not well. */
+    /** Colors text red, for failure. */
     public String bad(String text) {
         return sgr("31", text);
     }

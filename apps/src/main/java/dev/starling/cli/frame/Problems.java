@@ -2,7 +2,7 @@ package dev.starling.cli.frame;
 
 import java.io.IOException;
 
-/** What went wrong with a file, in the words that the state folder has for it, too. */
+/** Describes file errors in the same words as the state folder does. */
 public final class Problems {
     private Problems() {}
 

@@ -1,6 +1,6 @@
 package dev.starling.cli.frame;
 
-/** Tells on stderr how far long work has come: one line that changes on a terminal, a line a step elsewhere. */
+/** Shows progress on stderr: one updating line on a terminal, and one line per step otherwise. */
 public final class Progress implements dev.starling.testbed.Progress {
     public static final String CLEAR = "\r\u001b[2K";
     private static final long REDRAW_NS = 100_000_000L;
@@ -10,7 +10,11 @@ public final class Progress implements dev.starling.testbed.Progress {
     private String step = "";
     private long drawnNs;
 
-    /** @param quiet tells only a terminal */
+    /**
+     * Creates a progress display.
+     *
+     * @param quiet whether to show progress only on a terminal
+     */
     public Progress(Shell shell, boolean quiet) {
         this.shell = shell;
         this.quiet = quiet;
@@ -30,7 +34,7 @@ public final class Progress implements dev.starling.testbed.Progress {
         step = next;
     }
 
-    /** Leaves the line empty for whatever comes next. */
+    /** Erases the progress line. */
     public synchronized void clear() {
         if (shell.errIsTerminal()) {
             Console.write(shell, CLEAR);

@@ -2,9 +2,9 @@ package dev.starling.cli.frame;
 
 import io.nayuki.qrcodegen.QrCode;
 
-/** An address as a picture that cameras read. */
+/** Renders an address as a QR code. */
 public final class QrPicture {
-    /** Cameras need some empty space around it. */
+    /** The quiet zone that scanners need, in modules. */
     private static final int MARGIN = 2;
 
     private static final String BLACK_ON_WHITE = "\u001b[30;107m";
@@ -12,7 +12,7 @@ public final class QrPicture {
 
     private QrPicture() {}
 
-    /** For a terminal, two rows in each line; black on white whatever the terminal's colours are. */
+    /** Renders for a terminal, with two rows per line, black on white regardless of the terminal's colors. */
     public static String lines(String text) {
         QrCode code = QrCode.encodeText(text, QrCode.Ecc.LOW);
         StringBuilder out = new StringBuilder();
@@ -28,7 +28,7 @@ public final class QrPicture {
         return out.toString();
     }
 
-    /** For a page. */
+    /** Renders as SVG. */
     public static String svg(String text) {
         QrCode code = QrCode.encodeText(text, QrCode.Ecc.MEDIUM);
         int size = code.size + 2 * MARGIN;

@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Sockets, the wall clock, the disk and the process's signals. */
+/** The real environment: sockets, the wall clock, the disk and the process's signals. */
 public final class RealWorlds implements Worlds {
     private final Runnable prepared;
 
@@ -46,7 +46,7 @@ public final class RealWorlds implements Worlds {
         this.prepared = prepared;
     }
 
-    /** For a command that will open a host at once. */
+    /** Starts preloading the network stack, for a command that opens a host at once. */
     public static RealWorlds withHeadStart() {
         return new RealWorlds(HeadStart.begin(RealWorld::open)::await);
     }
@@ -94,7 +94,7 @@ public final class RealWorlds implements Worlds {
     }
 
     @Override
-    @SuppressWarnings("SystemConsoleNull") // since Java 25 there is none without a terminal
+    @SuppressWarnings("SystemConsoleNull") // Since Java 25 the console is null without a terminal.
     public boolean isTyped() {
         java.io.Console terminal = System.console();
         return terminal != null && terminal.isTerminal();
@@ -208,7 +208,7 @@ public final class RealWorlds implements Worlds {
                 }
             };
         } catch (IOException e) {
-            throw new CommandFailed("cannot listen at " + host + ", port " + port + ": " + e.getMessage());
+            throw new CommandFailed("cannot listen on " + host + ", port " + port + ": " + e.getMessage());
         }
     }
 
@@ -224,8 +224,8 @@ public final class RealWorlds implements Worlds {
             port.set(door.port());
             return new OpenDoor(door);
         } catch (IOException e) {
-            throw new CommandFailed("cannot listen at " + plan.host() + ", port " + plan.port() + ": " + e.getMessage()
-                    + "; choose another with --port, or --port 0 for any that is free");
+            throw new CommandFailed("cannot listen on " + plan.host() + ", port " + plan.port() + ": " + e.getMessage()
+                    + "; choose another with --port, or --port 0 for any free port");
         }
     }
 
@@ -252,8 +252,8 @@ public final class RealWorlds implements Worlds {
                     plan.hostNames());
             return new OpenTable(page);
         } catch (IOException e) {
-            throw new CommandFailed("cannot listen at " + plan.host() + ", port " + plan.port() + ": " + e.getMessage()
-                    + "; choose another with --port, or --port 0 for any that is free");
+            throw new CommandFailed("cannot listen on " + plan.host() + ", port " + plan.port() + ": " + e.getMessage()
+                    + "; choose another with --port, or --port 0 for any free port");
         }
     }
 
@@ -301,7 +301,7 @@ public final class RealWorlds implements Worlds {
         }
     }
 
-    /** What went wrong with a file, in words. */
+    /** Describes a file error. */
     static String problem(IOException e) {
         return FileProblems.text(e);
     }

@@ -5,13 +5,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A secret that is the content of a file, as people and templates save it. */
+/** Reads a secret from a file or the environment, ignoring trailing line breaks. */
 public final class SecretFile {
     private static final int BYTES_MAX = 64 * 1024;
 
     private SecretFile() {}
 
-    /** @throws CommandFailed when it cannot be read, or is empty */
+    /**
+     * Reads the secret in a file.
+     *
+     * @throws CommandFailed if the file is unreadable or empty
+     */
     public static String read(Path file, CliCommand command) {
         String text;
         try (var in = Files.newInputStream(file)) {
@@ -50,7 +54,7 @@ public final class SecretFile {
         return secret;
     }
 
-    /** Editors, templates and mounted files add line ends that nobody sees. */
+    /** Removes the trailing line breaks that editors, templates and mounted files add. */
     private static String withoutLineEnds(String text) {
         int end = text.length();
         while (end > 0 && (text.charAt(end - 1) == '\n' || text.charAt(end - 1) == '\r')) {

@@ -4,7 +4,7 @@ import dev.starling.text.Shares;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** A share as {@link Shares} reads it. */
+/** Parses a fraction or a percentage with {@link Shares}. */
 public final class Share implements ITypeConverter<Double> {
     Share() {}
 

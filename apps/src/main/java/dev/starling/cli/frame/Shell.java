@@ -5,14 +5,14 @@ import java.io.OutputStream;
 import java.util.Map;
 
 /**
- * What surrounds one run of the program; tests bring their own.
+ * The streams and environment of one run of the program. Tests supply their own.
  *
- * @param out unbuffered
- * @param err unbuffered
+ * @param out stdout, unbuffered
+ * @param err stderr, unbuffered
  * @param environment the environment variables
- * @param outIsTerminal whether a person sees {@code out} as it is
- * @param errIsTerminal the same of {@code err}
- * @param worlds where peers come from
+ * @param outIsTerminal whether stdout is a terminal
+ * @param errIsTerminal whether stderr is a terminal
+ * @param worlds the access to network, files and signals
  */
 public record Shell(
         InputStream in,
@@ -22,7 +22,7 @@ public record Shell(
         boolean outIsTerminal,
         boolean errIsTerminal,
         Worlds worlds) {
-    /** A variable of the environment; empty text where it is not set. */
+    /** Returns an environment variable, or an empty string if it is not set. */
     public String variable(String name) {
         return environment.getOrDefault(name, "");
     }

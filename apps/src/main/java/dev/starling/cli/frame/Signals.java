@@ -8,30 +8,36 @@ import java.util.OptionalLong;
 import java.util.function.IntConsumer;
 
 /**
- * Ctrl-C, SIGTERM and SIGHUP: the first ends the command in order, the second ends the process at once. A signal that
- * was ignored when the process began (as {@code nohup} and a shell's {@code &} arrange it) stays ignored.
+ * Handles SIGINT, SIGTERM and SIGHUP: the first signal shuts the command down in order, and the second halts the
+ * process. A signal that was ignored at startup, as under {@code nohup} or a shell's {@code &}, stays ignored.
  *
- * <p>Only {@code sun.misc.Signal} tells the second signal from the first: a shutdown hook that is under way holds up
- * every further one. It is called by reflection because no option silences the compiler about it, and our warnings are
- * errors.
+ * <p>Only {@code sun.misc.Signal} can detect the second signal, because a running shutdown hook blocks further ones. It
+ * is called by reflection, because its compiler warning cannot be suppressed and the build treats warnings as errors.
  */
 final class Signals {
     private static final String[] ENDING = {"INT", "TERM", "HUP"};
 
-    /** {@code timeout} signals its command and then the whole group: what comes so soon after the first signal is the same wish. */
+    /**
+     * Signals within this time count as one, because {@code timeout} signals its command and then the whole process
+     * group.
+     */
     private static final long ECHO_NS = 250_000_000L;
 
     private final Stop stop;
     private final IntConsumer halt;
     private OptionalLong firstNs = OptionalLong.empty();
 
-    /** @param halt ends the process with an exit code */
+    /**
+     * Creates a handler.
+     *
+     * @param halt ends the process with an exit code
+     */
     Signals(Stop stop, IntConsumer halt) {
         this.stop = stop;
         this.halt = halt;
     }
 
-    /** From now on signals go to {@code stop}. */
+    /** Installs handlers that forward signals to {@code stop}. */
     static void goTo(Stop stop) {
         Signals signals = new Signals(stop, Runtime.getRuntime()::halt);
         try {
@@ -51,7 +57,7 @@ final class Signals {
                 take(name, named, handle, ending);
             }
         } catch (ReflectiveOperationException noSuchJdk) {
-            // Signals keep the JVM's own meaning: they end the process after its shutdown hooks.
+            // The JVM's default remains: signals end the process after its shutdown hooks.
         }
     }
 
@@ -60,11 +66,11 @@ final class Signals {
         try {
             handle.invoke(null, named.newInstance(name), ending);
         } catch (InvocationTargetException unknownHere) {
-            // Windows has no SIGHUP; -Xrs leaves all of them to the system.
+            // Windows has no SIGHUP, and -Xrs leaves all signals to the operating system.
         }
     }
 
-    /** Each signal comes on a thread of its own. */
+    /** Handles one signal. Each arrives on its own thread. */
     synchronized void received(int number, long nowNs) {
         int exitCode = ExitCode.SIGNAL + number;
         if (stop.with(exitCode)) {

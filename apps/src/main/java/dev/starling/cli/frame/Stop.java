@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** When and why a command ends before its own end. The first reason counts. Safe to use from any thread. */
+/** A request to end a command early, with an exit code or a failure. The first request wins. Thread-safe. */
 public final class Stop {
-    /** Thrown out of a wait that the stop has ended. */
+    /** Thrown from a wait that a stop request has ended. */
     public static final class Stopped extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -35,12 +35,12 @@ public final class Stop {
 
     public Stop() {}
 
-    /** The command is to end in order with this exit code. Returns whether this was the first reason. */
+    /** Requests an orderly exit with this code, and returns whether this was the first request. */
     public boolean with(int exitCode) {
         return first(new Reason.Code(exitCode));
     }
 
-    /** The command is to end because something beside it failed, such as its output. */
+    /** Requests an exit because of a failure on another thread, such as a failed write. */
     public void because(RuntimeException cause) {
         first(new Reason.Failure(cause));
     }
@@ -51,7 +51,7 @@ public final class Stop {
         return won;
     }
 
-    /** Returns while there is no reason to stop; throws {@link Stopped} or the failure otherwise. */
+    /** Throws {@link Stopped} or the failure if a stop has been requested. */
     public void check() {
         switch (reason.get()) {
             case null -> {}
@@ -60,7 +60,7 @@ public final class Stop {
         }
     }
 
-    /** Waits until there is a reason, and throws it. */
+    /** Blocks until a stop is requested, and then throws like {@link #check}. */
     public void await() {
         while (true) {
             within(Duration.ofDays(1));
@@ -68,12 +68,12 @@ public final class Stop {
         }
     }
 
-    /** Waits at most {@code time} for a reason; whether there is one. */
+    /** Waits at most {@code time}, and returns whether a stop has been requested. */
     public boolean within(Duration time) {
         try {
             return latch.await(time.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
-            // Nobody interrupts a command's thread; if somebody does, it is to end.
+            // A command's thread is not normally interrupted, so treat it as a stop request.
             with(ExitCode.FAILED);
             return true;
         }

@@ -11,11 +11,11 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** "Did you mean": names that are a few typing errors away. */
+/** Suggests known names for a mistyped command or option. */
 public final class Suggestions {
     private Suggestions() {}
 
-    /** What follows picocli's own message about an option that there is not; empty for anything else. */
+    /** Returns the suggestion to append to picocli's error about an unknown option, or an empty string. */
     public static String forOption(ParameterException e) {
         String option = e instanceof UnmatchedArgumentException unmatched ? unknownOption(unmatched) : "";
         return option.isEmpty()
@@ -24,14 +24,14 @@ public final class Suggestions {
                         option, e.getCommandLine().getCommandSpec().optionsMap().keySet());
     }
 
-    /** The name of the option that there is not; empty where the problem is another one. */
+    /** Returns the name of the unknown option, or an empty string if the error has another cause. */
     public static String unknownOption(UnmatchedArgumentException e) {
         String first = e.getUnmatched().isEmpty() ? "" : e.getUnmatched().getFirst();
         int equals = first.indexOf('=');
         return !first.startsWith("-") ? "" : equals < 0 ? first : first.substring(0, equals);
     }
 
-    /** The first long option of a command line that the command does not have; empty where it has all. */
+    /** Returns the first long option in the arguments that the command does not have. */
     public static Optional<String> mistyped(CommandSpec command, List<String> arguments) {
         Map<String, OptionSpec> known = command.optionsMap();
         for (int at = 0; at < arguments.size() && !arguments.get(at).equals("--"); at++) {
@@ -42,20 +42,23 @@ public final class Suggestions {
                 return Optional.of(argument);
             }
             if (option != null && equals < 0 && option.arity().min() > 0) {
-                // Its value may look like anything.
+                // Skip the option's value, which may look like an option.
                 at++;
             }
         }
         return Optional.empty();
     }
 
-    /** What follows "there is no NAME"; empty where none of the names is near. */
+    /** Returns "; did you mean …?", or an empty string if no name is similar. */
     public static String sentence(String typed, Collection<String> names) {
         List<String> near = near(typed, names);
         return near.isEmpty() ? "" : "; did you mean " + String.join(" or ", near) + "?";
     }
 
-    /** The names at the least distance, if that is at most a third of the length or they begin with what was typed. */
+    /**
+     * Returns the names that start with the typed text, or else the nearest ones within an edit distance of a third of
+     * its length.
+     */
     static List<String> near(String typed, Collection<String> names) {
         String lower = typed.toLowerCase(Locale.ROOT);
         int best = Math.max(1, lower.length() / 3);
@@ -73,7 +76,7 @@ public final class Suggestions {
         return near;
     }
 
-    /** Damerau–Levenshtein with restricted transpositions: insertions, deletions, replacements, neighbours swapped. */
+    /** Returns the Damerau–Levenshtein distance with restricted transpositions. */
     private static int distance(String a, String b) {
         int[][] d = new int[a.length() + 1][b.length() + 1];
         for (int i = 0; i <= a.length(); i++) {

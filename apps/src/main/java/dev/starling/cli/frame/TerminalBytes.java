@@ -9,8 +9,8 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Bytes of another peer on their way to a terminal: UTF-8 whose characters that a terminal could obey become visible
- * escapes, as {@link TerminalText} has them; what is no UTF-8 becomes U+FFFD. A character may come in pieces.
+ * Makes a remote peer's bytes safe for a terminal. Control characters become visible escapes as in
+ * {@link TerminalText}, and invalid UTF-8 becomes U+FFFD. A character may be split across writes.
  */
 public final class TerminalBytes extends OutputStream {
     private static final int BYTES_MAX = 4;
@@ -20,7 +20,7 @@ public final class TerminalBytes extends OutputStream {
             .newDecoder()
             .onMalformedInput(CodingErrorAction.REPLACE)
             .onUnmappableCharacter(CodingErrorAction.REPLACE);
-    /** The beginning of a character. */
+    /** The bytes of an incomplete character. */
     private final ByteBuffer cut = ByteBuffer.allocate(BYTES_MAX);
 
     public TerminalBytes(OutputStream terminal) {
@@ -43,7 +43,7 @@ public final class TerminalBytes extends OutputStream {
         say(text);
     }
 
-    /** A character that is cut off at the end is shown as what it is: none. */
+    /** Writes an incomplete last character as U+FFFD. */
     public void end() throws IOException {
         cut.flip();
         CharBuffer text = CharBuffer.allocate(cut.remaining() + 1);

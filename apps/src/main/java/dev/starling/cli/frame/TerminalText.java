@@ -4,19 +4,19 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Text from other peers made safe for a terminal: whatever could move the cursor, set a title, answer back as if typed,
- * hide or turn round other text is shown as a visible escape ({@code \x1b}, {@code \}{@code u202e}). Every string that
- * comes from outside goes through here before a person sees it.
+ * Makes untrusted text safe for a terminal. Characters that could move the cursor, set the title, inject input, or hide
+ * or reorder text become visible escapes ({@code \x1b}, {@code \}{@code u202e}). Every external string must pass
+ * through this class before it is displayed.
  */
 public final class TerminalText {
     private TerminalText() {}
 
-    /** One line: line ends and tabs are shown as {@code \n}, {@code \r} and {@code \t}. */
+    /** Escapes text for one line: line breaks and tabs become {@code \n}, {@code \r} and {@code \t}. */
     public static String inline(String text) {
         return quote(text, false);
     }
 
-    /** Several lines: {@code \n} and tabs stay what they are. */
+    /** Escapes text, but preserves {@code \n} and tabs. */
     public static String block(String text) {
         return quote(text, true);
     }
@@ -26,7 +26,7 @@ public final class TerminalText {
         return lines.stream().map(TerminalText::inline).collect(Collectors.joining("\n"));
     }
 
-    /** One line of at most {@code charactersMax} characters, the last of them {@code …} where something is left out. */
+    /** Escapes text for one line, and truncates it with {@code …} to {@code charactersMax} characters. */
     public static String inline(String text, int charactersMax) {
         String safe = inline(text);
         if (safe.codePointCount(0, safe.length()) <= charactersMax) {
@@ -57,18 +57,18 @@ public final class TerminalText {
         return out == null ? text : out.toString();
     }
 
-    /** Whether a terminal merely draws this code point, in its place and from left to right as its script has it. */
+    /** Returns whether a terminal only draws this code point, without any side effect. */
     public static boolean isHarmless(int c) {
         if (c < 0x80) {
             return c >= 0x20 && c != 0x7f;
         }
         return switch (Character.getType(c)) {
-            // C1; a terminal may take U+009B for ESC [.
+            // C1 controls: a terminal may interpret U+009B as ESC [.
             case Character.CONTROL -> false;
             // Bidirectional overrides and isolates, invisible operators, tags. Joiners stay: scripts and emoji need
             // them.
             case Character.FORMAT -> c == 0x200c || c == 0x200d;
-            // U+2028 and U+2029 end lines for some readers; half a pair is no character.
+            // Some readers treat U+2028 and U+2029 as line breaks, and a lone surrogate is not a character.
             case Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR, Character.SURROGATE -> false;
             default -> true;
         };
@@ -92,7 +92,7 @@ public final class TerminalText {
         }
     }
 
-    /** As one word of a shell's command line. */
+    /** Quotes text as one shell word. */
     public static String word(String text) {
         return text.matches("[\\w./][\\w./-]*") ? text : "'" + inline(text).replace("'", "'\\''") + "'";
     }

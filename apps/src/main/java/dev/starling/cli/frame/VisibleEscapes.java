@@ -1,10 +1,10 @@
 package dev.starling.cli.frame;
 
-/** JSON in which {@code \}{@code uXXXX} stands for everything that {@link TerminalText} does not show as it is. */
+/** Escapes, as {@code \}{@code uXXXX}, the characters in JSON that {@link TerminalText} considers unsafe. */
 public final class VisibleEscapes {
     private VisibleEscapes() {}
 
-    /** The same JSON. Whatever changes stands in a string: a line of JSON has no such character anywhere else. */
+    /** Returns equivalent JSON. In one-line JSON, unsafe characters can occur only inside strings. */
     public static String in(String json) {
         StringBuilder out = null;
         for (int i = 0; i < json.length(); ) {

@@ -7,15 +7,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** Waits for what a world does, and for Ctrl-C. */
+/** Runs a blocking call so that Ctrl-C can end the wait. */
 public final class Waiting {
     private static final long SLICE_MS = 50;
 
     private Waiting() {}
 
     /**
-     * Runs what may block on a thread of its own and waits for its result. A stop ends the waiting; what goes on beside
-     * ends when the world is closed.
+     * Runs the call on its own thread and waits for its result. A stop request ends only the wait; the call ends when
+     * the world is closed.
      *
      * @throws Stop.Stopped on Ctrl-C
      */

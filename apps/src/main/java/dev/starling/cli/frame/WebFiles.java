@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PEM files for WebSockets over TLS, as the user has named them.
+ * The PEM files for WebSockets over TLS.
  *
- * @param certificate of listeners
- * @param key its private key; where it is missing, the certificate's file has it
- * @param trusted certificates that are trusted when dialing, beside the usual ones
+ * @param certificate the listeners' certificate
+ * @param key its private key, or null if the certificate's file contains it
+ * @param trusted certificates to trust when dialing, in addition to the system's
  */
 public record WebFiles(
         @Nullable Path certificate,

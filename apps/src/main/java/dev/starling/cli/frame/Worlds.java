@@ -17,62 +17,62 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Where commands get their peers' surroundings from. Keeps the real world out of the commands. */
+/** The commands' access to the network, files and signals, so that tests can replace them. */
 public interface Worlds {
     String ONE_IDENTITY =
             "--key and --state both name an identity: leave out one, or put the key into the folder as its"
                     + " file \"identity\"";
 
     /**
-     * A world for the peers of one command, which closes it.
+     * Opens a world for one command, which must close it.
      *
-     * @param problems takes sentences for people, on any thread
+     * @param problems receives human-readable errors, on any thread
      */
     World open(Consumer<String> problems);
 
-    /** The same, with certificates; a simulated world has no use for them. */
+    /** Opens a world with TLS certificates, which a simulated world ignores. */
     default World open(Consumer<String> problems, WebFiles files) {
         return open(problems);
     }
 
     /**
-     * The same, for one who serves others, and goes on when one request has failed.
+     * Opens a world for a server, which continues after a single request fails.
      *
-     * @param failed takes sentences for people about what did not end well, and concerns nobody else; on any thread
-     * @param broken told when a peer has ended by itself; on any thread
+     * @param failed receives human-readable descriptions of such failures, on any thread
+     * @param broken called if a peer terminates unexpectedly, on any thread
      */
     default World open(Consumer<String> failed, Runnable broken, WebFiles files) {
         return open(failed, files);
     }
 
     /**
-     * Takes hold of a state folder, making it where there is none.
+     * Locks a state folder, creating it if necessary.
      *
-     * @param warnings takes sentences for people, on any thread
-     * @throws PeerException with STORAGE when it is in use or its key is unsafe
+     * @param warnings receives human-readable warnings, on any thread
+     * @throws PeerException with STORAGE if the folder is in use or its key is unprotected
      */
     State state(Path folder, Consumer<String> warnings);
 
-    /** The address of a name, IPv4 if it has one; empty where it has none. Blocks as long as that takes. */
+    /** Resolves a host name, preferring IPv4, or returns empty. Blocks without a timeout. */
     Optional<IpAddress> lookUp(String host);
 
-    /** This machine's addresses, those that others can reach first. */
+    /** Returns this machine's addresses, externally reachable ones first. */
     List<IpAddress> ownAddresses();
 
-    /** What people call this machine; empty where it has no name. */
+    /** Returns this machine's host name, or an empty string. */
     default String ownName() {
         return "";
     }
 
-    /** Whether a person types what comes on stdin. */
+    /** Returns whether stdin is an interactive terminal. */
     default boolean isTyped() {
         return false;
     }
 
-    /** From now on Ctrl-C and the like end a command by {@code stop}, and the process only at the second time. */
+    /** Forwards the first termination signal to {@code stop}. A second one ends the process. */
     void signalsTo(Stop stop);
 
-    /** Who a command's peer is: the key of a file, that of its state folder, or a new one. */
+    /** Returns the identity from the key file, or else from the state folder, or else a new one. */
     default Identity identity(@Nullable Path key, @Nullable State state, World world) {
         if (key != null) {
             return keys().read(key, false);
@@ -99,73 +99,76 @@ public interface Worlds {
         return new Statuses(List.of(), List.of());
     }
 
-    /** A JSON line from each process that has answered, and a sentence about each that has not. */
+    /** A JSON line from each process that responded, and an error message for each that did not. */
     record Statuses(List<String> answers, List<String> problems) {}
 
-    /** Files and folders of this machine. */
+    /** Returns the access to this machine's files. */
     default FileDoor files() {
         throw new PeerException(PeerException.Code.UNSUPPORTED, "this world has no files");
     }
 
-    /** What ends an answer. */
+    /** A registration for status requests, which closing cancels. */
     interface Answering extends AutoCloseable {
         @Override
         void close();
     }
 
     /**
-     * Lets browsers into rooms, with the page of each.
+     * Starts the web server for rooms.
      *
-     * @throws CommandFailed when nobody can listen there
+     * @throws CommandFailed if the address cannot be bound
      */
     default Door door(BrowserRooms rooms, Door.Plan plan) {
         throw new CommandFailed("there are no browsers in this world");
     }
 
     /**
-     * Lets programs come to mailboxes by WebSocket.
+     * Starts the WebSocket server for mailboxes.
      *
-     * @throws CommandFailed when nobody can listen there
+     * @throws CommandFailed if the address cannot be bound
      */
     default Door door(Mailboxes mailboxes, String host, int port) {
         throw new CommandFailed("there are no WebSockets in this world");
     }
 
     /**
-     * Lets browsers fetch files and leave some.
+     * Starts the web page for downloads and uploads.
      *
-     * @throws CommandFailed when nobody can listen there
+     * @throws CommandFailed if the address cannot be bound
      */
     default FileTable table(FileTable.Plan plan) {
         throw new CommandFailed("there are no browsers in this world");
     }
 
-    /** Secret keys in files. */
+    /** Returns the access to key files. */
     Keys keys();
 
-    /** Reads and writes secret keys; every problem is a {@link PeerException} with STORAGE and a sentence for people. */
+    /**
+     * Reads and writes private keys. Every failure is a {@link PeerException} with STORAGE and a human-readable
+     * message.
+     */
     interface Keys {
         /**
-         * The identity in a file, or in a state folder.
+         * Reads the identity in a key file or a state folder.
          *
-         * @param evenIfLoose also when others can read it
+         * @param evenIfLoose whether to accept a file that other users can read
          */
         Identity read(Path path, boolean evenIfLoose);
 
-        /** The identity in a file's content; {@code name} is for the message. */
+        /** Decodes a key file's content. {@code name} is used in error messages. */
         Identity decode(byte[] content, String name);
 
         /**
-         * Writes a file that only its owner can read.
+         * Writes a key file that only its owner can read.
          *
-         * @param replace whether one that is there may be lost
+         * @param replace whether to overwrite an existing file
          */
         void write(Path file, Identity identity, KeyFormat format, boolean replace);
     }
 
     /** A peer's state folder. */
     interface State extends AutoCloseable {
-        /** The one that it keeps, also a new one; fails where it cannot keep any. */
+        /** Returns the stored identity, creating it if necessary. Fails if it cannot be stored. */
         Identity identity();
 
         PeerStore store();

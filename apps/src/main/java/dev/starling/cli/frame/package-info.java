@@ -1,6 +1,6 @@
 /**
- * What every command is made of: its options' types, results and errors, signals, the worlds that peers live in; and
- * everything that keeps text of other peers from obeying the terminal.
+ * The framework that all commands share: option types, output and errors, signal handling, access to the environment,
+ * and the escaping of untrusted text for terminals.
  */
 @NullMarked
 package dev.starling.cli.frame;

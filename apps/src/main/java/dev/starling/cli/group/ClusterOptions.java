@@ -8,9 +8,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
-/** Which group, and its secret. */
+/** The options that name a group and its secret. */
 final class ClusterOptions {
-    @Option(names = "--cluster", paramLabel = "NAME", order = 1, description = "The group's name.")
+    @Option(
+            names = {"--cluster", "--group"},
+            paramLabel = "NAME",
+            order = 1,
+            description = "Name of the group. Required.")
     @Nullable
     String cluster;
 
@@ -20,19 +24,20 @@ final class ClusterOptions {
     @Option(
             names = "--strict",
             order = 4,
-            description = "The strict group of that name: every byte is signed by its author. Starling peers only.")
+            description =
+                    "Use the strict group of that name, in which authors sign every byte. Only Starling peers can join it.")
     boolean strict;
 
-    /** One of them. */
+    /** The mutually exclusive sources of the secret. */
     static final class Secret {
         @Option(
                 names = "--secret",
                 paramLabel = "S",
                 order = 2,
-                description = "The group's secret: who has it reads and writes everything. Other users of this machine"
-                        + " can see it in the list of processes; --secret-file and the variable STARLING_SECRET do"
-                        + " not show it. Without any secret the name is the secret, which hides nothing from those"
-                        + " who know or guess the name.")
+                description =
+                        "The group's secret, which grants full read and write access. Other users of this machine can see it in the"
+                                + " process list; --secret-file and the variable STARLING_SECRET avoid that. Default: the group's name,"
+                                + " so anyone who knows or guesses the name can join.")
         @Nullable
         String text;
 
@@ -40,7 +45,7 @@ final class ClusterOptions {
                 names = "--secret-file",
                 paramLabel = "FILE",
                 order = 3,
-                description = "The secret is the content of FILE, a text, without the line ends behind it.")
+                description = "Read the group's secret from the text file FILE, ignoring trailing line breaks.")
         @Nullable
         Path file;
 
@@ -49,11 +54,11 @@ final class ClusterOptions {
 
     ClusterOptions() {}
 
-    /** The ids and keys, as the reference derives them. */
+    /** Derives the group's ids and keys as the reference implementation does. */
     ClusterKeys keys(CliCommand command) {
         String name = cluster;
         if (name == null || name.isEmpty()) {
-            throw command.usage("which group? Say --cluster NAME");
+            throw command.usage("missing option --cluster NAME: specify the group's name");
         }
         ClusterKeys keys = ClusterKeys.derive(name, secretOr(name, command));
         return strict ? keys.strict() : keys;

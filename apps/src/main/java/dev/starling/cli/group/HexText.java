@@ -5,19 +5,22 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /**
- * Bytes as people have them in hexadecimal digits: bare, in quotes, behind {@code 0x}, with blanks, colons or commas between
- * them.
+ * Parses hexadecimal bytes, with optional quotes, {@code 0x} prefixes, and separators such as spaces, colons or commas.
  */
 final class HexText {
     private static final Pattern PREFIX = Pattern.compile("(?i)(?<![0-9a-f])0x|\\\\x");
     private static final Pattern BETWEEN = Pattern.compile("[\\s:,;_-]+");
-    /** xxd, hexdump, od and tcpdump begin each line with an address, which would be read as bytes. */
+    /** Matches a line from xxd, hexdump, od or tcpdump, whose leading offset would be misread as bytes. */
     private static final Pattern DUMP =
             Pattern.compile("(?i)(0x)?[0-9a-f]{4,16}:\\s.*|[0-9a-f]{7,8}\\s+([0-9a-f]{2,8}\\s+)*[0-9a-f]{2,8}(\\s.*)?");
 
     private HexText() {}
 
-    /** @throws IllegalArgumentException that says what is no digit, and what to do */
+    /**
+     * Parses the text.
+     *
+     * @throws IllegalArgumentException if it is not valid hexadecimal
+     */
     static byte[] parse(String text) {
         String bare = Texts.stripped(text);
         if (bare.length() >= 2
@@ -27,8 +30,8 @@ final class HexText {
         }
         if (DUMP.matcher(bare).matches()) {
             throw new IllegalArgumentException(
-                    "this is a line of a dump, which begins with an address; digits alone are"
-                            + " printed by xxd -p FILE | tr -d '\\n'");
+                    "this is a line of a dump, which begins with an address; to get only the digits,"
+                            + " use xxd -p FILE | tr -d '\\n'");
         }
         String digits = BETWEEN.matcher(PREFIX.matcher(bare).replaceAll("")).replaceAll("");
         for (int i = 0; i < digits.length(); i++) {
@@ -38,7 +41,7 @@ final class HexText {
             }
         }
         if (digits.length() % 2 != 0) {
-            throw new IllegalArgumentException(digits.length() + " hexadecimal digits are no whole number of bytes");
+            throw new IllegalArgumentException(digits.length() + " hexadecimal digits are not a whole number of bytes");
         }
         return HexFormat.of().parseHex(digits);
     }

@@ -44,13 +44,14 @@ public final class InspectCommand extends CliCommand {
             arity = "0..1",
             fallbackValue = "",
             paramLabel = "HEX|-",
-            description = "Datagrams of the Stream Relay Protocol: one in hex, or - for stdin, one a line.")
+            description =
+                    "Decode the Stream Relay Protocol: one datagram in hex, or - to read one per line from stdin.")
     private @Nullable String srp;
 
-    @Option(names = "--encode", description = "JSON lines in, hex out.")
+    @Option(names = "--encode", description = "Encode JSON lines to hex instead of decoding.")
     private boolean encode;
 
-    @Parameters(arity = "0..*", paramLabel = "LINE", description = "Further lines, in place of stdin.")
+    @Parameters(arity = "0..*", paramLabel = "LINE", description = "Input lines to use instead of stdin.")
     private List<String> more = new ArrayList<>();
 
     private boolean refused;
@@ -62,7 +63,7 @@ public final class InspectCommand extends CliCommand {
     @Override
     public int run(Console console) {
         if (srp == null && !encode) {
-            throw usage("which protocol are the datagrams of? Say --srp");
+            throw usage("missing option --srp: specify the protocol of the datagrams");
         }
         List<String> given = new ArrayList<>(more);
         if (srp != null && !srp.isEmpty()) {
@@ -88,7 +89,7 @@ public final class InspectCommand extends CliCommand {
                     case NOT_UTF_8 -> refuse("bad-text", line.problem().text, out);
                 }
                 if (!lines.hasBuffered()) {
-                    // Whoever writes line by line gets each answer before the next question.
+                    // An interactive caller gets each result before it writes the next line.
                     out.flush();
                 }
             }

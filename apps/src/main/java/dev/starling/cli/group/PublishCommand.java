@@ -33,12 +33,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         header = "Publish a message to a group.",
         description = {
-            "Ends with exit code 0 once at least one other peer has shown that it holds the whole message, or as many as"
-                    + " --wait says; with 1 and the reason if that does not come about in time. A message has at most"
-                    + " 1 MiB.",
+            "Exits with 0 once another peer (or as many as --wait requires) has confirmed that it holds the whole message,"
+                    + " and with 1 if that does not happen in time. A message may have at most 1 MiB.",
             "",
-            "Held is not read: a seed passes on what it cannot open. Where no member of the group has been seen, the"
-                    + " result says so; then nobody is there yet, or the group has another name or secret.",
+            "A confirmation does not mean that the message was read, because seeds forward messages that they cannot decrypt."
+                    + " If the result reports no member, either none has joined yet, or the group's name or secret differs.",
             "",
             "With --json prints {\"event\":\"published\",\"packetId\",\"bytes\",\"holders\",\"members\"}: how many"
                     + " peers hold the message, and how many members of the group are known."
@@ -50,7 +49,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class PublishCommand extends CliCommand {
     private static final int BYTES_MAX = 1 << 20;
-    /** Members are introduced a moment after the first contact with the network. */
+    /** The time to wait for group members, which are introduced shortly after the first contact with the network. */
     private static final Duration MEMBERS_WAIT = Duration.ofSeconds(2);
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
@@ -64,7 +63,11 @@ public final class PublishCommand extends CliCommand {
     @Parameters(arity = "0..1", paramLabel = "TEXT|-", description = "The message as text, or - to read it from stdin.")
     private @Nullable String text;
 
-    @Option(names = "--file", paramLabel = "FILE", order = 20, description = "The message is the content of FILE.")
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            order = 20,
+            description = "Publish the content of FILE as the message.")
     private @Nullable Path file;
 
     @Option(
@@ -78,7 +81,7 @@ public final class PublishCommand extends CliCommand {
             names = "--wait",
             paramLabel = "N",
             order = 22,
-            description = "How many other peers have to hold the message. Default: 1.")
+            description = "Number of other peers that must confirm that they hold the message. Default: 1.")
     private int holders = 1;
 
     @Option(
@@ -86,7 +89,7 @@ public final class PublishCommand extends CliCommand {
             paramLabel = "TIME",
             order = 23,
             converter = Durations.class,
-            description = "How long to try, e.g. 500ms, 30s or 2m. Default: 15s.")
+            description = "Time to wait for the confirmations, e.g. 500ms, 30s or 2m. Default: 15s.")
     private Duration timeout = Duration.ofSeconds(15);
 
     @Option(
@@ -94,8 +97,8 @@ public final class PublishCommand extends CliCommand {
             paramLabel = "TIME",
             order = 24,
             converter = Durations.class,
-            description =
-                    "How long peers keep it: below 6h, or beyond 12h up to 168h. Default: members 12h, others 6h.")
+            description = "Time for which peers cache the message: less than 6h, or more than 12h up to 168h."
+                    + " Default: 12h on group members, 6h on other peers.")
     private @Nullable Duration ttl;
 
     public PublishCommand(Shell shell) {
@@ -110,7 +113,7 @@ public final class PublishCommand extends CliCommand {
         }
         network.requireBeginning(this);
         if (holders < 1) {
-            throw usage("--wait is at least 1, not " + holders);
+            throw usage("--wait must be at least 1, not " + holders);
         }
         if (event.isEmpty()) {
             throw usage("--event is empty; leave it out for \"message\"");
@@ -118,7 +121,7 @@ public final class PublishCommand extends CliCommand {
         PublishOptions options = options();
         byte[] message = message();
         Endpoint listen = PeerSession.listen(network, shell().worlds());
-        // Nobody reads here: what the group has said before stays where it is.
+        // A publisher reads nothing, so it does not fetch the group's history.
         UnaryOperator<SrpConfig> withoutHistory = srp -> srp.repair(srp.repair().none());
         try (PeerSession session = PeerSession.open(
                 shell(),
@@ -138,7 +141,7 @@ public final class PublishCommand extends CliCommand {
         }
         boolean usual = ttl.toHours() >= 6 && ttl.compareTo(Duration.ofHours(12)) <= 0;
         if (usual || ttl.toMillis() < 1 || ttl.compareTo(Duration.ofDays(7)) > 0) {
-            throw usage("--ttl is below 6h, or beyond 12h up to 168h, not "
+            throw usage("--ttl must be less than 6h, or more than 12h up to 168h, not "
                     + (ttl.equals(Duration.ofHours(ttl.toHours())) ? ttl.toHours() + "h" : Durations.text(ttl))
                     + "; without it members keep a message for 12h");
         }
@@ -192,11 +195,12 @@ public final class PublishCommand extends CliCommand {
 
     private String notHeld(int held, Bytes packetId) {
         String kept = network.state == null
-                ? "It is gone now; try a longer --timeout, or keep it with --state DIR."
-                : "It is kept in " + network.state + " and goes out when a peer runs with that state.";
+                ? "The message was discarded; try a longer --timeout, or store it with --state DIR."
+                : "The message is stored in " + network.state
+                        + " and will be sent when a peer runs with that state folder.";
         return String.format(
                 Locale.ROOT,
-                "within %s %d of %d other peers showed that they hold message %s. %s",
+                "within %s %d of %d other peers confirmed that they hold message %s. %s",
                 Durations.text(timeout),
                 held,
                 holders,
@@ -215,7 +219,7 @@ public final class PublishCommand extends CliCommand {
                     message = in.readNBytes(BYTES_MAX + 1);
                 }
             } else if (text == null) {
-                throw usage("what is to be published? Give TEXT, - for stdin, or --file FILE");
+                throw usage("missing message: give TEXT, - for stdin, or --file FILE");
             } else {
                 message = text.equals("-")
                         ? shell().in().readNBytes(BYTES_MAX + 1)

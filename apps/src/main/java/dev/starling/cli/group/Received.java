@@ -12,14 +12,14 @@ import java.util.Base64;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/** A message as it is printed. */
+/** Formats a received group message. */
 final class Received {
     private static final int SENDER_DIGITS = 8;
     private static final int BYTES_SHOWN = 32;
 
     private Received() {}
 
-    /** For programs. */
+    /** Formats the message as JSON. */
     static JsonLine json(Message message, String cluster) {
         JsonLine line = JsonLine.event("message").with("cluster", cluster);
         if (message.verified() && !message.signer().isEmpty()) {
@@ -38,7 +38,7 @@ final class Received {
                 .with("hops", message.hops());
     }
 
-    /** For people: one line, safe for a terminal. */
+    /** Formats the message as one line that is safe for a terminal. */
     static String line(Message message, Paint paint) {
         String sender = message.verified() && !message.signer().isEmpty()
                 ? paint.strong(message.signer().hex().substring(0, SENDER_DIGITS))
@@ -50,10 +50,10 @@ final class Received {
     private static String binary(Bytes payload) {
         int shown = Math.min(BYTES_SHOWN, payload.length());
         String hex = HexFormat.of().formatHex(payload.shared(), 0, shown);
-        return "(" + payload.length() + " bytes that are no text: " + hex + (shown < payload.length() ? "…" : "") + ")";
+        return "(" + payload.length() + " bytes of binary data: " + hex + (shown < payload.length() ? "…" : "") + ")";
     }
 
-    /** The text these bytes are; null where they are not UTF-8. */
+    /** Decodes the bytes, or returns null if they are not valid UTF-8. */
     static @Nullable String utf8(Bytes bytes) {
         try {
             return StandardCharsets.UTF_8

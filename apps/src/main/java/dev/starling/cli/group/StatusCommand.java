@@ -22,10 +22,10 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** {@code starling status}. */
 @Command(
-        header = "Ask the hosts and seeds that you run on this machine how they are.",
+        header = "Show the status of your hosts and seeds on this machine.",
         description = {
-            "Tells of each 'starling host' and 'starling seed' of yours where others reach it, with whom it is connected, and"
-                    + " by which way. Exits with 1 if none runs or one does not answer.",
+            "Shows the addresses, reachability and connections of each 'starling host' and 'starling seed' that you run."
+                    + " Exits with 1 if none is running or one does not respond.",
             "",
             "With --json one line each: {\"event\":\"status\",\"command\",\"pid\",\"uptimeS\",\"peerId\",\"libp2pPeerId\",\"addrs\",\"reached\","
                     + "\"nat\",\"natType\",\"links\",\"connections\":[{\"peerId\",\"address\",\"direction\",\"path\",\"method\","
@@ -89,8 +89,8 @@ public final class StatusCommand extends CliCommand {
                 + Durations.text(Duration.ofSeconds(said.path("uptimeS").asLong())));
         lines.add("reached      "
                 + switch (said.path("reached").asString()) {
-                    case "directly" -> "by everybody";
-                    case "by-relay" -> "by everybody, by way of a relay";
+                    case "directly" -> "publicly";
+                    case "by-relay" -> "publicly, through a relay";
                     default -> onlyHere(said.path("addrs")) ? "by this machine only" : "by the local network only";
                 });
         said.path("addrs").forEach(address -> lines.add("  " + address.asString()));

@@ -31,12 +31,12 @@ import picocli.CommandLine.Option;
 @Command(
         header = "Join a group and print its messages.",
         description = {
-            "Prints each message as it comes, one a line, until Ctrl-C: the first digits of the sender's key and the text;"
-                    + " characters that a terminal would obey are shown as escapes.",
+            "Prints one line per message until Ctrl-C: the first digits of the sender's key, and the text."
+                    + " Terminal control characters are escaped.",
             "",
             "With --json the first line is {\"event\":\"ready\",\"natType\",\"address\",\"port\"}, then each message is"
                     + " {\"event\":\"message\",\"cluster\",\"from\",\"text\",\"base64\",\"packetId\",\"hops\"}: from is the"
-                    + " key of a sender whose signature holds, otherwise null; text is there only where the message is"
+                    + " key of a sender whose signature is valid, otherwise null; text is present only if the message is"
                     + " UTF-8."
         },
         footer = {
@@ -58,10 +58,14 @@ public final class SubscribeCommand extends CliCommand {
             names = "--event",
             paramLabel = "NAME",
             order = 20,
-            description = "Only messages published under this event name.")
+            description = "Print only messages with this event name. Default: all.")
     private @Nullable String event;
 
-    @Option(names = "--count", paramLabel = "N", order = 21, description = "End, with exit code 0, after N messages.")
+    @Option(
+            names = "--count",
+            paramLabel = "N",
+            order = 21,
+            description = "Exit with code 0 after N messages. Default: no limit.")
     private @Nullable Long count;
 
     @Option(
@@ -69,8 +73,9 @@ public final class SubscribeCommand extends CliCommand {
             paramLabel = "TIME",
             order = 22,
             converter = Durations.class,
-            description = "End after this time, e.g. 30s: with exit code 1 if --count was not reached or the peer never"
-                    + " got ready, otherwise 0.")
+            description =
+                    "Exit after this time, e.g. 30s. The exit code is 1 if --count was not reached or the peer never"
+                            + " became ready. Default: no limit.")
     private @Nullable Duration timeout;
 
     public SubscribeCommand(Shell shell) {
@@ -82,7 +87,7 @@ public final class SubscribeCommand extends CliCommand {
         ClusterKeys keys = group.keys(this);
         network.requireBeginning(this);
         if (count != null && count < 1) {
-            throw usage("--count is at least 1, not " + count);
+            throw usage("--count must be at least 1, not " + count);
         }
         if (event != null && event.isEmpty()) {
             throw usage("--event is empty; leave it out for messages under every name");
@@ -90,7 +95,7 @@ public final class SubscribeCommand extends CliCommand {
         Endpoint listen = PeerSession.listen(network, shell().worlds());
         try (PeerSession session =
                 PeerSession.open(shell(), console, network, listen, o -> o.clusterId(keys.clusterId()))) {
-            // Subscribed before the peer is ready, so that nothing is missed; printed from then on.
+            // Subscribe before the peer is ready so that no message is missed, but print only once it is ready.
             Pending<Subscription> open = session.world().pending();
             Cluster cluster = session.peer().cluster(keys);
             Consumer<Message> printer = printer(session, console, open);
@@ -131,7 +136,7 @@ public final class SubscribeCommand extends CliCommand {
                             .end());
         } else {
             console.note("ready at " + endpoint + " (" + natType + "); waiting for messages of " + group.cluster
-                    + ", Ctrl-C ends it");
+                    + ", press Ctrl-C to stop");
         }
     }
 
@@ -143,8 +148,8 @@ public final class SubscribeCommand extends CliCommand {
 
             @Override
             public void accept(Message message) {
-                // A message that throws here, and all behind the end, stay unread for the next run with the same state
-                // folder.
+                // A message that throws here, and all messages after the last one, stay unread for the next run with
+                // the same state folder.
                 Subscription own = open.await(LONG).orElseThrow();
                 try {
                     console.result(

@@ -7,13 +7,17 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Tells when others reach a host elsewhere than before. */
+/** Reports changes of a host's advertised addresses. */
 final class AddressWatch implements HostProtocol {
     private final Consumer<List<String>> changed;
     private @Nullable ProtocolHost host;
     private List<String> before = List.of();
 
-    /** @param changed takes all addresses, on the host's loop */
+    /**
+     * Creates a watcher.
+     *
+     * @param changed receives all current addresses, on the host's event loop
+     */
     AddressWatch(Consumer<List<String>> changed) {
         this.changed = changed;
     }
@@ -38,7 +42,7 @@ final class AddressWatch implements HostProtocol {
         }
         List<String> now = addresses(present);
         if (!now.equals(before)) {
-            // The first ones are told as those on which the host listens.
+            // The first addresses are already printed as listen addresses.
             if (!before.isEmpty()) {
                 changed.accept(now);
             }

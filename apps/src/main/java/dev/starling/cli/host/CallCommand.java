@@ -28,14 +28,12 @@ import picocli.CommandLine.Parameters;
 
 /** {@code starling call}. */
 @Command(
-        header = "Wire a stream of a libp2p host to stdin and stdout.",
+        header = "Connect stdin and stdout to a stream of a libp2p host.",
         description = {
-            "Opens a stream for PROTOCOL; what comes in on stdin goes to the other side, what it says goes to stdout. The"
-                    + " end of stdin ends our half of the stream only: the command ends, with exit code 0, when both sides"
-                    + " have ended theirs, and with 1 when the stream is reset.",
+            "Opens a stream for PROTOCOL, sends stdin to it, and writes the received bytes to stdout. The end of stdin closes"
+                    + " only the sending half. The command exits with 0 when both sides have closed the stream, and with 1 if it is reset.",
             "",
-            "Every byte passes as it is, --json or not; only on a terminal are characters that it could obey shown as"
-                    + " escapes."
+            "Bytes are passed unchanged, also with --json. On a terminal, control characters are escaped."
         },
         footer = {
             "  echo hello | starling call /ip4/127.0.0.1/tcp/4001 /echo/1.0.0",
@@ -76,11 +74,11 @@ public final class CallCommand extends CliCommand {
         Multiaddr to = meeting.required(address, this);
         String id = protocol;
         if (id == null) {
-            throw usage("for which PROTOCOL? Say its id, such as /echo/1.0.0");
+            throw usage("missing argument PROTOCOL: specify a protocol id such as /echo/1.0.0");
         }
         if (id.isEmpty() || id.contains("\n") || id.getBytes(StandardCharsets.UTF_8).length > ID_BYTES_MAX) {
-            throw usage(
-                    "PROTOCOL is a line of 1 to " + ID_BYTES_MAX + " bytes, such as /echo/1.0.0, not \"" + id + "\"");
+            throw usage("PROTOCOL must be one line of 1 to " + ID_BYTES_MAX + " bytes, such as /echo/1.0.0, not \"" + id
+                    + "\"");
         }
         OutputStream out = shell().outIsTerminal() ? new TerminalBytes(shell().out()) : shell().out();
         try (HostSession session = meeting.open(shell(), console, settings, to)) {
@@ -101,7 +99,7 @@ public final class CallCommand extends CliCommand {
         }
     }
 
-    /** Other connections with a peer whose way has gone may lead nowhere, too, and their farewell would be waited for. */
+    /** Aborts the other connections to a lost peer. They may be dead too, and closing them gracefully would block. */
     private static void giveUp(Peer peer, PeerId lost) {
         for (HostConnection other : ProtocolHost.of(peer).connections()) {
             if (other.remote().equals(lost)) {

@@ -29,18 +29,18 @@ import picocli.CommandLine.Option;
 
 /** {@code starling host}. */
 @Command(
-        header = "Run a libp2p host that other people's peers can talk to.",
+        header = "Run a libp2p host that other peers can connect to.",
         description = {
             "Listens for libp2p connections over TCP, WebSocket and QUIC, answers identify and ping, serves the Kademlia"
-                    + " network that 'starling find' asks, and tells of every connection and stream, until Ctrl-C or SIGTERM.",
+                    + " network that 'starling find' queries, and prints every connection and stream, until Ctrl-C or SIGTERM.",
             "",
             "With --json the first line is {\"event\":\"listening\",\"peerId\",\"addrs\"}; then"
                     + " {\"event\":\"connection\",\"state\":\"open|closed|refused\",\"peerId\",\"address\",\"direction\","
-                    + "\"security\",\"muxer\",\"earlyMuxer\"}, with \"code\" and \"reason\" where it is over,"
+                    + "\"security\",\"muxer\",\"earlyMuxer\"}, with \"code\" and \"reason\" when it has ended,"
                     + " {\"event\":\"identified\"} with the fields of 'starling identify' and \"pushed\", and"
                     + " {\"event\":\"stream\",\"state\":\"open|closed\",\"peerId\",\"protocol\",\"direction\"}, with"
-                    + " \"code\" where it is over, and {\"event\":\"reached\",\"addrs\"} when it is reached elsewhere than"
-                    + " before, as at a relay."
+                    + " \"code\" when it has ended, and {\"event\":\"reached\",\"addrs\"} when the host's addresses change, for example"
+                    + " after a relay reservation."
         },
         footer = {
             "  starling host --listen /ip4/127.0.0.1/tcp/4001 --echo",
@@ -55,7 +55,7 @@ import picocli.CommandLine.Option;
 public final class HostCommand extends CliCommand {
     private static final String ECHO = "/echo/1.0.0";
     private static final String HERE = "/ip4/127.0.0.1/tcp/0";
-    /** Whoever wants to be found by the local network, or by strangers, has to be reached from there. */
+    /** The default for a host that must be reachable from the local network or the internet. */
     private static final String EVERYWHERE = "/ip4/0.0.0.0/tcp/0";
 
     @Option(
@@ -63,8 +63,8 @@ public final class HostCommand extends CliCommand {
             paramLabel = "MULTIADDR",
             converter = StreamAddress.class,
             order = 10,
-            description = "Where to listen; port 0 takes any; may be repeated. Default: " + HERE + ", with --mdns,"
-                    + " --bootstrap or --map-ports " + EVERYWHERE + ".")
+            description = "Address to listen on; port 0 picks a free port; may be repeated. Default: " + HERE
+                    + ", with --mdns," + " --bootstrap or --map-ports " + EVERYWHERE + ".")
     private List<Multiaddr> listen = new ArrayList<>();
 
     @Option(
@@ -72,32 +72,34 @@ public final class HostCommand extends CliCommand {
             paramLabel = "MULTIADDR",
             converter = AnnouncedAddress.class,
             order = 10,
-            description = "Where others reach this host besides, as behind a NAT or a proxy; they are told; may be"
-                    + " repeated.")
+            description =
+                    "Additional address to advertise to peers, such as the public address of a NAT or proxy; may be repeated.")
     private List<Multiaddr> announced = new ArrayList<>();
 
-    @Option(names = "--echo", order = 11, description = "Serve " + ECHO + ": every byte comes back.")
+    @Option(
+            names = "--echo",
+            order = 11,
+            description = "Serve " + ECHO + ", which sends back every byte that it receives.")
     private boolean echo;
 
     @Option(
             names = "--perf",
             order = 12,
-            description = "Serve " + Perf.PROTOCOL + ": sends as many bytes as it is asked for.")
+            description = "Serve " + Perf.PROTOCOL + ", the protocol that 'starling perf' uses to measure throughput.")
     private boolean perf;
 
     @Option(
             names = "--topic",
             paramLabel = "NAME",
             order = 12,
-            description =
-                    "Be in a topic, and pass on what others publish there; may be repeated. 'starling topic' prints it.")
+            description = "Join this GossipSub topic and forward its messages without printing them; may be repeated.")
     private List<String> topics = new ArrayList<>();
 
     @Option(
             names = "--mdns",
             order = 13,
             description =
-                    "Find peers of the local network by multicast DNS, connect to them, and let them find this one.")
+                    "Discover and connect to peers on the local network by multicast DNS, and let them discover this host.")
     private boolean mdns;
 
     @Mixin
@@ -108,16 +110,15 @@ public final class HostCommand extends CliCommand {
             paramLabel = "MULTIADDR",
             converter = StreamAddress.class,
             order = 14,
-            description =
-                    "A peer to begin with, or /dnsaddr/NAME for a list of them: dialed at the start, and again while"
-                            + " there are few connections; may be repeated.")
+            description = "Bootstrap peer, or /dnsaddr/NAME for a list in DNS. It is dialed at startup and whenever"
+                    + " there are few connections; may be repeated.")
     private List<Multiaddr> bootstrap = new ArrayList<>();
 
     @Option(
             names = "--private",
             order = 14,
-            description = "Serve a Kademlia network with addresses that are not public, as a host does that listens on"
-                    + " loopback alone.")
+            description =
+                    "Allow private addresses in the DHT. This is the default if the host listens only on loopback.")
     private boolean privateNetwork;
 
     @Option(
@@ -125,22 +126,21 @@ public final class HostCommand extends CliCommand {
             paramLabel = "MODE",
             order = 14,
             description =
-                    "Kademlia: auto (others may ask this host while they reach it), server, client or off. Default:"
-                            + " auto.")
+                    "Role in the Kademlia DHT: server, client, off, or auto (server while the host is publicly reachable). Default: auto.")
     private DhtMode dht = DhtMode.AUTO;
 
     @Option(
             names = "--certificate",
             paramLabel = "FILE",
             order = 15,
-            description = "The certificate (PEM, with its chain) for listening on /tls/ws, which pages of https need.")
+            description = "TLS certificate chain (PEM) for listening on /tls/ws, which HTTPS pages require.")
     private @Nullable Path certificate;
 
     @Option(
             names = "--certificate-key",
             paramLabel = "FILE",
             order = 16,
-            description = "Its private key (PEM), unless the same file has it.")
+            description = "Private key (PEM) for --certificate. Default: the key in the certificate's file.")
     private @Nullable Path certificateKey;
 
     @Mixin
@@ -158,13 +158,13 @@ public final class HostCommand extends CliCommand {
         List<Multiaddr> addresses =
                 listen.isEmpty() ? List.of(Multiaddr.parse(everywhere ? EVERYWHERE : HERE)) : listen;
         if (certificateKey != null && certificate == null) {
-            throw usage("--certificate-key goes with --certificate, which names the certificate itself");
+            throw usage("--certificate-key requires --certificate");
         }
         if (topics.contains("")) {
-            throw usage("--topic is empty; say the topic's NAME");
+            throw usage("--topic is empty; specify the topic's name");
         }
         if (!announced.isEmpty() && listen.isEmpty()) {
-            console.note("--announce without --listen: this host listens at a port of chance, to which "
+            console.note("--announce without --listen: this host listens on a random port, to which "
                     + announced.getFirst() + " will not lead; name the port that is forwarded with --listen");
         }
         WebFiles files = new WebFiles(certificate, certificateKey, settings.trust);
@@ -212,7 +212,7 @@ public final class HostCommand extends CliCommand {
     }
 
     private static void echo(Stream stream) {
-        // No block of its own: an idle stream is to hold nothing.
+        // No buffer is allocated here, so that an idle stream holds no memory.
         for (byte[] piece = stream.read(); piece.length > 0; piece = stream.read()) {
             stream.write(piece);
         }
@@ -227,6 +227,6 @@ public final class HostCommand extends CliCommand {
                         .with("addrs", addresses),
                 () -> console.paint().strong("host " + peer.peerId() + " listens on") + "\n  "
                         + String.join("\n  ", addresses)
-                        + "\n" + console.paint().faint("(Ctrl-C ends it)"));
+                        + "\n" + console.paint().faint("(press Ctrl-C to stop)"));
     }
 }

@@ -14,12 +14,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prints what becomes of connections and streams, in order, on a thread of its own: the loops on which it happens never
- * wait for whoever reads the output. What a slow reader leaves no room for is counted and told.
+ * Prints connection and stream events in order on its own thread, so that a slow reader never blocks an event loop.
+ * Events that overflow the queue are counted and reported.
  */
 final class HostEvents implements AutoCloseable {
     private static final int WAITING_MAX = 10_000;
-    /** Whoever reads the output is waited for as long as something is read in each such time. */
+    /** On close, printing continues as long as an event is written within each such interval. */
     private static final long LAST_MS = 1_000;
 
     private final Console console;
@@ -33,19 +33,19 @@ final class HostEvents implements AutoCloseable {
         this.console = console;
     }
 
-    /** What is printed: an event of a connection, or where the host is reached from now on. */
+    /** A queued event: a connection event or a change of addresses. */
     private sealed interface News {
         record Happened(ConnectionEvent event) implements News {}
 
         record Reached(List<String> addresses) implements News {}
     }
 
-    /** Takes an event, from any thread; never waits. */
+    /** Queues an event. Thread-safe and non-blocking. */
     void add(ConnectionEvent event) {
         add(new News.Happened(event));
     }
 
-    /** The host is reached there; from any thread, never waits. */
+    /** Queues a change of addresses. Thread-safe and non-blocking. */
     void reached(List<String> addresses) {
         add(new News.Reached(addresses));
     }
@@ -57,15 +57,15 @@ final class HostEvents implements AutoCloseable {
     }
 
     /**
-     * Begins to print.
+     * Starts the printing thread.
      *
-     * @param stop learns of output that cannot be written
+     * @param stop is triggered if the output cannot be written
      */
     void start(Stop stop) {
         printer = Thread.ofPlatform().daemon().name("host events").start(() -> print(stop));
     }
 
-    /** What has happened until now is printed; a reader that holds up the output is not waited for. */
+    /** Prints the queued events, unless the reader has stalled. */
     @Override
     public void close() {
         ending = true;
@@ -176,7 +176,7 @@ final class HostEvents implements AutoCloseable {
             case ConnectionEvent.StreamOpened(Connection connection, String protocol, boolean outbound) ->
                 "stream     " + TerminalText.inline(protocol) + with(connection, outbound);
             case ConnectionEvent.StreamClosed(Connection connection, String protocol, boolean outbound, String code) ->
-                "stream     " + TerminalText.inline(protocol) + with(connection, outbound) + " is over (" + code + ")";
+                "stream     " + TerminalText.inline(protocol) + with(connection, outbound) + " closed (" + code + ")";
         };
     }
 

@@ -25,10 +25,10 @@ import picocli.CommandLine.Parameters;
 
 /** {@code starling identify}. */
 @Command(
-        header = "Ask a libp2p host what it is.",
+        header = "Show a libp2p host's identity, addresses and protocols.",
         description = {
-            "Connects and prints what the other side says about itself, what was agreed on for the connection, and whether"
-                    + " its signed record of addresses holds.",
+            "Connects and prints the host's identify message, the negotiated security protocol and multiplexer, and whether"
+                    + " its signed peer record is valid.",
             "",
             "With --json one line: {\"event\":\"identified\",\"peerId\",\"agent\",\"protocolVersion\",\"protocols\",\"addrs\","
                     + "\"observedAddr\",\"keyType\",\"publicKey\",\"security\",\"muxer\",\"earlyMuxer\",\"record\","
@@ -64,7 +64,7 @@ public final class IdentifyCommand extends CliCommand {
             Connection connection = session.connect(to, settings).connection();
             Connection.Identified identified = session.await(
                             "identify", () -> connection.identified().await(settings.timeout))
-                    .orElseThrow(() -> new CommandFailed(to + " is connected but did not say what it is within "
+                    .orElseThrow(() -> new CommandFailed(to + " is connected but sent no identify message within "
                             + Durations.text(settings.timeout)));
             console.result(
                     () -> fields(JsonLine.event("identified"), connection, identified),
@@ -73,7 +73,7 @@ public final class IdentifyCommand extends CliCommand {
         }
     }
 
-    /** What identify and what the connection say, as fields of a line. */
+    /** Adds the identify message and the connection's properties to a JSON line. */
     static JsonLine fields(JsonLine line, Connection connection, Connection.Identified identified) {
         IdentifyMessage message = identified.message();
         line.with("peerId", connection.remote().toString());
@@ -112,11 +112,10 @@ public final class IdentifyCommand extends CliCommand {
         return addresses.stream().map(Multiaddr::toString).toList();
     }
 
-    /** The same for people. */
+    /** Formats the identify message and the connection's properties as text. */
     static String text(Paint paint, Connection connection, Connection.Identified identified) {
         IdentifyMessage message = identified.message();
-        String record =
-                message.record().isEmpty() ? "none" : identified.recordVerified() ? "verified" : "does not hold";
+        String record = message.record().isEmpty() ? "none" : identified.recordVerified() ? "verified" : "invalid";
         StringBuilder text = new StringBuilder(paint.strong(connection.remote().toString()));
         row(text, "agent", message.agentVersion().map(TerminalText::inline).orElse("(none)"));
         row(text, "version", message.protocolVersion().map(TerminalText::inline).orElse("(none)"));
@@ -136,7 +135,7 @@ public final class IdentifyCommand extends CliCommand {
                 message.observedAddress()
                         .map(Multiaddr::toString)
                         .map(TerminalText::inline)
-                        .orElse("(does not say)"));
+                        .orElse("(not reported)"));
         row(text, "record", record);
         message.listenAddresses().forEach(at -> row(text, "listens on", TerminalText.inline(at.toString())));
         message.protocols().forEach(protocol -> row(text, "speaks", TerminalText.inline(protocol)));

@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** By which ways a peer was reached, and when: a connection over a relay is often followed by a direct one. */
+/**
+ * Records when relayed and direct connections to a peer open. A relayed connection is often followed by a direct one.
+ */
 final class PathWatch {
     private static final double NS_PER_MS = 1e6;
 
@@ -28,7 +30,7 @@ final class PathWatch {
         session.peer().onConnection(this::onEvent);
     }
 
-    /** The first connection is there; its event may come later. */
+    /** Records the first connection, whose event may arrive later. */
     HostSession.Reached first(HostSession.Reached reached) {
         Connection connection = reached.connection();
         (connection.relayed() ? relayed : direct)
@@ -43,7 +45,7 @@ final class PathWatch {
         }
     }
 
-    /** The best connection that there is now with whom this one is. */
+    /** Returns the best open connection to the same peer, preferring a direct one. */
     Connection best(Connection first) {
         if (!first.relayed() && first.isOpen()) {
             return first;
@@ -54,7 +56,7 @@ final class PathWatch {
                 .orElse(first);
     }
 
-    /** The present way, and the time to each. */
+    /** Adds the current path, and the time that each kind of connection took, to a JSON line. */
     JsonLine fields(JsonLine line, Connection first) {
         Connection now = best(first);
         line.with("path", now.relayed() ? "relayed" : "direct");
@@ -69,23 +71,23 @@ final class PathWatch {
         after.ifPresentOrElse(time -> line.with(name, time.toNanos() / NS_PER_MS), () -> line.withNull(name));
     }
 
-    /** The same for people; nothing where there is nothing to tell. */
+    /** Describes the path as text, or returns an empty string if no relay was used. */
     String text(Connection first) {
         Duration since = direct.get(first.remote());
         if (!relayed.containsKey(first.remote())) {
             return "";
         }
         if (since != null && best(first).relayed()) {
-            return " by way of a relay; the direct way that was found has gone";
+            return " through a relay; the direct path was lost";
         }
         return since == null
-                ? " by way of a relay"
+                ? " through a relay"
                         + Paths.whyRelayed(session.peer(), first)
-                                .map(why -> "\nno direct way: " + why)
+                                .map(why -> "\nno direct path: " + why)
                                 .orElse("")
                 : String.format(
                         Locale.ROOT,
-                        " by way of a relay, directly after %.1f ms (%s)",
+                        " through a relay, directly after %.1f ms (%s)",
                         since.toNanos() / NS_PER_MS,
                         Paths.of(session.peer(), best(first)).code());
     }

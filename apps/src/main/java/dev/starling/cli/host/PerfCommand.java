@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code starling perf}. */
 @Command(
-        header = "Measure the throughput to a libp2p host by the perf protocol.",
+        header = "Measure the throughput to a libp2p host.",
         description = {
             "Uploads and downloads over one stream of a host that serves " + Perf.PROTOCOL
                     + ", such as 'starling host --perf': the upload first, then, once the other side has all of it, the"
@@ -55,7 +55,7 @@ public final class PerfCommand extends CliCommand {
             paramLabel = "BYTES",
             order = 10,
             converter = ByteSize.class,
-            description = "How much to send, e.g. 64KiB, 100MB or 1GiB. Default: 100MiB.")
+            description = "Number of bytes to send, e.g. 64KiB, 100MB or 1GiB. Default: 100MiB.")
     private Long upload = 100L << 20;
 
     @Option(
@@ -63,10 +63,14 @@ public final class PerfCommand extends CliCommand {
             paramLabel = "BYTES",
             order = 11,
             converter = ByteSize.class,
-            description = "How much to get back. Default: 100MiB.")
+            description = "Number of bytes to receive. Default: 100MiB.")
     private Long download = 100L << 20;
 
-    @Option(names = "--runs", paramLabel = "N", order = 12, description = "How often, over one connection. Default: 1.")
+    @Option(
+            names = "--runs",
+            paramLabel = "N",
+            order = 12,
+            description = "Number of measurements, all over one connection. Default: 1.")
     private int runs = 1;
 
     @Mixin
@@ -83,7 +87,7 @@ public final class PerfCommand extends CliCommand {
     public int run(Console console) {
         settings.check(this);
         if (runs < 1) {
-            throw usage("--runs is at least 1, not " + runs);
+            throw usage("--runs must be at least 1, not " + runs);
         }
         Multiaddr to = meeting.required(address, this);
         Progress progress = new Progress(shell(), true);
@@ -102,9 +106,10 @@ public final class PerfCommand extends CliCommand {
     }
 
     /**
-     * One run.
+     * The result of one run.
      *
-     * @param firstByte the time to the first byte, of a stream of its own that uploads nothing and asks for one byte
+     * @param firstByte the time to the first byte, measured on a separate stream that uploads nothing and requests one
+     *     byte
      */
     private record Measured(Duration firstByte, Perf.Result result) {}
 

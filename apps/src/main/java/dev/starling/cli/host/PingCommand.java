@@ -29,16 +29,16 @@ import picocli.CommandLine.Parameters;
 
 /** {@code starling ping}. */
 @Command(
-        header = "Measure round trips to a libp2p host.",
+        header = "Measure the round-trip time to a libp2p host.",
         description = {
-            "Connects and sends 32 random bytes there and back by the ping protocol. Ends with exit code 0 when every ping"
-                    + " was answered, otherwise 1; Ctrl-C prints the summary of those before.",
+            "Connects and sends 32 random bytes per ping, which the host echoes. Exits with 0 if every ping"
+                    + " was answered, otherwise with 1. Ctrl-C prints the summary so far.",
             "",
             "With --json each answer is {\"event\":\"pong\",\"seq\",\"rttMs\"}, a ping without answer"
                     + " {\"event\":\"lost\",\"seq\",\"reason\"}, and the last line {\"event\":\"summary\",\"peerId\",\"sent\","
                     + "\"received\",\"minMs\",\"meanMs\",\"maxMs\",\"connectMs\",\"path\",\"method\",\"relayedMs\",\"directMs\"}:"
                     + " path is direct or relayed, method is dialed, tcp-open, punched, sprayed, mapped or relayed (then"
-                    + " with whyRelayed, where known); the times are those until each path was there."
+                    + " with whyRelayed, where known); relayedMs and directMs are the times to establish each path."
         },
         footer = {
             "  starling ping /ip4/127.0.0.1/tcp/4001",
@@ -60,7 +60,7 @@ public final class PingCommand extends CliCommand {
             names = {"-n", "--count"},
             paramLabel = "N",
             order = 10,
-            description = "How many pings. Default: 5.")
+            description = "Number of pings to send. Default: 5.")
     private int count = 5;
 
     @Option(
@@ -68,7 +68,7 @@ public final class PingCommand extends CliCommand {
             paramLabel = "TIME",
             order = 11,
             converter = Durations.class,
-            description = "From one ping to the next, e.g. 200ms or 1s. Default: 1s.")
+            description = "Time between pings, e.g. 200ms or 1s. Default: 1s.")
     private Duration interval = Duration.ofSeconds(1);
 
     @Mixin
@@ -85,7 +85,7 @@ public final class PingCommand extends CliCommand {
     public int run(Console console) {
         settings.check(this);
         if (count < 1) {
-            throw usage("--count is at least 1, not " + count);
+            throw usage("--count must be at least 1, not " + count);
         }
         Multiaddr to = meeting.required(address, this);
         try (HostSession session = meeting.open(shell(), console, settings, to)) {
@@ -106,7 +106,7 @@ public final class PingCommand extends CliCommand {
         }
     }
 
-    /** What came of the pings so far. */
+    /** The results of the pings so far. */
     private static final class Tally {
         private final List<Double> rttsMs = new ArrayList<>();
         private int sent;
@@ -116,7 +116,7 @@ public final class PingCommand extends CliCommand {
         }
     }
 
-    /** Returns null, or why there is no use in further ones. */
+    /** Sends the pings. Returns null, or the reason why it stopped early. */
     private @Nullable String pings(
             HostSession session, PathWatch paths, Connection first, Tally tally, Console console) {
         Duration next = session.world().elapsed();

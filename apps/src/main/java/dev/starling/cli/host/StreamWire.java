@@ -18,18 +18,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream wired to an input and an output, each on a thread of its own. The end of the input ends our half of the
- * stream, the end of the other side's half ends nothing: it is over when both are.
+ * Connects a stream to an input and an output, with one thread for each direction. The end of the input closes only the
+ * sending half, and the transfer ends when both halves are closed.
  */
 final class StreamWire {
     private static final int BLOCK_BYTES = 64 << 10;
-    /** How long a stop can go unnoticed. */
+    /** The polling interval for stop requests. */
     private static final long SLICE_MS = 50;
-    /** How long an end without a reason waits for one: a thread may be about to tell it. */
+    /** The time to wait, after an abnormal close, for an I/O thread to report the cause. */
     private static final long REASON_MS = 200;
 
     private sealed interface News {
-        /** All that the other side has sent is in the output. */
+        /** All received data has been written to the output. */
         record Received() implements News {}
 
         /** The stream has ended. */
@@ -45,7 +45,7 @@ final class StreamWire {
         this.stop = stop;
     }
 
-    /** Takes the events of the host, of which the stream is to be the only one that it opens. */
+    /** Receives the host's events. The stream must be the only one that the host opens. */
     void onEvent(ConnectionEvent event) {
         if (event instanceof ConnectionEvent.StreamClosed closed && closed.outbound()) {
             news.add(new News.Over(closed.code()));
@@ -53,11 +53,11 @@ final class StreamWire {
     }
 
     /**
-     * Returns once both sides have ended their halves and all that came is in the output.
+     * Blocks until both halves are closed and all received data is written.
      *
-     * @throws PeerException or {@link CommandFailed} when the stream is given up before
-     * @throws Output.Closed when nobody reads the output
-     * @throws Stop.Stopped on Ctrl-C, which gives the stream up
+     * @throws PeerException or {@link CommandFailed} if the stream is aborted
+     * @throws Output.Closed if the output's reader has closed the pipe
+     * @throws Stop.Stopped on Ctrl-C, which resets the stream
      */
     void run(Stream stream, InputStream in, OutputStream out) {
         Thread.ofPlatform().daemon().name("call stdin").start(() -> send(stream, in));
@@ -98,7 +98,7 @@ final class StreamWire {
             }
         }
         throw new CommandFailed("the stream for " + stream.protocol()
-                + (code.equals("reset") ? " was reset by the other side" : " is over (" + code + ")"));
+                + (code.equals("reset") ? " was reset by the other side" : " was closed (" + code + ")"));
     }
 
     private void send(Stream stream, InputStream in) {
@@ -111,7 +111,7 @@ final class StreamWire {
         } catch (IOException e) {
             news.add(new News.Failed(new CommandFailed("cannot read stdin: " + Problems.text(e))));
         } catch (PeerException e) {
-            // Of all others the end of the stream, of which we are told, has the reason.
+            // For all other errors, the stream's close event reports the reason.
             if (e.code() == PeerException.Code.LIMITED) {
                 news.add(new News.Failed(e));
             }

@@ -1,4 +1,4 @@
-/** The commands that speak libp2p: {@code host}, {@code ping}, {@code identify}, {@code call} and {@code perf}. */
+/** The libp2p commands {@code host}, {@code ping}, {@code identify}, {@code call} and {@code perf}. */
 @NullMarked
 package dev.starling.cli.host;
 

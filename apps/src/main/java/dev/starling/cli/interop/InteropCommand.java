@@ -27,15 +27,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         header = "Take part in libp2p's interoperability tests.",
         description = {
-            "A test program as libp2p/unified-testing starts it: told by environment variables what to be, it finds the"
-                    + " other side through Redis, prints its measurements as YAML on stdout and everything else on stderr."
-                    + " A dialer ends with exit code 0 when all went well and with 1 otherwise; a listener runs until it is"
-                    + " ended, and in older test plans until their time is over.",
+            "A test program for libp2p/unified-testing. It is configured by environment variables, finds the other side through"
+                    + " Redis, and prints its measurements as YAML on stdout. A dialer exits with 0 on success and with 1 on failure."
+                    + " A listener runs until it is stopped, or in older test plans until their timeout.",
             "",
             "Variables: IS_DIALER (true, false), TRANSPORT (tcp, ws, quic-v1), SECURE_CHANNEL (noise, tls), MUXER (yamux; neither for quic-v1), TEST_KEY,"
                     + " REDIS_ADDR (default redis:6379), LISTENER_IP (default 0.0.0.0), DEBUG, TEST_TIMEOUT_SECS (default"
                     + " 180); for perf UPLOAD_BYTES, DOWNLOAD_BYTES (default 1 GiB), UPLOAD_ITERATIONS, DOWNLOAD_ITERATIONS"
-                    + " (default 10), LATENCY_ITERATIONS (default 100). Older test plans say is_dialer, transport, security,"
+                    + " (default 10), LATENCY_ITERATIONS (default 100). Older test plans use is_dialer, transport, security,"
                     + " muxer, redis_addr, ip and test_timeout_seconds; transport answers them with one line of JSON.",
             "",
             "kad-dht takes ROLE (bootstrap, provider, querier), TEST_KEY, REDIS_ADDR and LISTENER_IP; a querier prints"
@@ -49,7 +48,7 @@ public final class InteropCommand extends CliCommand {
     private static final double NS_PER_MS = 1e6;
     private static final double BITS_PER_BYTE = 8;
 
-    /** Which of the tests. */
+    /** The available tests. */
     enum Test {
         TRANSPORT,
         PERF,
@@ -64,7 +63,8 @@ public final class InteropCommand extends CliCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "TEST",
-            description = "transport (connect and ping), perf (throughput and latency) or kad-dht. Default: transport.")
+            description =
+                    "The test to run: transport (connect and ping), perf (throughput and latency) or kad-dht. Default: transport.")
     private Test test = Test.TRANSPORT;
 
     public InteropCommand(Shell shell) {
@@ -92,13 +92,13 @@ public final class InteropCommand extends CliCommand {
             if (!settings.dialer()) {
                 listen(session, settings, redis, console);
                 if (settings.legacy() && !session.stop().within(settings.patience())) {
-                    throw new CommandFailed("nobody ended the test within " + Durations.text(settings.patience()));
+                    throw new CommandFailed("the test was not stopped within " + Durations.text(settings.patience()));
                 }
                 session.stop().await();
                 return ExitCode.DONE;
             }
             String found = session.await("redis", () -> test == Test.PERF ? redis.get() : redis.pop());
-            console.note("dials " + found);
+            console.note("dialing " + found);
             dial(session, host, address(found), settings, console);
             return ExitCode.DONE;
         }
@@ -123,7 +123,7 @@ public final class InteropCommand extends CliCommand {
         try {
             return Addresses.stream(found);
         } catch (PeerException e) {
-            throw new CommandFailed("what the listener left in Redis is of no use: " + e.getMessage());
+            throw new CommandFailed("the listener's address in Redis is invalid: " + e.getMessage());
         }
     }
 
@@ -144,7 +144,7 @@ public final class InteropCommand extends CliCommand {
         });
     }
 
-    /** The address for others: one that is not loopback where there is one. */
+    /** Returns the address to publish, preferring one that is not loopback. */
     static Multiaddr published(List<Multiaddr> addresses) {
         return addresses.stream()
                 .filter(address -> !address.endpoint()
@@ -175,7 +175,7 @@ public final class InteropCommand extends CliCommand {
                     .end();
         }
         if (legacy) {
-            // The three l are theirs.
+            // The test plans spell this field with three l's.
             return JsonLine.object()
                     .with("handshakePlusOneRTTMillis", handshakePlusOneRttMs)
                     .with("pingRTTMilllis", pingRttMs)
@@ -203,7 +203,7 @@ public final class InteropCommand extends CliCommand {
         console.result(() -> latency.json("latency"), () -> latency.yaml("latency"));
     }
 
-    /** Perf over one connection, again and again. */
+    /** Repeats perf measurements over one connection. */
     private record Runs(HostSession session, Connection connection, Console console) {
         Samples run(String name, int times, long upload, long download, String unit, ToDoubleFunction<Duration> value) {
             console.note(name + ": " + times + " times");

@@ -18,19 +18,23 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The Kademlia part of libp2p's interoperability tests: one program begins the network, one provides a key and puts a value, and one finds
- * both.
+ * The Kademlia test of libp2p's interoperability suite. One program bootstraps the DHT, one provides a key and stores a
+ * value, and one looks up both.
  */
 final class InteropKad {
     private static final String GREETING = "hello from ";
 
-    /** Which of the three. */
+    /** The roles of the three programs. */
     enum Role {
         BOOTSTRAP,
         PROVIDER,
         QUERIER;
 
-        /** @throws CommandFailed when the variable names none */
+        /**
+         * Reads the variable {@code ROLE}.
+         *
+         * @throws CommandFailed if its value is unknown
+         */
         static Role of(Map<String, String> environment) {
             String role = environment.getOrDefault("ROLE", "").strip();
             for (Role known : values()) {
@@ -38,7 +42,7 @@ final class InteropKad {
                     return known;
                 }
             }
-            throw new CommandFailed("ROLE is \"" + role + "\"; the test knows bootstrap, provider and querier");
+            throw new CommandFailed("ROLE is \"" + role + "\"; expected bootstrap, provider or querier");
         }
     }
 
@@ -84,7 +88,7 @@ final class InteropKad {
                 .size();
         Bytes greeting = Bytes.utf8(GREETING + "starling");
         session.await("put", () -> dht.put(value(), greeting).await(settings.patience()));
-        console.note("members that know of it: " + keep);
+        console.note("nodes that store the provider record: " + keep);
         leave(done, "done");
         session.stop().await();
         return ExitCode.DONE;
@@ -128,7 +132,7 @@ final class InteropKad {
         return errors.isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
     }
 
-    /** The test's values are as good as any. */
+    /** Accepts every value of the test's namespace. */
     private static final class Anything implements Validator {
         @Override
         public void check(Bytes key, Bytes value, long epochMs) {}

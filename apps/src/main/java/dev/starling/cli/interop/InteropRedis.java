@@ -14,8 +14,8 @@ import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisException;
 
 /**
- * The Redis by which the two sides of an interoperability test find each other. Every method blocks, and tries again
- * while nobody answers there: the test's programs and its Redis start at the same time.
+ * The Redis client through which the two sides of an interoperability test find each other. Every method blocks and
+ * retries while Redis is unreachable, because Redis starts at the same time as the test programs.
  */
 public final class InteropRedis {
     private static final int CONNECT_MS = 5_000;
@@ -30,14 +30,14 @@ public final class InteropRedis {
         this(settings, settings.redisKey());
     }
 
-    /** For what stands there under another key. */
+    /** Creates a client for a different key. */
     public InteropRedis(InteropSettings settings, String key) {
         address = new HostAndPort(settings.redisHost(), settings.redisPort());
         this.key = key;
         patience = settings.patience();
     }
 
-    /** Leaves the listener's address for one dialer to take away, as transport tests want it. */
+    /** Pushes the listener's address for one dialer to pop, as transport tests require. */
     public void push(String listener, boolean clean) {
         ask(redis -> {
             if (clean) {
@@ -47,21 +47,21 @@ public final class InteropRedis {
         });
     }
 
-    /** Leaves the listener's address for all to see, as perf tests want it. */
+    /** Stores the listener's address for all readers, as perf tests require. */
     public void set(String listener) {
         ask(redis -> redis.set(key, listener));
     }
 
-    /** Takes the listener's address once it is there. */
+    /** Waits for the listener's address and removes it. */
     public String pop() {
         return ask(redis -> {
-            // A double for the seconds of waiting would come out as 3e1 on the wire.
+            // A timeout of type double would be sent as 3e1.
             var found = redis.blpop((int) Math.max(1, left().toSeconds()), key);
             return found == null ? null : found.getLast();
         });
     }
 
-    /** Reads the listener's address once it is there. */
+    /** Waits for the listener's address and reads it. */
     public String get() {
         return ask(redis -> {
             String found = redis.get(key);
@@ -78,8 +78,8 @@ public final class InteropRedis {
             try (Jedis redis = new Jedis(address, config())) {
                 T answer = question.apply(redis);
                 if (answer == null) {
-                    throw new CommandFailed("nobody has left an address in Redis at " + address + " under " + key
-                            + " within " + Durations.text(patience) + "; does the listener run?");
+                    throw new CommandFailed("no address appeared in Redis at " + address + " under " + key + " within "
+                            + Durations.text(patience) + "; is the listener running?");
                 }
                 return answer;
             } catch (JedisConnectionException e) {
@@ -95,7 +95,7 @@ public final class InteropRedis {
 
     private JedisClientConfig config() {
         return DefaultJedisClientConfig.builder()
-                // RESP2, which needs no HELLO: proxies between do not know it.
+                // Use RESP2, which needs no HELLO command, because the proxies in between do not support HELLO.
                 .serverDefaultProtocol()
                 .clientSetInfoConfig(ClientSetInfoConfig.DISABLED)
                 .connectionTimeoutMillis(CONNECT_MS)
@@ -104,7 +104,7 @@ public final class InteropRedis {
     }
 
     private CommandFailed failed(JedisException e) {
-        return new CommandFailed("Redis at " + address + " does not do it: " + e.getMessage());
+        return new CommandFailed("Redis at " + address + " failed: " + e.getMessage());
     }
 
     private Duration left() {

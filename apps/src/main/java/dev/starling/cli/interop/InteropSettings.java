@@ -8,19 +8,20 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * What a run of libp2p's interoperability tests says to its test programs through the environment (libp2p/unified-testing,
- * docs/write-a-transport-test-app.md and docs/write-a-perf-test-app.md). Older test plans use other names in lower case.
+ * The environment variables of libp2p's interoperability tests (libp2p/unified-testing,
+ * docs/write-a-transport-test-app.md and docs/write-a-perf-test-app.md). Older test plans use different, lower-case
+ * names.
  *
- * @param dialer whether this is the side that connects and measures
- * @param legacy whether the names in lower case were used: results are one line of JSON then
- * @param redisHost where the two sides find each other
- * @param redisKey under which the listener leaves its address
+ * @param dialer whether this side connects and measures
+ * @param legacy whether the lower-case names were used, in which case the result is one JSON line
+ * @param redisHost the host of the Redis server
+ * @param redisKey the key of the listener's address
  * @param transport {@code tcp}, {@code ws} or {@code quic-v1}, which needs neither security nor muxer
  * @param security {@code noise} or {@code tls}
- * @param listenIp the listener's address
- * @param debug whether to tell more on stderr
- * @param patience how long to wait for the other side
- * @param load what perf is to move
+ * @param listenIp the listener's IP address
+ * @param debug whether to log connection events on stderr
+ * @param patience the time to wait for the other side
+ * @param load the workload of the perf test
  */
 public record InteropSettings(
         boolean dialer,
@@ -39,9 +40,9 @@ public record InteropSettings(
     private static final Pattern HOST_PORT = Pattern.compile("(.+):([0-9]{1,5})");
 
     /**
-     * What perf is to move.
+     * The workload of the perf test.
      *
-     * @param latencyRuns how often to move one byte each way
+     * @param latencyRuns the number of one-byte round trips
      */
     public record Load(long uploadBytes, long downloadBytes, int uploadRuns, int downloadRuns, int latencyRuns) {}
 
@@ -85,7 +86,7 @@ public record InteropSettings(
     }
 
     /**
-     * Reads the environment of a test in which each program is a member of a network.
+     * Reads the environment of a DHT test, in which every program listens.
      *
      * @throws CommandFailed as {@link #of}
      */
@@ -96,12 +97,12 @@ public record InteropSettings(
         return of(all);
     }
 
-    /** What sets this test apart from others in the same Redis. */
+    /** Returns the key prefix that separates this test from others in the same Redis. */
     public String testKey() {
         return redisKey.substring(0, redisKey.length() - LISTENER.length());
     }
 
-    /** Where the listener listens, port chosen by the system. */
+    /** Returns the listen address, with port 0. */
     public String listenAddress() {
         return "/" + (listenIp.contains(":") ? "ip6" : "ip4") + "/" + listenIp
                 + switch (transport) {
@@ -116,7 +117,7 @@ public record InteropSettings(
             return !environment.getOrDefault(name, "").isEmpty();
         }
 
-        /** The test plans write {@code null} for what they do not say. */
+        /** Returns a variable or its default. The test plans write {@code null} for an unset value. */
         String text(String name, String otherwise) {
             String value = environment.getOrDefault(name, "").strip();
             return value.isEmpty() || value.equals("null") ? otherwise : value;
@@ -150,13 +151,13 @@ public record InteropSettings(
                     return number;
                 }
             } catch (NumberFormatException e) {
-                // As if it were out of range.
+                // Reported below, like a value that is out of range.
             }
             throw wrong(name, value, "a number from 1 to " + most);
         }
 
         static CommandFailed wrong(String name, String value, String expected) {
-            return new CommandFailed(name + " is \"" + value + "\"; this host takes " + expected);
+            return new CommandFailed(name + " is \"" + value + "\"; expected " + expected);
         }
     }
 }

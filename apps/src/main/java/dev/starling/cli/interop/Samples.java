@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * Measured values as the perf tests report them: quartiles by linear interpolation, and as outliers what is more than one
- * and a half interquartile ranges outside of them. The least and the greatest are those that are no outliers.
+ * Summarizes measurements as the perf tests report them. Quartiles are interpolated linearly, and values more than 1.5
+ * interquartile ranges outside them are outliers. The minimum and maximum exclude outliers.
  */
 final class Samples {
     private static final double FENCE = 1.5;
@@ -15,7 +15,11 @@ final class Samples {
     private final List<Double> sorted;
     private final String unit;
 
-    /** @param values at least one */
+    /**
+     * Creates a summary.
+     *
+     * @param values at least one value
+     */
     Samples(List<Double> values, String unit) {
         if (values.isEmpty()) {
             throw new IllegalArgumentException("no values");
@@ -24,7 +28,7 @@ final class Samples {
         this.unit = unit;
     }
 
-    /** The value below which a part of all lies, from 0 to 1. */
+    /** Returns the quantile for a fraction from 0 to 1. */
     double quantile(double part) {
         double at = part * (sorted.size() - 1);
         int below = (int) Math.floor(at);
@@ -47,7 +51,7 @@ final class Samples {
         return sorted.stream().filter(this::isOutlier).toList();
     }
 
-    /** A block of YAML. */
+    /** Formats the summary as a YAML block. */
     String yaml(String name) {
         return name + ":\n  iterations: " + sorted.size()
                 + "\n  min: " + number(usual().getFirst())
@@ -60,7 +64,7 @@ final class Samples {
                 + "\n  unit: " + unit;
     }
 
-    /** One line. */
+    /** Formats the summary as a JSON line. */
     JsonLine json(String name) {
         return JsonLine.event(name)
                 .with("iterations", sorted.size())

@@ -1,4 +1,7 @@
-/** What the interop tests of libp2p say to {@code starling interop}, and the Redis over which its peers find each other. */
+/**
+ * {@code starling interop}, the test program for libp2p's interoperability tests, whose peers find each other through
+ * Redis.
+ */
 @NullMarked
 package dev.starling.cli.interop;
 

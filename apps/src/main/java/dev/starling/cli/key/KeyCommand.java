@@ -29,14 +29,13 @@ import picocli.CommandLine.Parameters;
 
 /** {@code starling key}. */
 @Command(
-        header = "Make, look at and convert the secret key of a peer.",
+        header = "Generate, show or convert a peer's private key.",
         description = {
-            "generate makes a new Ed25519 key and writes it to --out. show prints who a key makes you: the peer id of"
-                    + " libp2p, the same as a CID, the id in the Stream Relay Protocol, and the public key; never the"
-                    + " secret. convert writes a key in another format.",
+            "generate creates an Ed25519 key and writes it to --out. show prints a key's libp2p peer id (also as a CID), its"
+                    + " Stream Relay Protocol id and its public key, but never the private key. convert writes a key in another format.",
             "",
-            "FILE is a key in any of the formats, found out by its content, a state folder, or - for stdin. Files that"
-                    + " are written can be read by their owner alone; files that others can read are refused."
+            "FILE is a key file in any supported format, a state folder, or - for stdin. New files are readable only by their"
+                    + " owner, and key files that other users can read are refused."
         },
         footer = {
             "  starling key generate --out alice.key",
@@ -50,23 +49,22 @@ public final class KeyCommand extends CliCommand {
             new ActionHelp(
                     "generate",
                     "--out FILE",
-                    "Make a new Ed25519 key, and print who it makes you. The file can be read by its owner alone.",
+                    "Generate an Ed25519 key and print its peer id. The file is readable only by its owner.",
                     Set.of("--to", "--raw", "--out", "--force")),
             new ActionHelp(
                     "show",
                     "FILE",
-                    "Print who a key makes you: the peer id of libp2p, the same as a CID, the id in the Stream Relay"
-                            + " Protocol, and the public key; never the secret. FILE is a key in any format, a state folder, or - for"
-                            + " stdin.",
+                    "Print a key's libp2p peer id (also as a CID), its Stream Relay Protocol id and its public key, but never the"
+                            + " private key. FILE is a key in any format, a state folder, or - for stdin.",
                     Set.of("--force")),
             new ActionHelp(
                     "convert",
                     "FILE --to FORMAT --out FILE",
                     "Write a key in another format. The first FILE is a key in any format, a state folder, or - for stdin;"
-                            + " the second can be read by its owner alone.",
+                            + " the second is readable only by its owner.",
                     Set.of("--to", "--raw", "--out", "--force")));
 
-    /** What is to be done. */
+    /** The command's actions. */
     enum Action {
         GENERATE,
         SHOW,
@@ -78,7 +76,7 @@ public final class KeyCommand extends CliCommand {
         }
     }
 
-    /** How a key is written. */
+    /** The key file formats. */
     enum Format {
         IDENTITY,
         PEM,
@@ -105,24 +103,27 @@ public final class KeyCommand extends CliCommand {
             paramLabel = "FORMAT",
             order = 1,
             description =
-                    "identity (Starling's own, as in a state folder), pem (PKCS #8, as OpenSSL has it) or protobuf"
-                            + " (libp2p's PrivateKey in base64). generate writes identity if not told.")
+                    "Format to write: identity (Starling's own, as in a state folder), pem (PKCS #8, as in OpenSSL) or protobuf"
+                            + " (libp2p's PrivateKey in base64). Default for generate: identity.")
     private @Nullable Format format;
 
     @Option(
             names = "--raw",
             order = 2,
-            description = "With --to protobuf: the bytes themselves, as libp2p's implementations store them.")
+            description = "With --to protobuf, write binary instead of base64, as other libp2p implementations do.")
     private boolean raw;
 
     @Option(
             names = "--out",
             paramLabel = "FILE",
             order = 3,
-            description = "Where to write the key. A file that exists is never overwritten without --force.")
+            description = "File to write the key to. An existing file is overwritten only with --force.")
     private @Nullable Path out;
 
-    @Option(names = "--force", order = 4, description = "Overwrite --out; and read FILE even if others can read it.")
+    @Option(
+            names = "--force",
+            order = 4,
+            description = "Overwrite the --out file, and read FILE even if other users can read it.")
     private boolean force;
 
     public KeyCommand(Shell shell) {
@@ -137,10 +138,10 @@ public final class KeyCommand extends CliCommand {
     @Override
     public int run(Console console) {
         if (action == null) {
-            throw usage("what is to be done? Say generate, show or convert");
+            throw usage("missing action: specify generate, show or convert");
         }
         if (raw && format != Format.PROTOBUF) {
-            throw usage("--raw goes with --to protobuf");
+            throw usage("--raw requires --to protobuf");
         }
         switch (action) {
             case GENERATE -> generate(console);
@@ -152,10 +153,10 @@ public final class KeyCommand extends CliCommand {
 
     private void generate(Console console) {
         if (out == null) {
-            throw usage("where does the new key go? Say --out FILE");
+            throw usage("missing option --out FILE: specify where to write the new key");
         }
         if (file != null) {
-            throw usage("generate reads no file, so what is \"" + file + "\" for?");
+            throw usage("generate reads no file; to write the key to \"" + file + "\", use --out");
         }
         Identity identity = Identity.generate(new SecureRandom());
         write(identity, format == null ? Format.IDENTITY : format, out);
@@ -164,17 +165,17 @@ public final class KeyCommand extends CliCommand {
 
     private void show(Console console) {
         if (out != null || format != null) {
-            throw usage("show writes no file: leave out --out and --to, or say convert");
+            throw usage("show writes no file: leave out --out and --to, or use convert");
         }
         report(console, "key", read(), null);
     }
 
     private void convert(Console console) {
         if (format == null) {
-            throw usage("to which format? Say --to identity, pem or protobuf");
+            throw usage("missing option --to: specify identity, pem or protobuf");
         }
         if (out == null) {
-            throw usage("where does the converted key go? Say --out FILE");
+            throw usage("missing option --out FILE: specify where to write the converted key");
         }
         Identity identity = read();
         write(identity, format, out);
@@ -183,7 +184,7 @@ public final class KeyCommand extends CliCommand {
 
     private Identity read() {
         if (file == null) {
-            throw usage("which key? Say FILE, or - for stdin");
+            throw usage("missing argument FILE: specify a key file, or - for stdin");
         }
         if (!file.toString().equals("-")) {
             return shell().worlds().keys().read(file, force);
@@ -223,7 +224,7 @@ public final class KeyCommand extends CliCommand {
                     String text = "peer id     " + paint.strong(id.toString()) + "\n"
                             + "as a CID    " + cid + "\n"
                             + "SRP id      " + identity.srpId().hex() + "\n"
-                            + "public key  " + publicKey + paint.faint("  (Ed25519, libp2p's message)");
+                            + "public key  " + publicKey + paint.faint("  (Ed25519, libp2p protobuf)");
                     return written == null ? text : text + "\nwritten to  " + TerminalText.block(written.toString());
                 });
     }

@@ -26,11 +26,11 @@ import picocli.CommandLine.Option;
 
 /** {@code starling netcheck}. */
 @Command(
-        header = "Find out what the NAT in front of this machine does.",
+        header = "Detect the type of the NAT in front of this machine.",
         description = {
-            "Asks reflectors where datagrams come from (STUN), and says what that means for connecting. Starling runs no"
-                    + " public ones: name seeds that run with --stun, or other STUN servers that you may use. Of three or"
-                    + " more, one may be dead or lie; those with two addresses can test most.",
+            "Queries STUN servers (reflectors) and explains what the result means for direct connections. Starling runs no"
+                    + " public servers: use seeds that run with --stun, or other STUN servers. With three or more, one may be down"
+                    + " or wrong. Servers with two IP addresses allow the most tests.",
             "",
             "With --json one line {\"event\":\"netcheck\",\"kind\",\"confidence\",\"udp\",\"mapping\",\"filtering\","
                     + "\"allocation\",\"hairpin\",\"addresses\",\"portMapping\",\"asked\",\"answered\"}, with --turn also \"turn\"."
@@ -46,7 +46,7 @@ public final class NetcheckCommand extends CliCommand {
             paramLabel = "HOST:PORT",
             order = 10,
             converter = Reflector.class,
-            description = "A STUN server to ask; the port is 3478 unless named; may be repeated.")
+            description = "STUN server to query; may be repeated. Default port: 3478.")
     private List<UdpAddress> reflectors = new ArrayList<>();
 
     @Option(
@@ -54,20 +54,21 @@ public final class NetcheckCommand extends CliCommand {
             paramLabel = "MULTIADDR",
             order = 10,
             converter = StreamAddress.class,
-            description = "A 'starling seed --relay' to ask, by the address that hosts begin with; may be repeated.")
+            description =
+                    "Query the STUN service of the 'starling seed --relay' at this bootstrap address; may be repeated.")
     private List<Multiaddr> seeds = new ArrayList<>();
 
     @Option(
             names = "--lifetime",
             order = 11,
-            description = "Also measure how long a mapping lives while nothing passes it; takes two minutes.")
+            description = "Also measure how long an idle NAT mapping lasts; takes two minutes.")
     private boolean lifetime;
 
     @Option(
             names = "--router",
             order = 12,
             description =
-                    "Ask the router to open a port by PCP, NAT-PMP or UPnP, and shut it again; needs no reflector.")
+                    "Test whether the router maps ports by PCP, NAT-PMP or UPnP. The test mapping is removed again. Needs no reflector.")
     private boolean router;
 
     @Option(
@@ -75,10 +76,10 @@ public final class NetcheckCommand extends CliCommand {
             paramLabel = "NAME:PASSWORD@HOST:PORT",
             order = 13,
             converter = TurnServerAddress.Converter.class,
-            description = "Also try whether this TURN server lends an address and carries datagrams.")
+            description = "Also test whether this TURN server allocates an address and relays datagrams.")
     private @Nullable TurnServerAddress turn;
 
-    /** For picocli. */
+    /** Parses a STUN server's address, with 3478 as the default port. */
     static final class Reflector implements ITypeConverter<UdpAddress> {
         @Override
         public UdpAddress convert(String text) {
@@ -123,7 +124,7 @@ public final class NetcheckCommand extends CliCommand {
                         + String.join(
                                 ", ", endpoints.stream().map(Endpoint::toString).toList())
                         + ", neither over UDP nor over TCP. Do STUN servers run there, and does the network let UDP out?"
-                        + " A seed answers at port 3478, and --bootstrap with its address tells the two apart");
+                        + " A seed answers at port 3478; use --bootstrap with its address to find out whether it runs");
             }
             Optional<Lifetime> lives = Optional.empty();
             if (lifetime && report.udp()) {
@@ -160,17 +161,18 @@ public final class NetcheckCommand extends CliCommand {
     private List<Endpoint> whomToAsk(Console console) {
         seeds.forEach(seed -> reflectors.add(reflectorOf(seed)));
         if (reflectors.isEmpty() && turn != null) {
-            // It tells where datagrams come from, too.
+            // A TURN server also answers STUN.
             reflectors.add(turn.at());
         }
         if (reflectors.isEmpty()) {
             throw usage(
-                    "whom to ask? Starling runs no public reflectors. Say --reflector HOST:PORT, best three times or"
-                            + " more: seeds that run with --stun, or other STUN servers that you may use; or --bootstrap, as to a host");
+                    "no STUN server was given, and Starling runs no public ones. Specify --reflector HOST:PORT, ideally three or"
+                            + " more times (seeds that run with --stun, or other STUN servers), or --bootstrap with a seed's address");
         }
         List<Endpoint> endpoints = endpoints(console);
         if (endpoints.size() > NatCheckMachine.REFLECTORS_MAX) {
-            throw usage("at most " + NatCheckMachine.REFLECTORS_MAX + " reflectors are asked, not " + endpoints.size());
+            throw usage(
+                    "at most " + NatCheckMachine.REFLECTORS_MAX + " reflectors are allowed, not " + endpoints.size());
         }
         if (endpoints.stream().map(endpoint -> endpoint.ip().v4()).distinct().count() > 1) {
             throw usage("some reflectors have IPv4 addresses and others IPv6 ones; ask them in two runs");
@@ -182,13 +184,13 @@ public final class NetcheckCommand extends CliCommand {
         String place = Multiaddr.of(seed.components().subList(0, 1)) + "/udp/" + StunOptions.PORT;
         if (!UdpAddress.isAddress(place)) {
             throw usage(
-                    "--bootstrap begins with the IP address or the name of one seed, as /ip4/192.0.2.7/tcp/9001, not "
+                    "--bootstrap must begin with the IP address or the name of one seed, as /ip4/192.0.2.7/tcp/9001, not "
                             + seed);
         }
         return UdpAddress.parse(place);
     }
 
-    /** One whose name is not known does not keep the others from being asked. */
+    /** Resolves the reflectors. An unresolvable name is reported, and the others are still used. */
     private List<Endpoint> endpoints(Console console) {
         List<Endpoint> found = new ArrayList<>();
         for (UdpAddress reflector : reflectors) {
@@ -202,10 +204,10 @@ public final class NetcheckCommand extends CliCommand {
             }
         }
         if (found.isEmpty()) {
-            throw new CommandFailed("none of the reflectors' names has an address; check the network");
+            throw new CommandFailed("none of the reflectors' names can be resolved; check the network");
         }
         if (found.stream().anyMatch(endpoint -> endpoint.port() == 0)) {
-            throw usage("a reflector has a port, such as 3478, and not 0");
+            throw usage("a reflector's port cannot be 0; the usual port is 3478");
         }
         return found.stream().distinct().toList();
     }

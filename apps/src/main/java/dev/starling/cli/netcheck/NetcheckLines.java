@@ -16,11 +16,11 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What a check has found out, for people and for programs.
+ * Formats the result of a NAT check as text and as JSON.
  *
- * @param measured whether the lifetime of mappings was asked for
- * @param portMapping whether the router opens ports when it is asked
- * @param turn what came of trying a TURN server
+ * @param measured whether the mapping lifetime was requested
+ * @param portMapping the port mapping protocol that the router supports
+ * @param turn the result of the TURN test
  */
 record NetcheckLines(
         NatReport report,
@@ -56,7 +56,7 @@ record NetcheckLines(
         return line;
     }
 
-    /** Where nobody but the router was asked: the same fields. */
+    /** Returns the same JSON fields for a check of the router only. */
     static JsonLine jsonOfRouter(String portMapping) {
         return JsonLine.event("netcheck")
                 .with("kind", UNKNOWN)
@@ -74,10 +74,13 @@ record NetcheckLines(
 
     static String textOfRouter(String portMapping, Paint paint) {
         return "port mapping       " + portMapping + "\n"
-                + paint.faint("Only the router was asked; --reflector or --bootstrap tell the kind of NAT.");
+                + paint.faint("Only the router was tested; add --reflector or --bootstrap to detect the NAT type.");
     }
 
-    /** A reflector with one address answers from another port, and never as a stranger. */
+    /**
+     * Returns whether unsolicited traffic was not tested. A reflector with one IP address can only respond from another
+     * port.
+     */
     private boolean strangersUntried() {
         return report.confidence() == NatReport.Confidence.LOW
                 && report.filtering().equals(Optional.of(Filtering.ADDRESS_DEPENDENT));
@@ -89,7 +92,7 @@ record NetcheckLines(
 
     private String meaning() {
         if (report.kind() == Kind.ARC && strangersUntried()) {
-            return "Or one that lets everybody in (full). Direct connections work with everybody when both sides begin at the same moment.";
+            return "It may also be a full-cone NAT (full). Hole punching works with all peers.";
         }
         return meaning(report.kind());
     }
@@ -132,26 +135,31 @@ record NetcheckLines(
         List<String> lines = new ArrayList<>();
         boolean near = report.kind() == Kind.OPEN
                 && report.addresses().stream().allMatch(ip -> ip.isPrivate() || ip.isLoopback());
-        lines.add(paint.strong((near ? "No NAT on the way to the reflectors" : name(report.kind())) + " ("
+        lines.add(paint.strong((near ? "No NAT on the path to the reflectors" : name(report.kind())) + " ("
                 + report.kind().word() + ")"));
-        lines.add(near ? "They are in the same network: ask some on the internet, too." : meaning());
+        lines.add(
+                near
+                        ? "They are in the same network as this machine; also query reflectors on the internet."
+                        : meaning());
         lines.add("");
         if (report.udp()) {
             lines.add("seen from outside  " + String.join(", ", addresses()));
-            lines.add("outer endpoint     "
+            lines.add("external endpoint  "
                     + report.mapping().map(NetcheckLines::said).orElse(UNKNOWN));
-            lines.add("lets in            "
+            lines.add("accepts inbound    "
                     + filtering()
                             .map(NetcheckLines::said)
                             .orElse(
                                     strangersUntried()
-                                            ? "other ports of addresses that were sent to; of strangers it is not known"
+                                            ? "from any port of addresses that were sent to; other addresses were not tested"
                                             : "unknown: no reflector could test it"));
-            lines.add("outer ports        "
+            lines.add("external ports     "
                     + report.allocation().map(NetcheckLines::said).orElse(UNKNOWN));
             lines.add("hairpin            "
                     + report.hairpin()
-                            .map(turns -> turns ? "yes: machines behind it meet at its outer address" : "no")
+                            .map(turns -> turns
+                                    ? "yes: machines behind the NAT reach each other at its external address"
+                                    : "no")
                             .orElse(UNKNOWN));
         }
         lines.add("port mapping       "
@@ -164,7 +172,7 @@ record NetcheckLines(
         lines.add("reflectors         " + report.answered() + " of " + report.asked() + " answered; confidence "
                 + word(report.confidence()));
         if (report.confidence() != NatReport.Confidence.HIGH) {
-            lines.add(paint.faint("Three reflectors or more, with two addresses each, make it surer."));
+            lines.add(paint.faint("For a more reliable result, use three or more reflectors with two addresses each."));
         }
         return String.join("\n", lines);
     }
@@ -172,13 +180,13 @@ record NetcheckLines(
     private static String name(Kind kind) {
         return switch (kind) {
             case OPEN -> "No NAT: a public address";
-            case FULL -> "A NAT that lets everybody in: full cone";
-            case ARC -> "A NAT of the address-restricted kind";
-            case PRC, PRCH, PRCR -> "A NAT of the port-restricted kind, as most home routers";
-            case CGNEIM -> "A carrier's NAT of the port-restricted kind";
-            case SYM -> "A symmetric NAT, with ports at random";
+            case FULL -> "A full-cone NAT, which accepts all inbound traffic";
+            case ARC -> "An address-restricted NAT";
+            case PRC, PRCH, PRCR -> "A port-restricted NAT, like most home routers";
+            case CGNEIM -> "A port-restricted carrier-grade NAT";
+            case SYM -> "A symmetric NAT, with random ports";
             case SYMBLK -> "A symmetric NAT, with a block of ports";
-            case SYMSEQ -> "A symmetric NAT, with one port after another";
+            case SYMSEQ -> "A symmetric NAT, with sequential ports";
             case ADM -> "A symmetric NAT, with a port for each remote address";
             case FW6 -> "No NAT, but a firewall";
             case TCPONLY -> "No UDP: only TCP gets through";
@@ -187,18 +195,18 @@ record NetcheckLines(
 
     private static String meaning(Kind kind) {
         return switch (kind) {
-            case OPEN -> "Everybody can connect to this machine.";
-            case FULL -> "Others connect to this machine directly, once they know its outer endpoint.";
-            case ARC ->
-                "Strangers do not get in, but direct connections work with everybody when both sides begin at the same moment.";
+            case OPEN -> "Any peer can connect to this machine.";
+            case FULL -> "Others connect to this machine directly, once they know its external endpoint.";
+            case ARC -> "Unsolicited traffic is blocked, but hole punching works with all peers.";
             case PRC, PRCH, PRCR, CGNEIM, FW6 ->
-                "Direct connections work when both sides begin at the same moment; with peers behind symmetric NATs they may"
+                "Direct connections work by hole punching. With peers behind symmetric NATs they may"
                         + " take\nhundreds of datagrams, or a relay.";
             case SYM, SYMBLK, SYMSEQ, ADM ->
-                "Direct connections work with public peers and behind lenient NATs; others take hundreds of datagrams, or a"
+                "Direct connections work with public peers and those behind permissive NATs;\nothers take hundreds of datagrams, or a"
                         + " relay.";
             case TCPONLY ->
-                "Connections over TCP work with public peers, and with most at home when both sides begin at the same moment;\nthose behind symmetric NATs are reached through a relay.";
+                "Connections over TCP work with public peers, and by hole punching with most peers behind home"
+                        + " routers;\nthose behind symmetric NATs are reached through a relay.";
         };
     }
 
@@ -212,15 +220,15 @@ record NetcheckLines(
 
     private static String said(Filtering filtering) {
         return switch (filtering) {
-            case ENDPOINT_INDEPENDENT -> "everybody";
-            case ADDRESS_DEPENDENT -> "addresses that were sent to";
-            case ADDRESS_AND_PORT_DEPENDENT -> "only addresses and ports that were sent to";
+            case ENDPOINT_INDEPENDENT -> "from any address";
+            case ADDRESS_DEPENDENT -> "from addresses that were sent to";
+            case ADDRESS_AND_PORT_DEPENDENT -> "only from addresses and ports that were sent to";
         };
     }
 
     private static String said(Allocation allocation) {
         return switch (allocation) {
-            case Allocation.Preserved preserved -> "those of this machine";
+            case Allocation.Preserved preserved -> "the same as the local ports";
             case Allocation.Sequential(int step) -> "one after another, in steps of " + step;
             case Allocation.Block(int low, int high) -> "at random between about " + low + " and " + high;
             case Allocation.Random random -> "at random";

@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One check's sockets, and waiting that Ctrl-C ends. */
+/** Runs the network probes of one check. Ctrl-C ends every wait. */
 final class NetcheckSession implements AutoCloseable {
     private static final Duration SLICE = Duration.ofMillis(50);
     private static final Duration TCP_MOST = Duration.ofSeconds(3);
@@ -60,7 +60,7 @@ final class NetcheckSession implements AutoCloseable {
         return new NetcheckSession(stop, shell.worlds(), world, reflectors);
     }
 
-    /** Runs a machine that tells one thing. */
+    /** Runs a state machine until it emits its single result. */
     <E> E ask(Machine<DatagramInput<Void>, DatagramOutput<E>> machine) {
         Pending<E> told = world.pending();
         boolean v4 = reflectors.getFirst().ip().v4();
@@ -85,9 +85,9 @@ final class NetcheckSession implements AutoCloseable {
     }
 
     /**
-     * Whether one of these takes a connection: then it runs, and only UDP is held up. One that refuses it may not run at all.
+     * Returns whether one of the servers accepts a TCP connection, which shows that it runs and only UDP is blocked.
      *
-     * @param stun whether it has to be a STUN server: who says something else when it is asked does not count
+     * @param stun whether it must be a STUN server, so that any other response counts as a failure
      */
     boolean reachesByTcp(List<Multiaddr> servers, boolean stun) {
         List<Knock> knocks = new ArrayList<>();
@@ -109,7 +109,9 @@ final class NetcheckSession implements AutoCloseable {
         }
     }
 
-    /** Where these seeds say that they answer STUN: every relay does, at ports of its own. Empty where none says it in time. */
+    /**
+     * Returns the STUN endpoints that these seeds advertise, or an empty list after a timeout. Every relay has its own.
+     */
     List<Endpoint> reflectorsOf(List<Multiaddr> seeds) {
         try (Peer peer = world.peer(options -> {
             options.srp(false).listenByDefault(false);
@@ -126,7 +128,7 @@ final class NetcheckSession implements AutoCloseable {
         }
     }
 
-    /** By which protocol the router opens a port when it is asked, and shuts it again; {@code none} where it does not. */
+    /** Creates and removes a port mapping, and returns the protocol that worked, or {@code none}. */
     String asksRouter() {
         Pending<String> told = world.pending();
         try (Peer peer = world.peer(options -> options.srp(false)
@@ -149,7 +151,7 @@ final class NetcheckSession implements AutoCloseable {
         return TurnTrial.of(world, server.at().endpoint(worlds), server.user(), server.password(), stop::check);
     }
 
-    /** A connection that serves by being there, and by what is said first on it. */
+    /** A TCP connection that only tests reachability and, optionally, the first byte of a STUN response. */
     private static final class Knock implements LinkHandler {
         /** Not every STUN server answers over TCP. */
         private static final long SILENCE_NS = 2_000_000_000L;
@@ -183,7 +185,7 @@ final class NetcheckSession implements AutoCloseable {
             }
         }
 
-        /** Answers of STUN begin with a 1. */
+        /** Checks the first byte, which is 1 in a STUN response. */
         @Override
         public void received(ByteBuffer data) {
             if (data.hasRemaining()) {

@@ -15,15 +15,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Whether a TURN server lends an address, and carries a datagram that is sent from there to itself. */
+/** Tests a TURN server by allocating an address and sending a datagram from that address to itself. */
 final class TurnTrial {
     /**
-     * What came of it.
+     * The test's result.
      *
-     * @param relayed the address that was lent; empty where there was none
-     * @param tookMs from the first request to the datagram
-     * @param problem why it does not work; empty when it does
-     * @param warning why it may not work for others; empty if no reason is known
+     * @param relayed the allocated address, if any
+     * @param tookMs the time from the first request to the datagram's arrival
+     * @param problem the reason for the failure, or empty on success
+     * @param warning a reason why it may fail for other peers, or empty
      */
     record Result(Optional<Endpoint> relayed, long tookMs, String problem, String warning) {
         void json(JsonLine line) {
@@ -49,7 +49,7 @@ final class TurnTrial {
         }
     }
 
-    /** A server may be slow, and the first datagram lost. */
+    /** The overall timeout, which allows for a slow server and a lost first datagram. */
     private static final Duration MOST = Duration.ofSeconds(10);
 
     private static final Duration SLICE = Duration.ofMillis(50);
@@ -57,7 +57,11 @@ final class TurnTrial {
 
     private TurnTrial() {}
 
-    /** @param check throws when the user wants an end */
+    /**
+     * Runs the test.
+     *
+     * @param check throws if the user has requested a stop
+     */
     static Result of(World world, Endpoint server, String user, String password, Runnable check) {
         Duration begun = world.elapsed();
         Pending<Endpoint> lent = world.pending();
@@ -73,7 +77,7 @@ final class TurnTrial {
                             case Event.Borrowed(Endpoint at, Endpoint seen) -> lent.complete(at);
                             case Event.Came came -> problem.complete("");
                             case Event.Refused(Endpoint peer, int code, String reason) ->
-                                problem.complete("it carries nothing to " + peer + ": " + reason);
+                                problem.complete("it refuses to relay to " + peer + ": " + reason);
                             case Event.Ended(int code, String reason) -> problem.complete(reason);
                         }
                     },
@@ -100,7 +104,10 @@ final class TurnTrial {
         }
     }
 
-    /** The test datagram never leaves the server, so it also passes through an address that nobody else can reach. */
+    /**
+     * Warns of a relayed address that others cannot reach. The test datagram never leaves the server, so it passes
+     * anyway.
+     */
     static String warning(Endpoint server, Endpoint relayed) {
         return Scope.of(relayed.ip()).compareTo(Scope.of(server.ip())) > 0
                 ? "the relayed address " + relayed.ip()

@@ -15,11 +15,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What a seed carries for libp2p hosts that nobody can dial. */
+/** The options of a seed's libp2p circuit relay. */
 final class RelayOptions {
-    /** At once; each takes some 50 KiB. */
+    /** The maximum number of connected peers. Each takes about 50 KiB. */
     private static final int PEERS = 4096;
-    /** Behind one address: an office, a school. */
+    /** The limit per IP address, which allows for an office or a school. */
     private static final int PEERS_OF_IP = 512;
 
     private static final int CIRCUITS = 4096;
@@ -31,9 +31,8 @@ final class RelayOptions {
             names = "--relay",
             order = 20,
             description =
-                    "Also relay libp2p connections to hosts behind NATs (circuit relay v2), on the TCP port of the"
-                            + " same number, and bring those together who are in the same topic. Others give the address"
-                            + " that is printed to --bootstrap.")
+                    "Also relay libp2p connections to hosts behind NATs (circuit relay v2), and introduce peers of the same topic."
+                            + " Uses TCP with the port number of --listen. Peers pass the printed address to --bootstrap.")
     private boolean relay;
 
     @Option(
@@ -41,18 +40,19 @@ final class RelayOptions {
             paramLabel = "BYTES",
             order = 21,
             converter = ByteSize.class,
-            description = "How much --relay, --turn and --transit carry for one user in a second. Default: 1MiB.")
+            description =
+                    "Bandwidth limit per user for --relay, --turn and --transit, in bytes per second. Default: 1MiB.")
     private @Nullable Long rate;
 
     RelayOptions() {}
 
-    /** Refuses what picocli cannot know to be wrong. */
+    /** Validates the options' ranges and combinations. */
     void check(CliCommand command, boolean turn) {
         if (rate != null && !relay && !turn) {
-            throw command.usage("--relay-rate goes with --relay, --turn or --transit");
+            throw command.usage("--relay-rate requires --relay, --turn or --transit");
         }
         if (rate != null && (rate < 1024 || rate > 1L << 32)) {
-            throw command.usage("--relay-rate is 1KiB to 4GiB a second, not " + rate);
+            throw command.usage("--relay-rate must be from 1KiB to 4GiB per second, not " + rate);
         }
     }
 
@@ -68,7 +68,11 @@ final class RelayOptions {
         return rate == null ? RATE : rate;
     }
 
-    /** @param stun where STUN is answered; nowhere for an empty list */
+    /**
+     * Configures the relay.
+     *
+     * @param stun the STUN endpoints to advertise; may be empty
+     */
     void apply(PeerOptions options, Endpoint listen, List<Endpoint> stun) {
         if (relay) {
             options.listen(Multiaddr.of(listen, "tcp").toString())
@@ -87,7 +91,7 @@ final class RelayOptions {
         }
     }
 
-    /** Those of the first address; none where the system chooses them. */
+    /** Returns the STUN ports of the first address, or an empty list if the system chooses them. */
     private static List<Integer> ports(List<Endpoint> stun) {
         List<Integer> ports = stun.stream().limit(2).map(Endpoint::port).toList();
         return ports.contains(0) ? List.of() : ports;

@@ -25,11 +25,11 @@ import picocli.CommandLine.Option;
 
 /** {@code starling seed}. */
 @Command(
-        header = "Run a seed: a publicly reachable peer that others begin with.",
+        header = "Run a seed: a public bootstrap peer, optionally with relay services.",
         description = {
-            "A seed belongs to no group. It tells others how their NAT maps them, introduces them to each other and keeps"
-                    + " and relays their packets, sealed. A network should have at least two: with one, peers cannot"
-                    + " tell every kind of NAT apart.",
+            "A seed belongs to no group. It reports peers' public addresses to them, introduces them to each other, and caches"
+                    + " and relays their encrypted packets. A network should have at least two seeds, because peers cannot"
+                    + " detect every NAT type with one.",
             "",
             "Runs until Ctrl-C or SIGTERM. With --json the first line is"
                     + " {\"event\":\"listening\",\"address\",\"port\",\"peerId\",\"libp2pPeerId\",\"addrs\"}, with --relay also"
@@ -67,7 +67,7 @@ public final class SeedCommand extends CliCommand {
             names = "--all",
             order = 26,
             description =
-                    "All that a public node can do for others: --relay --stun --turn --mailbox --transit, and a member of the Kademlia network.")
+                    "Enable all services: --relay, --stun, --turn, --mailbox, --transit and a Kademlia DHT server.")
     private boolean all;
 
     public SeedCommand(Shell shell) {

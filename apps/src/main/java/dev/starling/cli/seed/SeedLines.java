@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where a seed does what for others, for people and for programs.
+ * Formats a seed's services and addresses as text and as JSON.
  *
- * @param reflectors the sockets that answer STUN; empty for none
- * @param lending what lends addresses
- * @param files what helps those who send files
+ * @param reflectors the STUN endpoints; may be empty
+ * @param lending the TURN server, if enabled
+ * @param files the mailbox server and the transit relay
  * @param announced the address of {@code --announce}
- * @param reachable the seed's addresses for others, best first
+ * @param reachable the seed's addresses for other peers, best first
  */
 record SeedLines(
         Peer peer,
@@ -57,7 +57,7 @@ record SeedLines(
                 .append(paint.strong("seed " + peer.peerId() + " listens on " + peer.localEndpoint()))
                 .append('\n')
                 .append(paint.faint(
-                        "others join with  --bootstrap " + reachable.getFirst() + "  (Ctrl-C ends the seed)"));
+                        "others join with  --bootstrap " + reachable.getFirst() + "  (press Ctrl-C to stop)"));
         if (relays) {
             text.append("\nlibp2p relay at ").append(String.join(", ", addresses()));
         }

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** Whether and where a seed answers STUN: at one address or two, at a port and the next one. */
+/** The options of a seed's STUN server, which listens on two consecutive ports of one or two addresses. */
 public final class StunOptions {
     public static final int PORT = 3478;
     private static final int PORT_MAX = 65_535;
@@ -25,7 +25,7 @@ public final class StunOptions {
             names = "--stun",
             order = 20,
             description =
-                    "Also answer STUN, for 'starling netcheck' and others, at the seed's address, ports 3478 and 3479.")
+                    "Also run a STUN server, for 'starling netcheck' and others, on ports 3478 and 3479 of the seed's address.")
     private boolean wanted;
 
     @Option(
@@ -34,16 +34,16 @@ public final class StunOptions {
             order = 21,
             converter = UdpAddress.Converter.class,
             description =
-                    "Answer STUN there and at the next port instead. Twice, with two addresses of this machine and the"
-                            + " same port, it tells askers also which strangers their NAT lets in.")
+                    "Run the STUN server on this address and on the next port. Give it twice, with two local IP addresses and the"
+                            + " same port, so that clients can also test their NAT's filtering.")
     private List<UdpAddress> listen = new ArrayList<>();
 
     StunOptions() {}
 
     /**
-     * The sockets of a server in its order; empty where none is wanted.
+     * Returns the endpoints to bind in the server's order, or an empty list if STUN is disabled.
      *
-     * @param also whether something else needs them
+     * @param also whether another service needs them
      */
     List<Endpoint> sockets(CliCommand command, Endpoint seed, boolean also) {
         Worlds worlds = command.shell().worlds();
@@ -55,11 +55,11 @@ public final class StunOptions {
                 : listen.stream().map(address -> address.endpoint(worlds)).toList();
         Endpoint first = all.getFirst();
         if (first.port() == PORT_MAX) {
-            throw command.usage("--stun-listen takes the next port as well, and there is none after 65535");
+            throw command.usage("--stun-listen also needs the next port, so its port cannot be 65535");
         }
         if (all.size() > 2 || (all.size() == 2 && !areTwo(first, all.getLast()))) {
             throw command.usage(
-                    "--stun-listen is given once, or twice with two addresses of one family and the same port,"
+                    "--stun-listen must be given once, or twice with two addresses of one family and the same port,"
                             + " such as 192.0.2.1:3478 and 192.0.2.2:3478");
         }
         List<Endpoint> sockets = new ArrayList<>();
@@ -83,7 +83,7 @@ public final class StunOptions {
                 && !other.ip().isAny();
     }
 
-    /** Answers from now on until the session's end; returns where. */
+    /** Starts the server for the rest of the session, and returns the bound endpoints. */
     static List<Endpoint> serve(
             PeerSession session, List<Endpoint> sockets, Machine<DatagramInput<Void>, DatagramOutput<Void>> server) {
         if (sockets.isEmpty()) {

@@ -23,7 +23,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Whether a seed lends addresses, and to whom. */
+/** The options of a seed's TURN server. */
 final class TurnOptions {
     private static final String REALM = "starling";
     private static final int PASSWORD_BYTES = 18;
@@ -32,23 +32,24 @@ final class TurnOptions {
             names = "--turn",
             order = 22,
             description =
-                    "Also lend addresses by TURN, where STUN is answered. Without --turn-user and --turn-secret-file one"
-                            + " user is made up and printed; --state keeps it.")
+                    "Also run a TURN server on the STUN port. Without --turn-user or --turn-secret-file, one user is"
+                            + " generated and printed; with --state it stays the same.")
     private boolean wanted;
 
     @Option(
             names = "--turn-user",
             paramLabel = "NAME:PASSWORD",
             order = 23,
-            description = "Who may use --turn; may be repeated. Other users of this machine see it.")
+            description =
+                    "Credentials of a TURN user; may be repeated. Other users of this machine can see them in the process list.")
     private List<String> users = new ArrayList<>();
 
     @Option(
             names = "--turn-secret-file",
             paramLabel = "FILE",
             order = 24,
-            description = "Lets in whoever has credentials for some time that were made with the secret in FILE, as web"
-                    + " servers hand them out.")
+            description =
+                    "Accept time-limited TURN credentials that a web server derives from the shared secret in FILE.")
     private @Nullable Path secret;
 
     @Option(
@@ -64,10 +65,10 @@ final class TurnOptions {
         return wanted || all;
     }
 
-    /** Refuses what picocli cannot know to be wrong. */
+    /** Validates the options' syntax and combinations. */
     void check(CliCommand command, boolean all) {
         if (!wanted(all) && (!users.isEmpty() || secret != null || address != null)) {
-            throw command.usage("--turn-user, --turn-secret-file and --turn-address go with --turn");
+            throw command.usage("--turn-user, --turn-secret-file and --turn-address require --turn");
         }
         for (String user : users) {
             int colon = user.indexOf(':');
@@ -78,9 +79,9 @@ final class TurnOptions {
         }
     }
 
-    /** A server that is about to begin, and what its user has to know. */
+    /** A configured server that has not started yet, with the generated credentials to print. */
     record Ready(TurnServerMachine machine, Endpoint at, Map<String, String> passwords) {
-        /** The fields of a web page's {@code iceServers}. */
+        /** Adds the fields of a WebRTC {@code iceServers} entry. */
         void json(JsonLine line, int port) {
             line.within("turn", turn -> {
                 turn.with("urls", List.of(url(port)));
@@ -103,9 +104,9 @@ final class TurnOptions {
     }
 
     /**
-     * The server for the sockets on which STUN is answered.
+     * Creates the server for the STUN sockets.
      *
-     * @param identity what a made-up password is made from, so that it stays as long as the seed's state
+     * @param identity the source of the generated password, which therefore lasts as long as the seed's key
      */
     Ready ready(
             CliCommand command,
@@ -140,7 +141,7 @@ final class TurnOptions {
             try {
                 return IpAddress.parse(address);
             } catch (IllegalArgumentException noAddress) {
-                throw command.usage("--turn-address is an address such as 192.0.2.7, not \"" + address + "\"");
+                throw command.usage("--turn-address must be an IP address such as 192.0.2.7, not \"" + address + "\"");
             }
         }
         if (!listen.ip().isAny()) {
@@ -151,8 +152,8 @@ final class TurnOptions {
                 .filter(ip -> ip.v4() == listen.ip().v4() && !ip.isLoopback())
                 .toList();
         if (outer.size() != 1) {
-            throw command.usage("--turn lends one address of this machine, which has " + outer.size()
-                    + "; say which: --turn-address IP");
+            throw command.usage("--turn needs exactly one address, but this machine has " + outer.size()
+                    + "; choose one with --turn-address IP");
         }
         return outer.getFirst();
     }

@@ -13,9 +13,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What a seed does for those who send files by a code. */
+/** The options of a seed's mailbox server and transit relay, which {@code send} and {@code get} use. */
 final class WormholeOptions {
-    /** What magic-wormhole's servers use. */
+    /** The default ports are those of magic-wormhole's servers. */
     private static final String MAILBOX_PORT = "4000";
 
     private static final String TRANSIT_PORT = "4001";
@@ -28,7 +28,7 @@ final class WormholeOptions {
             fallbackValue = MAILBOX_PORT,
             order = 24,
             description =
-                    "Let people meet by a code, for 'starling send' and 'wormhole send --relay-url'. Default port: "
+                    "Also run a mailbox server, the --relay-url of 'starling send' and 'wormhole send'. Default port: "
                             + MAILBOX_PORT + ".")
     private @Nullable Integer mailbox;
 
@@ -38,17 +38,19 @@ final class WormholeOptions {
             arity = "0..1",
             fallbackValue = TRANSIT_PORT,
             order = 24,
-            description = "Pass on their files where they find no direct way, at --relay-rate. Default port: "
-                    + TRANSIT_PORT + ".")
+            description =
+                    "Also run a transit relay for file transfers without a direct path, limited by --relay-rate. Default port: "
+                            + TRANSIT_PORT + ".")
     private @Nullable Integer transit;
 
     WormholeOptions() {}
 
-    /** Refuses what picocli cannot know to be wrong. */
+    /** Validates the port numbers. */
     void check(CliCommand command) {
         for (Integer port : new Integer[] {mailbox, transit}) {
             if (port != null && (port < 0 || port > PORT_MAX)) {
-                throw command.usage("a port is 0 to " + PORT_MAX + ", not " + port);
+                throw command.usage(
+                        "the port of --mailbox and --transit must be from 0 to " + PORT_MAX + ", not " + port);
             }
         }
     }
@@ -62,7 +64,7 @@ final class WormholeOptions {
         transit = transit == null ? Integer.valueOf(TRANSIT_PORT) : transit;
     }
 
-    /** Where they are served. */
+    /** The running servers and their endpoints. */
     record Serving(
             Optional<Endpoint> mailbox, Optional<Endpoint> transit, Optional<Door> door, Optional<TransitRelay> relay)
             implements AutoCloseable {
@@ -75,7 +77,7 @@ final class WormholeOptions {
             String options =
                     mailbox.map(at -> " --relay-url ws://" + at + "/v1").orElse("")
                             + transit.map(at -> " --transit-helper tcp:" + at).orElse("");
-            return options.isEmpty() ? "" : "\nfiles by a code: starling send FILE" + options;
+            return options.isEmpty() ? "" : "\nsend files with: starling send FILE" + options;
         }
 
         @Override
@@ -85,7 +87,11 @@ final class WormholeOptions {
         }
     }
 
-    /** @param shown what others see of this machine, where {@code listen} stands for all addresses */
+    /**
+     * Starts the enabled servers.
+     *
+     * @param shown the address to print, because {@code listen} may be a wildcard
+     */
     Serving serve(CliCommand command, PeerSession session, Endpoint listen, Endpoint shown, long bytesPerSecond) {
         Optional<Door> door = Optional.ofNullable(mailbox)
                 .map(port -> command.shell()

@@ -13,16 +13,17 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * What {@code --output} says of something that is fetched.
+ * The destination of a download, from {@code --output}.
  *
- * @param folder whether it goes into that place, by the name that it has
+ * @param folder whether the download is saved inside the path, under its own name
  */
 public record Destination(Path path, boolean folder) {
     /**
-     * Looks at it before anybody is asked for anything. A slash at the end means a folder, which is made where there is none.
+     * Validates the destination before any connection is made. A trailing slash means a folder, which is created if
+     * necessary.
      *
-     * @param given null for the current folder
-     * @param usage makes the error for what is no path
+     * @param given the option's value, or null for the current folder
+     * @param usage creates the error for an invalid path
      */
     public static Destination of(Shell shell, @Nullable String given, Function<String, RuntimeException> usage) {
         if ("-".equals(given)) {
@@ -37,7 +38,7 @@ public record Destination(Path path, boolean folder) {
         Path whole = path.toAbsolutePath();
         if (given != null && given.endsWith("/") && !Files.isDirectory(whole)) {
             if (Files.exists(whole)) {
-                throw new CommandFailed(path + " is no folder; name another place with --output");
+                throw new CommandFailed(path + " is not a folder; choose another path with --output");
             }
             try {
                 Files.createDirectories(whole);
@@ -53,7 +54,11 @@ public record Destination(Path path, boolean folder) {
         return new Destination(path, folder);
     }
 
-    /** @param offered what the other side calls it */
+    /**
+     * Returns the download's target.
+     *
+     * @param offered the name that the sender gave
+     */
     public FileDoor.Place place(FileDoor door, String offered) {
         return folder ? door.place(path, offered) : door.place(path);
     }

@@ -30,10 +30,10 @@ import picocli.CommandLine.Parameters;
 
 /** {@code starling get}. */
 @Command(
-        header = "Get what somebody sends, by its code.",
+        header = "Receive a file, a folder or a text by its code (alias: receive).",
         description = {
-            "The sender says 'starling send FILE', or 'wormhole send FILE' with magic-wormhole's program. Between two Starlings a"
-                    + " transfer that was interrupted goes on where it ended: say the same again. Nothing that exists is replaced.",
+            "The sender runs 'starling send FILE', or 'wormhole send FILE' with magic-wormhole. If both sides use Starling, run the same"
+                    + " command again to resume an interrupted transfer. Existing files are never overwritten.",
             "",
             "With --json {\"event\":\"offer\",\"name\",\"folder\",\"bytes\",\"files\",\"from\"}, then"
                     + " {\"event\":\"received\",\"path\",\"bytes\",\"kept\",\"way\"}, where kept counts the bytes from an earlier attempt; or"
@@ -45,30 +45,37 @@ import picocli.CommandLine.Parameters;
             "  starling get 7-crossover-clockwork --yes --json"
         })
 public final class GetCommand extends CliCommand {
-    /** As magic-wormhole's programs say it. */
+    /** The reason that magic-wormhole's clients send. */
     private static final String UNWANTED = "transfer rejected";
 
     private static final String KEPT =
-            "what has come is kept: the same command goes on, also with a new code, while names and sizes stay the same";
+            "the received part is kept: run the same command to resume, also with a new code, as long as names and sizes are unchanged";
 
-    @Parameters(arity = "0..1", paramLabel = "CODE", description = "The code; asked for where it is left out.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "CODE",
+            description = "The code that the sender received. Default: prompt for it.")
     private @Nullable String code;
 
     @Option(
             names = {"-o", "--output", "--output-file"},
             paramLabel = "PATH",
             order = 1,
-            description =
-                    "Where to save it, by another name or elsewhere; a folder that exists, or ends in /, takes it in. - writes a file to stdout once it is complete.")
+            description = "Path to save to. An existing folder, or a path that ends in /, receives the download"
+                    + " under its own name; - writes a file to stdout"
+                    + " once it is complete. Default: the current folder.")
     private @Nullable String output;
 
     @Option(
             names = {"-y", "--yes", "--accept-file"},
             order = 2,
-            description = "Do not ask whether to save it; on a terminal that is done otherwise.")
+            description = "Save without asking for confirmation on a terminal.")
     private boolean yes;
 
-    @Option(names = "--as-typed", order = 3, description = "Take the code as it is, though a word looks mistyped.")
+    @Option(
+            names = "--as-typed",
+            order = 3,
+            description = "Use the code exactly as given, even if a word looks mistyped.")
     private boolean asTyped;
 
     @Mixin
@@ -142,7 +149,7 @@ public final class GetCommand extends CliCommand {
         String typed = code;
         if (typed == null) {
             if (!shell().errIsTerminal()) {
-                throw usage("which code? The sender has it: starling get CODE");
+                throw usage("missing argument CODE: ask the sender for it, and run starling get CODE");
             }
             typed = Questions.ask(shell(), "code:").orElse("");
         }
@@ -153,8 +160,8 @@ public final class GetCommand extends CliCommand {
             throw usage(String.valueOf(e.getMessage()));
         }
         if (!asTyped && given.meant().isPresent()) {
-            throw usage("\"" + given + "\" looks mistyped, and there is one attempt for each code; did you mean "
-                    + given.meant().get() + "? If not, say --as-typed");
+            throw usage("\"" + given + "\" looks mistyped, and each code allows only one attempt; did you mean "
+                    + given.meant().get() + "? If not, add --as-typed");
         }
         return given;
     }
@@ -183,7 +190,7 @@ public final class GetCommand extends CliCommand {
             throw postponed(
                     getting,
                     "the name is taken there",
-                    named.target() + " exists, and is not replaced; say --output "
+                    named.target() + " already exists and is not overwritten; use --output "
                             + TerminalText.word(named.beside().target().toString()));
         }
         FileDoor.Place to = named.exists() ? named.beside() : named;
@@ -230,10 +237,14 @@ public final class GetCommand extends CliCommand {
         return !toStdout() && files.resumable() && getting.progress().done() > 0;
     }
 
-    /** @param told what the sender learns */
+    /**
+     * Declines the offer for now, and returns the error for the user.
+     *
+     * @param told the reason that the sender receives
+     */
     private static CommandFailed postponed(Getting getting, String told, String why) {
         return new CommandFailed(
-                why + (getting.postpone(told) ? " The code still serves." : " That needs a new code."));
+                why + (getting.postpone(told) ? " The code is still valid." : " The sender must create a new code."));
     }
 
     private String question(FileDoor.Place named, FileDoor.Place to) {
@@ -244,7 +255,7 @@ public final class GetCommand extends CliCommand {
             return TerminalText.inline(named.target().toString()) + " exists. Save as "
                     + TerminalText.inline(to.target().getFileName().toString()) + "?";
         }
-        return to.begun() ? "Go on with it here?" : "Save here?";
+        return to.begun() ? "Resume the download here?" : "Save here?";
     }
 
     private static void enough(Getting getting, Offered.Files files, FileDoor.Place to) {
@@ -253,7 +264,7 @@ public final class GetCommand extends CliCommand {
             throw postponed(
                     getting,
                     "not enough room",
-                    to.target() + " needs " + ByteSize.text((double) files.bytes()) + ", and "
+                    to.target() + " needs " + ByteSize.text((double) files.bytes()) + ", but only "
                             + ByteSize.text((double) free.getAsLong()) + " are free there");
         }
     }

@@ -17,7 +17,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where two who share a code meet, and how their bytes go; in magic-wormhole's words where these mean the same. */
+/**
+ * The options for the mailbox server and the data path of a transfer. They have magic-wormhole's names where the
+ * meaning is the same.
+ */
 final class MeetingPlace {
     private static final String SERVER_VARIABLE = "WORMHOLE_RELAY_URL";
     private static final String RELAY_VARIABLE = "WORMHOLE_TRANSIT_HELPER";
@@ -34,8 +37,9 @@ final class MeetingPlace {
             names = "--transit-helper",
             paramLabel = "tcp:HOST:PORT",
             order = 11,
-            description = "The relay for bytes that find no direct way; \"none\" for none. Default: the variable "
-                    + RELAY_VARIABLE + ", or magic-wormhole's public one.")
+            description =
+                    "Transit relay to use if there is no direct path, or \"none\" to use no relay. Default: the variable "
+                            + RELAY_VARIABLE + ", or magic-wormhole's public one.")
     private @Nullable String relay;
 
     @Option(
@@ -44,19 +48,23 @@ final class MeetingPlace {
             converter = StreamAddress.class,
             order = 12,
             description =
-                    "A peer that relays and helps through NATs, such as 'starling seed --relay'; may be repeated.")
+                    "libp2p peer that relays connections and assists hole punching, such as a 'starling seed --relay'; may be repeated.")
     private List<Multiaddr> bootstrap = new ArrayList<>();
 
-    @Option(names = "--no-listen", order = 13, description = "Open no port: the other side is dialed, or a relay.")
+    @Option(
+            names = "--no-listen",
+            order = 13,
+            description = "Do not accept inbound connections; only dial the other side or a relay.")
     private boolean closed;
 
     @Option(
             names = "--verify",
             order = 14,
-            description = "Show a number that is the same on both sides, and ask before anything is given.")
+            description =
+                    "Show a verification string to compare with the other side, and ask for confirmation before the transfer.")
     private boolean verify;
 
-    @Option(names = "--hide-progress", order = 15, description = "Do not show how far it is.")
+    @Option(names = "--hide-progress", order = 15, description = "Do not show the progress line.")
     private boolean quiet;
 
     MeetingPlace() {}
@@ -69,12 +77,15 @@ final class MeetingPlace {
         return server == null ? shell.variable(SERVER_VARIABLE) : server;
     }
 
-    /** What the other side has to say to come to the same server, and a space; empty for the usual one. */
+    /**
+     * Returns the option that the other side needs for the same server, with a trailing space, or an empty string for
+     * the default.
+     */
     String serverOption(Shell shell) {
         return url(shell).isEmpty() ? "" : "--relay-url " + TerminalText.word(url(shell)) + " ";
     }
 
-    /** What the host underneath needs. */
+    /** Configures the underlying host. */
     void apply(PeerOptions options) {
         if (!closed) {
             options.listen("/ip4/0.0.0.0/tcp/0");
@@ -85,7 +96,7 @@ final class MeetingPlace {
         bootstrap.forEach(address -> options.bootstrap(address.toString()));
     }
 
-    /** Refuses what picocli cannot know to be wrong. */
+    /** Validates the server addresses. */
     void check(CliCommand command) {
         set(new TransferOptions(), command);
     }
@@ -107,14 +118,14 @@ final class MeetingPlace {
         set(options, command);
         options.listens(!closed).notes(note -> {
             if (shell.errIsTerminal()) {
-                // How far it is stands there.
+                // Erase the progress line first.
                 Console.write(shell, Progress.CLEAR);
             }
             console.note(note);
         });
         if (verify) {
             options.verified(verifier ->
-                    Questions.agrees(shell, "verifier: " + verifier + "\nThe same on the other side?", false));
+                    Questions.agrees(shell, "verifier: " + verifier + "\nDoes the other side show the same?", false));
         }
     }
 
@@ -126,7 +137,7 @@ final class MeetingPlace {
             uri = URI.create("");
         }
         if (!("ws".equals(uri.getScheme()) || "wss".equals(uri.getScheme())) || !hasHost(uri)) {
-            throw command.usage("\"" + url + "\" is no mailbox server; one is like ws://192.0.2.7:4000/v1");
+            throw command.usage("\"" + url + "\" is not a valid mailbox server; expected e.g. ws://192.0.2.7:4000/v1");
         }
         return uri;
     }
@@ -150,6 +161,6 @@ final class MeetingPlace {
                 return new Hints.Place(host, port);
             }
         }
-        throw command.usage("\"" + helper + "\" is no relay; one is like tcp:192.0.2.7:4001");
+        throw command.usage("\"" + helper + "\" is not a valid transit relay; expected e.g. tcp:192.0.2.7:4001");
     }
 }

@@ -25,26 +25,26 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** {@code starling send --page}: for people of the same network who have a browser and no Starling. */
+/** {@code starling send --page}, for receivers on the local network who have only a browser. */
 final class PageOptions {
     private static final int PORT = 8801;
     private static final Duration SLICE = Duration.ofMillis(100);
-    /** So many of them without a file that comes: between two of them there is a moment. */
+    /** The number of polls without an upload before the server stops. It bridges the gap between two uploads. */
     private static final int QUIET_SLICES = 5;
 
     @Option(
             names = "--page",
             order = 5,
             description =
-                    "Serve a page instead, on which people of the same network fetch it in any browser, and leave files of"
-                            + " their own. Ends when --to people have all; without a PATH at Ctrl-C.")
+                    "Serve a web page on the local network instead, where any browser can download the files and upload others."
+                            + " Exits after --to complete downloads, or at Ctrl-C if there is nothing to send.")
     private boolean wanted;
 
     @Option(
             names = "--port",
             paramLabel = "PORT",
             order = 6,
-            description = "Where --page is served; 0 for any port that is free. Default: " + PORT + ".")
+            description = "TCP port for --page; 0 picks a free port. Default: " + PORT + ".")
     private @Nullable Integer port;
 
     @Option(
@@ -67,13 +67,13 @@ final class PageOptions {
         return wanted;
     }
 
-    /** Refuses what picocli cannot know to be wrong. */
+    /** Validates the options' ranges and combinations. */
     void check(CliCommand command) {
         if (!wanted && (port != null || into != null)) {
-            throw command.usage((port != null ? "--port" : "--into") + " goes with --page");
+            throw command.usage((port != null ? "--port" : "--into") + " requires --page");
         }
         if (!wanted && !hostNames.isEmpty()) {
-            throw command.usage("--allow-host goes with --page");
+            throw command.usage("--allow-host requires --page");
         }
         for (String name : hostNames) {
             if (!name.matches("[\\w-][\\w.-]{0,253}")) {
@@ -82,14 +82,14 @@ final class PageOptions {
             }
         }
         if (port != null && (port < 0 || port > 65_535)) {
-            throw command.usage("--port is 0 to 65535, not " + port);
+            throw command.usage("--port must be from 0 to 65535, not " + port);
         }
         if (into != null && !Files.isDirectory(into)) {
             throw command.usage("--into: there is no folder \"" + into + "\"; make it first");
         }
     }
 
-    /** Serves the page until so many have everything. */
+    /** Serves the page until {@code people} clients have downloaded everything. */
     int serve(CliCommand command, Console console, @Nullable Contents contents, String text, Code code, int people) {
         Stop stop = new Stop();
         command.shell().worlds().signalsTo(stop);
@@ -106,7 +106,7 @@ final class PageOptions {
         try (FileTable table = command.shell().worlds().table(plan)) {
             tell(command, console, table.port(), code);
             boolean ends = contents != null || !text.isEmpty();
-            // Whoever has all may still be leaving something.
+            // A client that has downloaded everything may still be uploading.
             for (int quiet = 0; !ends || done.get() < people || quiet < QUIET_SLICES; ) {
                 stop.within(SLICE);
                 stop.check();
@@ -142,11 +142,10 @@ final class PageOptions {
         if (!console.json() && command.shell().outIsTerminal()) {
             console.out().lineNow(QrPicture.lines(whole));
         }
-        console.note(
-                "whoever is on the same network opens that in a browser; who can listen to the network can read along");
+        console.note("open this page in a browser on the same network; the transfer is not encrypted");
     }
 
-    /** What happens on the page, a line each. */
+    /** Prints one line for each event on the page. */
     private record Told(Console console, AtomicInteger done) implements FileTable.Watch {
         @Override
         public void entered(String who) {
@@ -158,7 +157,7 @@ final class PageOptions {
             if (console.json()) {
                 line("given", "name", what, bytes, who);
             } else {
-                console.note(who + " has " + TerminalText.inline(what) + ", " + ByteSize.text((double) bytes));
+                console.note(who + " downloaded " + TerminalText.inline(what) + ", " + ByteSize.text((double) bytes));
             }
         }
 
@@ -172,7 +171,7 @@ final class PageOptions {
             if (console.json()) {
                 line("left", "path", where, bytes, who);
             } else {
-                console.note(who + " has left " + TerminalText.inline(where) + ", " + ByteSize.text((double) bytes));
+                console.note(who + " uploaded " + TerminalText.inline(where) + ", " + ByteSize.text((double) bytes));
             }
         }
 

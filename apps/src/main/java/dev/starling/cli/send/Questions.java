@@ -9,11 +9,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Asks whoever sits at the terminal. */
+/** Prompts the user on the terminal. */
 final class Questions {
     private Questions() {}
 
-    /** The next line of stdin, after a question on stderr; empty where there is none. */
+    /** Prints a prompt on stderr and reads a line from stdin. Returns empty at the end of the input. */
     static Optional<String> ask(Shell shell, String question) {
         Console.write(shell, TerminalText.block(question) + " ");
         ByteArrayOutputStream line = new ByteArrayOutputStream();
@@ -33,7 +33,7 @@ final class Questions {
         return Optional.of(line.toString(StandardCharsets.UTF_8));
     }
 
-    /** Yes or no; {@code usual} for an empty answer, no where nobody answers. */
+    /** Asks a yes-or-no question. An empty answer means {@code usual}, and the end of the input means no. */
     static boolean agrees(Shell shell, String question, boolean usual) {
         while (true) {
             Optional<String> answer =
@@ -52,7 +52,7 @@ final class Questions {
                     return false;
                 }
                 default -> {
-                    // Once more.
+                    // Ask again.
                 }
             }
         }

@@ -34,10 +34,10 @@ import picocli.CommandLine.Parameters;
 
 /** {@code starling send}. */
 @Command(
-        header = "Send a file, a folder or a text to whoever has a short code.",
+        header = "Send a file, a folder or a text, using a short one-time code.",
         description = {
-            "Prints a code; the other person says 'starling get CODE', or 'wormhole receive CODE' with magic-wormhole's program."
-                    + " Stays until everything has arrived; a receiver who was interrupted goes on with the same code.",
+            "Prints a code. The receiver runs 'starling get CODE', or 'wormhole receive CODE' with magic-wormhole."
+                    + " The command runs until everything has arrived; an interrupted receiver can resume with the same code.",
             "",
             "With --json {\"event\":\"code\",\"code\"}, then {\"event\":\"sent\",\"name\",\"bytes\",\"files\",\"receivers\",\"uploaded\"}."
         },
@@ -60,32 +60,38 @@ public final class SendCommand extends CliCommand {
     @Parameters(
             arity = "0..*",
             paramLabel = "PATH",
-            description =
-                    "The file or folder. Several arrive in a folder that is called as the one they lie in. - or a pipe is read to its end and sent as a file.")
+            description = "File or folder to send. Several paths arrive in one folder, named after their"
+                    + " parent. - (stdin) or a pipe is sent as a file.")
     private List<Path> paths = new ArrayList<>();
 
-    @Option(names = "--text", paramLabel = "TEXT", order = 1, description = "A text in place of a file; - reads stdin.")
+    @Option(
+            names = "--text",
+            paramLabel = "TEXT",
+            order = 1,
+            description = "Send this text instead of a file; - reads it from stdin.")
     private @Nullable String text;
 
     @Option(
             names = "--to",
             paramLabel = "COUNT",
             order = 2,
-            description = "How many people may get it with the code; they pass pieces on to each other. Default: 1.")
+            description =
+                    "Number of receivers that may use the code; they also exchange pieces with each other. Default: 1.")
     private int receivers = 1;
 
     @Option(
             names = "--code",
             paramLabel = "CODE",
             order = 3,
-            description = "A code that you have agreed on, a number first: 7-our-secret. Default: a new one.")
+            description =
+                    "Use this code, which must begin with a number, such as 7-our-secret. Default: a random code.")
     private @Nullable String code;
 
     @Option(
             names = {"-c", "--code-length"},
             paramLabel = "WORDS",
             order = 4,
-            description = "How many words a new code has. Default: 2, which is one guess in 65,536.")
+            description = "Number of words in a random code. Default: 2, which gives a guess a chance of 1 in 65,536.")
     private int words = 2;
 
     @Mixin
@@ -108,17 +114,19 @@ public final class SendCommand extends CliCommand {
         page.check(this);
         if (paths.isEmpty() == (text == null) && !(page.wanted() && text == null)) {
             throw usage(
-                    paths.isEmpty() ? "what? Say a file or a folder, or --text" : "--text is sent in place of a file");
+                    paths.isEmpty()
+                            ? "missing argument: specify a file, a folder or --text"
+                            : "--text cannot be combined with a file");
         }
         if (receivers < 1 || receivers > RECEIVERS_MAX) {
-            throw usage("--to is 1 to " + RECEIVERS_MAX + ", not " + receivers);
+            throw usage("--to must be from 1 to " + RECEIVERS_MAX + ", not " + receivers);
         }
         if (words < 1 || words > WORDS_MAX) {
-            throw usage("--code-length is 1 to " + WORDS_MAX + ", not " + words);
+            throw usage("--code-length must be from 1 to " + WORDS_MAX + ", not " + words);
         }
         if (code != null && !Code.isValid(code)) {
-            throw usage(
-                    "--code: \"" + code + "\" is none; one begins with a number and has no spaces, as 7-our-secret");
+            throw usage("--code: \"" + code
+                    + "\" is not a valid code; it must begin with a number and have no spaces, such as 7-our-secret");
         }
         if (paths.stream().noneMatch(Spool::isPipe)) {
             return send(paths, console);
@@ -152,13 +160,13 @@ public final class SendCommand extends CliCommand {
                 return follow(session, sending, given, console);
             }
         } catch (PeerException e) {
-            // Only the mailbox server ends a sending in this way: an unreachable receiver may come again.
+            // Only the mailbox server causes this error, because an unreachable receiver may still reconnect.
             boolean noServer = e.code() == PeerException.Code.UNREACHABLE;
             throw new CommandFailed(e.getMessage() + (noServer ? NO_SERVER : ""));
         }
     }
 
-    /** As a mailbox server would begin it. */
+    /** Generates a code in the form that a mailbox server would assign. */
     private Code newCode() {
         byte[] random = new byte[words + 1];
         new SecureRandom().nextBytes(random);
@@ -187,7 +195,7 @@ public final class SendCommand extends CliCommand {
         try {
             byte[] bytes = shell().in().readNBytes(TEXT_BYTES_MAX + 1);
             if (bytes.length > TEXT_BYTES_MAX) {
-                throw new CommandFailed("a text has at most " + TEXT_BYTES_MAX + " bytes; send it as a file");
+                throw new CommandFailed("a text may have at most " + TEXT_BYTES_MAX + " bytes; send it as a file");
             }
             return StandardCharsets.UTF_8
                     .newDecoder()
@@ -221,10 +229,10 @@ public final class SendCommand extends CliCommand {
                 () -> JsonLine.event("code").with("code", made.text()),
                 () -> "code: " + TerminalText.inline(made.text()));
         String at = place.serverOption(shell());
-        console.note("the other person says  starling get " + at + made + "  or  wormhole " + at + "receive " + made);
+        console.note("the receiver runs  starling get " + at + made + "  or  wormhole " + at + "receive " + made);
         if (receivers > 1) {
             console.note(
-                    "those with wormhole have to come some seconds apart: that program does not wait for its turn");
+                    "receivers that use magic-wormhole must start a few seconds apart, because it does not wait for its turn");
         }
         try (TransferLine _ = TransferLine.begin(shell(), place.quiet() || console.json(), sending::progress)) {
             session.await("the transfer", () -> {
@@ -245,7 +253,7 @@ public final class SendCommand extends CliCommand {
             Listing listing = given.contents().listing();
             line.with("name", listing.name()).with("bytes", listing.bytes()).with("files", listing.files());
         }
-        // All that went into sockets, so that one sees how much the receivers have given each other.
+        // All bytes written to sockets, which shows how much the receivers exchanged among themselves.
         long uploaded = session.peer().status().counters().getOrDefault("links.link-bytes-out", 0L);
         return line.with("receivers", receivers).with("uploaded", uploaded);
     }

@@ -8,10 +8,10 @@ import dev.starling.cli.frame.Shell;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** One line on a terminal that tells how far a transfer is, how fast, and how long it will take. */
+/** A terminal line that shows a transfer's progress, rate and remaining time. */
 public final class TransferLine implements AutoCloseable {
     private static final long EVERY_MS = 200;
-    /** The rate is that of the last seconds: what was before says nothing about the rest. */
+    /** The rate is computed from this many recent samples, because older ones do not predict the remaining time. */
     private static final int SAMPLES = 15;
 
     private final Shell shell;
@@ -30,7 +30,7 @@ public final class TransferLine implements AutoCloseable {
         }
     }
 
-    /** Begins to show it where somebody sees it. */
+    /** Starts the display, unless it is quiet or stderr is not a terminal. */
     public static TransferLine begin(Shell shell, boolean quiet, Supplier<dev.starling.transfer.Progress> progress) {
         return new TransferLine(shell, shell.errIsTerminal() && !quiet, progress);
     }

@@ -1,4 +1,4 @@
-/** Commands that give files to people, and get them. */
+/** The {@code send} and {@code get} commands, which transfer files with a one-time code. */
 @NullMarked
 package dev.starling.cli.send;
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
-/** Where a peer finds the others who want the same, and where they find it. */
+/** The options by which a peer discovers other peers and is discovered by them. */
 public final class Company {
     private static final String HERE = "/ip4/127.0.0.1/tcp/";
     private static final String EVERYWHERE = "/ip4/0.0.0.0/tcp/";
@@ -21,8 +21,7 @@ public final class Company {
             converter = StreamAddress.class,
             order = 10,
             description =
-                    "A peer to begin with: one who is there, or 'starling seed --relay', where others are found; may"
-                            + " be repeated.")
+                    "Bootstrap peer: another participant, or a 'starling seed --relay' that introduces participants; may be repeated.")
     private List<Multiaddr> bootstrap = new ArrayList<>();
 
     @Option(
@@ -31,22 +30,25 @@ public final class Company {
             converter = StreamAddress.class,
             order = 11,
             description =
-                    "Where others reach this peer; may be repeated. Default: any port, of this machine alone as long"
-                            + " as nobody elsewhere is named or served a page.")
+                    "Address to listen on; may be repeated. Default: a free port, on loopback only unless another option involves"
+                            + " other machines.")
     private List<Multiaddr> listen = new ArrayList<>();
 
-    @Option(names = "--mdns", order = 12, description = "Find peers of the local network, and let them find this one.")
+    @Option(
+            names = "--mdns",
+            order = 12,
+            description = "Discover peers on the local network by multicast DNS, and let them discover this one.")
     private boolean mdns;
 
     @Option(
             names = "--private",
             order = 13,
-            description = "Also connect to addresses that are not public when somebody on the internet tells of them.")
+            description = "Also dial private addresses that are learned from peers on the internet.")
     private boolean privateAddresses;
 
     public Company() {}
 
-    /** Whether somebody is named to begin with. */
+    /** Returns whether a bootstrap peer was given. */
     public boolean isExpected() {
         return !bootstrap.isEmpty();
     }
@@ -56,12 +58,12 @@ public final class Company {
         return bootstrap.isEmpty() && listen.isEmpty() && !mdns;
     }
 
-    /** Says so when nobody who is named has been reached by now. */
+    /** Warns if bootstrap peers were given but there is no connection yet. */
     public void tellIfAlone(HostSession session, Console console) {
         if (isExpected() && session.peer().connections().isEmpty()) {
-            console.note("nobody is reached yet at "
+            console.note("no bootstrap peer has responded yet at "
                     + bootstrap.stream().map(Multiaddr::toString).collect(Collectors.joining(", "))
-                    + "; check the address, or wait: it is tried again");
+                    + "; check the address, or wait for the next attempt");
         }
     }
 
@@ -69,18 +71,21 @@ public final class Company {
         return privateAddresses;
     }
 
-    /** Listens, and looks for the others. */
+    /** Configures listening and discovery. */
     public void apply(PeerOptions options) {
         applyAt(0, options);
     }
 
-    /** The same, at this port unless --listen names an address. */
+    /** Configures listening and discovery, on this port unless {@code --listen} was given. */
     public void applyAt(int port, PeerOptions options) {
         boolean here = !mdns && bootstrap.stream().allMatch(Company::isHere);
         applyAt((here ? HERE : EVERYWHERE) + port, options);
     }
 
-    /** The same for one who serves others at this address anyway: peers reach him there, too. */
+    /**
+     * Configures listening and discovery for a command that serves a page at this address, so that peers can connect
+     * there too.
+     */
     public void applyAt(IpAddress served, PeerOptions options) {
         if (served.isLoopback()) {
             apply(options);

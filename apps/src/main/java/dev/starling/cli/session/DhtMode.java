@@ -5,12 +5,12 @@ import dev.starling.dht.DhtOptions;
 import dev.starling.peer.Peer;
 import java.util.Locale;
 
-/** What a host is in a Kademlia network. */
+/** A host's role in the Kademlia DHT. */
 public enum DhtMode {
     AUTO(DhtOptions.Mode.AUTO),
     SERVER(DhtOptions.Mode.SERVER),
     CLIENT(DhtOptions.Mode.CLIENT),
-    /** It joins none. */
+    /** The host does not join the DHT. */
     OFF(DhtOptions.Mode.CLIENT);
 
     private final DhtOptions.Mode mode;

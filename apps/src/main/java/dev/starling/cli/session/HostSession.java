@@ -24,18 +24,15 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One command's libp2p host, and waiting that Ctrl-C ends. Closing it ends streams and connections in order before the
- * process exits.
- */
+/** A command's libp2p host, with waits that Ctrl-C ends. Closing it shuts streams and connections down gracefully. */
 public final class HostSession implements AutoCloseable {
-    /** What reasons say where the time has run out. */
+    /** Phrases in an error message that indicate a timeout. */
     private static final List<String> LATE = List.of("in time", "too long", " yet");
 
-    /** And where they say what to do. */
+    /** Phrases in an error message that already give a remedy. */
     private static final List<String> ADVISED = List.of("--bootstrap", "peers to begin with");
 
-    /** What fails sooner was refused, and less time is not worth another attempt. */
+    /** An attempt that fails sooner was refused, and with less time left no new attempt is made. */
     private static final Duration ATTEMPT_MIN = Duration.ofSeconds(5);
 
     private final Shell shell;
@@ -55,12 +52,14 @@ public final class HostSession implements AutoCloseable {
         this.closing = closing;
     }
 
-    /** Opens a host and turns signals into its end. */
+    /** Opens a host and installs the signal handlers. */
     public static HostSession open(Shell shell, Console console, HostSettings settings, Consumer<PeerOptions> more) {
         return open(shell, console, settings, new WebFiles(null, null, settings.trust), /* serves= */ false, more);
     }
 
-    /** The same, for one that serves strangers until it is stopped, also over TLS: what fails with one of them is told. */
+    /**
+     * Opens a host for a long-running server, with TLS files. A failure with one client is logged and does not stop it.
+     */
     public static HostSession serving(
             Shell shell, Console console, HostSettings settings, WebFiles files, Consumer<PeerOptions> more) {
         return open(shell, console, settings, files, /* serves= */ true, more);
@@ -77,8 +76,7 @@ public final class HostSession implements AutoCloseable {
         shell.worlds().signalsTo(stop);
         Worlds.State state = settings.state == null ? null : shell.worlds().state(settings.state, console::note);
         AtomicBoolean closing = new AtomicBoolean();
-        // Where a handler threw, there is nothing to wait for, unless others are served; what goes wrong at the end is
-        // only told.
+        // A failed handler ends the command, unless it is a server. Failures during shutdown are only logged.
         World world = shell.worlds()
                 .open(
                         problem -> {
@@ -123,13 +121,13 @@ public final class HostSession implements AutoCloseable {
         return stop;
     }
 
-    /** A connection with the host at this address, and how long it took. */
+    /** An established connection and the time that it took. */
     public record Reached(Connection connection, Duration took) {}
 
     /**
-     * Connects; a person is told meanwhile.
+     * Connects, and shows a status line on a terminal meanwhile.
      *
-     * @throws CommandFailed when it comes to nothing, with the reason of each attempt
+     * @throws CommandFailed with the reason of each attempt if all fail
      * @throws Stop.Stopped on Ctrl-C
      */
     public Reached connect(Multiaddr address, HostSettings settings) {
@@ -154,7 +152,7 @@ public final class HostSession implements AutoCloseable {
         }
     }
 
-    /** An attempt has a time of its own, after which another is made while there is time for the whole. */
+    /** Repeats connection attempts, each with its own timeout, until the overall timeout. */
     static Connection persistently(World world, Peer peer, Multiaddr address, Duration timeout) {
         Duration end = world.elapsed().plus(timeout);
         PeerException late = null;
@@ -175,7 +173,7 @@ public final class HostSession implements AutoCloseable {
         }
     }
 
-    /** What to do, where the reason does not say it already. */
+    /** Returns a remedy, unless the reason already contains one. */
     private static String advice(String reason, Duration limit) {
         if (ADVISED.stream().anyMatch(reason::contains)) {
             return "";
@@ -187,8 +185,8 @@ public final class HostSession implements AutoCloseable {
     }
 
     /**
-     * Runs what may block on a thread of its own and waits for its result. A stop ends the waiting; what goes on beside
-     * ends when this session is closed.
+     * Runs a blocking call on its own thread and waits for its result. A stop request ends only the wait; the call ends
+     * when this session is closed.
      *
      * @throws Stop.Stopped on Ctrl-C
      */

@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What the libp2p commands have in common. */
+/** The options that the libp2p commands share. */
 public final class HostSettings {
     private static final List<String> KNOWN = List.of("noise", "tls");
 
@@ -22,8 +22,8 @@ public final class HostSettings {
             paramLabel = "LIST",
             split = ",",
             order = 30,
-            description = "How connections are secured, preferred first: noise, tls or both. Default: noise,tls; for"
-                    + " files tls,noise.")
+            description =
+                    "Security protocols in order of preference: noise, tls or both. Default: noise,tls; for bulk transfers tls,noise.")
     public List<String> security = KNOWN;
 
     @Option(
@@ -31,7 +31,7 @@ public final class HostSettings {
             paramLabel = "DIR",
             order = 31,
             description =
-                    "Folder that keeps this peer's identity and the peers it has met. Without it each run begins anew.")
+                    "Folder that stores this peer's identity and known peers. Default: none, so each run has a new identity.")
     @Nullable
     Path state;
 
@@ -39,7 +39,8 @@ public final class HostSettings {
             names = "--key",
             paramLabel = "FILE",
             order = 31,
-            description = "This peer's identity: a key of any format that 'starling key' knows, in place of --state's.")
+            description =
+                    "Private key file with this peer's identity (see 'starling key'); cannot be combined with --state.")
     @Nullable
     Path key;
 
@@ -49,47 +50,46 @@ public final class HostSettings {
             order = 32,
             converter = Durations.class,
             description =
-                    "How long to wait for a connection or an answer, e.g. 500ms or 30s. Default: 10s; 1m where a whole network"
-                            + " is asked.")
+                    "Time to wait for a connection or a response, e.g. 500ms or 30s. Default: 10s; 1m for DHT lookups.")
     public Duration timeout = Duration.ofSeconds(10);
 
     @Option(
             names = "--trust",
             paramLabel = "FILE",
             order = 33,
-            description = "Certificates (PEM) to trust beside the usual ones when dialing /tls/ws.")
+            description = "Additional certificates (PEM) to trust when dialing /tls/ws addresses.")
     @Nullable
     public Path trust;
 
-    /** In place of a new identity. */
+    /** The identity to use instead of a new one, or null. */
     @Nullable
     Identity identity;
 
     public HostSettings() {}
 
-    /** Has the peer be this one; for a command that names neither a key nor a state folder. */
+    /** Sets the identity for a command that has neither a key file nor a state folder. */
     public void identity(@Nullable Identity value) {
         identity = value;
     }
 
-    /** For commands that move much, which costs TLS with AES half of what it costs Noise with ChaCha20. */
+    /** Returns settings for bulk transfers, which prefer TLS: its AES costs half as much as Noise's ChaCha20. */
     public static HostSettings forBulk() {
         HostSettings settings = new HostSettings();
         settings.security = KNOWN.reversed();
         return settings;
     }
 
-    /** Where identity and acquaintances are kept; null for nowhere. */
+    /** Returns the state folder, or null. */
     public @Nullable Path state() {
         return state;
     }
 
-    /** Whether a file with a key is named. */
+    /** Returns whether a key file was given. */
     public boolean hasKey() {
         return key != null;
     }
 
-    /** Whose key the file has that is named; empty where none is. */
+    /** Returns the peer id of the key file, if one was given. */
     public Optional<PeerId> ofKey(Worlds worlds) {
         return Optional.ofNullable(key)
                 .map(file -> worlds.keys().read(file, false).peerId());
@@ -99,26 +99,26 @@ public final class HostSettings {
         return timeout;
     }
 
-    /** The host to connect to; asked for here, since picocli would speak of nothing else while it is missing. */
+    /** Requires the address here, because picocli would report only a missing argument and hide other errors. */
     static Multiaddr required(@Nullable Multiaddr address, CliCommand command) {
         if (address == null) {
-            throw command.usage("which host? Say its MULTIADDR, such as /ip4/192.0.2.7/tcp/4001");
+            throw command.usage("missing argument PEER: specify the host's multiaddr, such as /ip4/192.0.2.7/tcp/4001");
         }
         return address;
     }
 
-    /** Refuses what picocli cannot know to be wrong. */
+    /** Validates the options' values and combinations. */
     public void check(CliCommand command) {
         if (key != null && state != null) {
             throw command.usage(Worlds.ONE_IDENTITY);
         }
         if (security.isEmpty() || security.stream().distinct().count() != security.size()) {
-            throw command.usage("--security names each of noise, tls at most once, and one at least: "
-                    + String.join(",", security));
+            throw command.usage(
+                    "--security must list noise, tls or both, without repetition: " + String.join(",", security));
         }
         for (String name : security) {
             if (!KNOWN.contains(name)) {
-                throw command.usage("--security: there is no \"" + name + "\"; say noise, tls or noise,tls");
+                throw command.usage("--security: unknown protocol \"" + name + "\"; use noise, tls or noise,tls");
             }
         }
     }

@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Who can bring this peer together with another that is known by its id alone. */
+/** The options for reaching a peer that is known only by its id. */
 public final class MeetingOptions {
     private static final Duration DIRECT_WITHIN = Duration.ofSeconds(3);
     private static final Duration LOOK = Duration.ofMillis(10);
@@ -28,34 +28,36 @@ public final class MeetingOptions {
             converter = StreamAddress.class,
             order = 20,
             description =
-                    "A peer that the other one is connected with, too, such as 'starling seed --relay', or a member of the"
-                            + " same Kademlia network: with it a peer id is enough, also where both are behind NATs; may be"
-                            + " repeated.")
+                    "Relay that the target is also connected to (such as a 'starling seed --relay'), or a node of the same DHT."
+                            + " With it, a peer id is enough, even if both sides are behind NATs. May be repeated.")
     List<Multiaddr> bootstrap = new ArrayList<>();
 
     public MeetingOptions() {}
 
-    /** Whom to connect with. */
+    /** Returns the peer to connect to, or throws a usage error if it is missing or cannot be located. */
     public Multiaddr required(@Nullable Multiaddr address, CliCommand command) {
         Multiaddr to = HostSettings.required(address, command);
         if (PeerAddress.isId(to) && bootstrap.isEmpty()) {
-            throw command.usage("where is " + to.peerId().orElseThrow()
-                    + "? Say its address, or --bootstrap MULTIADDR with a peer that it is connected with");
+            throw command.usage("cannot locate " + to.peerId().orElseThrow()
+                    + ": specify its address, or --bootstrap MULTIADDR with a peer that it is connected with");
         }
         return to;
     }
 
-    /** Opens a host that reaches whoever is named by a peer id alone. */
+    /** Opens a host that can locate {@code to}, also if it is only a peer id. */
     public HostSession open(Shell shell, Console console, HostSettings settings, Multiaddr to) {
         HostSession session = HostSession.open(shell, console, settings, this::apply);
         if (PeerAddress.isId(to)) {
-            // Those to begin with may relay for the other one, or serve a Kademlia network that knows where it is.
+            // The bootstrap peers may relay for the target, or belong to a DHT that knows its addresses.
             DhtMode.CLIENT.join(session.peer(), isHere());
         }
         return session;
     }
 
-    /** The connection for a stream that may be long: over a relay with a limit a direct one is waited for, for a moment. */
+    /**
+     * Returns the connection for a long stream. If the first one is a limited relay circuit, waits briefly for a direct
+     * one.
+     */
     public static Connection roomy(HostSession session, Console console, Connection first) {
         Optional<RelayLimit> limit = first.limit();
         if (limit.isEmpty()) {
@@ -87,7 +89,7 @@ public final class MeetingOptions {
         return known.size() == bootstrap.size() && known.stream().allMatch(IpAddress::isLoopback);
     }
 
-    /** Routers let the other side in at a port on which we listen. */
+    /** Hole punching needs a listening port, so listen by default. */
     private void apply(PeerOptions options) {
         options.listenByDefault(true);
         bootstrap.forEach(address -> options.bootstrap(address.toString()));

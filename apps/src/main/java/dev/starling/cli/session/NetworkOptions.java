@@ -18,15 +18,16 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** Where a peer begins, where it binds and where its state lives. */
+/** The options of a Stream Relay Protocol peer: bootstrap peers, listen address and state. */
 public final class NetworkOptions {
     @Option(
             names = "--bootstrap",
             paramLabel = "ADDR",
             order = 10,
             parameterConsumer = Addresses.class,
-            description = "Peers to begin with, usually seeds: one or more, separated by spaces or commas; may be"
-                    + " repeated.")
+            description =
+                    "Bootstrap peers, usually seeds, as HOST:PORT or multiaddr, separated by spaces or commas; may be"
+                            + " repeated.")
     List<UdpAddress> bootstrap = new ArrayList<>();
 
     @Option(
@@ -34,8 +35,9 @@ public final class NetworkOptions {
             paramLabel = "ADDR",
             order = 11,
             converter = UdpAddress.Converter.class,
-            description = "Where to bind; port 0 takes any. Default: 127.0.0.1:9001 for a seed; for others 127.0.0.1:0"
-                    + " if all bootstrap peers are on this machine, and 0.0.0.0:0 if not.")
+            description =
+                    "UDP address to listen on; port 0 picks a free port. Default: 127.0.0.1:9001 for a seed; for others 127.0.0.1:0"
+                            + " if all bootstrap peers are on this machine, and 0.0.0.0:0 if not.")
     @Nullable
     public UdpAddress listen;
 
@@ -43,8 +45,8 @@ public final class NetworkOptions {
             names = "--state",
             paramLabel = "DIR",
             order = 12,
-            description = "Folder that keeps this peer's identity, the peers it knows and its packets, so that it can"
-                    + " pass on later what it has. Without it everything is gone when the command ends.")
+            description =
+                    "Folder that stores this peer's identity, known peers and cached packets across runs. Default: nothing is stored.")
     @Nullable
     public Path state;
 
@@ -52,7 +54,8 @@ public final class NetworkOptions {
             names = "--key",
             paramLabel = "FILE",
             order = 13,
-            description = "This peer's identity: a key of any format that 'starling key' knows, in place of --state's.")
+            description =
+                    "Private key file with this peer's identity (see 'starling key'); cannot be combined with --state.")
     @Nullable
     Path key;
 
@@ -61,28 +64,32 @@ public final class NetworkOptions {
 
     public NetworkOptions() {}
 
-    /** Refuses what picocli cannot know to be wrong. */
+    /** Validates the combination of options. */
     public void check(CliCommand command) {
         if (key != null && state != null) {
             throw command.usage(Worlds.ONE_IDENTITY);
         }
     }
 
-    /** A peer needs somebody to begin with: named now, or known from its last life. */
+    /** Requires bootstrap peers, or a state folder with peers from an earlier run. */
     public void requireBeginning(CliCommand command) {
         check(command);
         if (bootstrap.isEmpty() && state == null) {
-            throw command.usage("which peers to begin with? Say --bootstrap ADDR, for instance the address of a seed");
+            throw command.usage(
+                    "missing option --bootstrap ADDR: specify a bootstrap peer, such as the address of a seed");
         }
     }
 
-    /** The last of several addresses: {@code --bootstrap A B} with nothing behind it can only mean B as the text. */
+    /**
+     * Removes and returns the last of several addresses. In {@code --bootstrap A B} without a message, B must be the
+     * message.
+     */
     @Nullable
     public String lastAddressMeantAsText() {
         return bootstrap.size() < 2 ? null : bootstrap.removeLast().text();
     }
 
-    /** Why a peer is not ready. */
+    /** Returns the error message for a peer that did not become ready in time. */
     public String noAnswer(Duration time) {
         String asked = bootstrap.isEmpty()
                 ? "No peer known from " + state
@@ -92,8 +99,8 @@ public final class NetworkOptions {
     }
 
     /**
-     * Takes the value of {@code --bootstrap}: one argument, and those behind it as long as they are addresses. picocli's
-     * own way would take whatever follows, such as the text to publish.
+     * Consumes the value of {@code --bootstrap}: one argument, and the following ones as long as they are addresses.
+     * picocli's default would also consume the text to publish.
      */
     static final class Addresses implements IParameterConsumer {
         Addresses() {}
@@ -120,7 +127,7 @@ public final class NetworkOptions {
             return parts(text).stream().allMatch(UdpAddress::isAddress);
         }
 
-        /** One argument may hold several, as a variable of a script does. */
+        /** Splits an argument, which may hold several addresses from a script's variable. */
         private static List<String> parts(String text) {
             String bare = Texts.stripped(text);
             return bare.isEmpty() ? List.of(text) : List.of(bare.split("[\\s,]+", -1));

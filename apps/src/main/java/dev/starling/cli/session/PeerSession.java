@@ -21,11 +21,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One command's peer: its world, its state folder if it has one, and waiting that Ctrl-C ends. Closing makes the state
- * durable and ends all loops before the process exits.
+ * A command's Stream Relay Protocol peer with its world and optional state folder, and with waits that Ctrl-C ends.
+ * Closing it flushes the state and stops all event loops.
  */
 public final class PeerSession implements AutoCloseable {
-    /** How long a stop can go unnoticed. */
+    /** The polling interval for stop requests. */
     private static final Duration SLICE = Duration.ofMillis(50);
 
     private static final Duration DAY = Duration.ofDays(1);
@@ -43,9 +43,9 @@ public final class PeerSession implements AutoCloseable {
     }
 
     /**
-     * Opens a peer and turns signals into its end.
+     * Opens a peer and installs the signal handlers.
      *
-     * @param listen where to bind
+     * @param listen the address to bind
      * @param more sets further options
      */
     public static PeerSession open(
@@ -53,15 +53,15 @@ public final class PeerSession implements AutoCloseable {
         return open(shell, console, network, listen, /* serves= */ false, more);
     }
 
-    /** The same, for one that serves strangers until it is stopped: what fails with one of them is told. */
+    /** Opens a peer for a long-running server. A failure with one client is logged and does not stop it. */
     public static PeerSession serving(
             Shell shell, Console console, NetworkOptions network, Endpoint listen, Consumer<PeerOptions> more) {
         return open(shell, console, network, listen, /* serves= */ true, more);
     }
 
-    /** Why a command ends whose peer has ended by itself; the defect has been told. */
+    /** Returns the error for a peer that terminated unexpectedly. The cause has already been logged. */
     static CommandFailed broken() {
-        return new CommandFailed("the peer has ended by itself, which is a defect of Starling; start it anew");
+        return new CommandFailed("the peer terminated unexpectedly, which is a bug in Starling; please restart it");
     }
 
     private static PeerSession open(
@@ -77,7 +77,7 @@ public final class PeerSession implements AutoCloseable {
                 .map(a -> Multiaddr.of(a.endpoint(shell.worlds()), "udp").toString())
                 .toList();
         Worlds.State state = network.state == null ? null : openState(network.state, shell, console);
-        // Where a handler threw, there is nothing to wait for, unless others are served.
+        // A failed handler ends the command, unless it is a server.
         Consumer<String> problems = serves ? console::note : problem -> stop.because(new CommandFailed(problem));
         World world = shell.worlds().open(problems, () -> stop.because(broken()), WebFiles.NONE);
         try {
@@ -103,7 +103,7 @@ public final class PeerSession implements AutoCloseable {
         return shell.worlds().state(folder, console::note);
     }
 
-    /** Where to bind when the user does not say: loopback as long as nobody else is to be reached. */
+    /** Returns the address to bind. The default is loopback if all bootstrap peers are on loopback. */
     public static Endpoint listen(NetworkOptions network, Worlds worlds) {
         if (network.listen != null) {
             return network.listen.endpoint(worlds);
@@ -127,10 +127,10 @@ public final class PeerSession implements AutoCloseable {
     }
 
     /**
-     * Waits for a result until a moment of the world's time.
+     * Waits for a result until a deadline.
      *
-     * @param until as {@link World#elapsed}
-     * @return empty when the time is over
+     * @param until the deadline, on the clock of {@link World#elapsed}
+     * @return the result, or empty after the deadline
      * @throws Stop.Stopped on Ctrl-C
      */
     public <T> Optional<T> await(Pending<T> pending, Duration until) {
@@ -144,9 +144,9 @@ public final class PeerSession implements AutoCloseable {
     }
 
     /**
-     * Waits until something holds, or until a moment of the world's time; false when the time is over first.
+     * Waits for a condition until a deadline, and returns whether it was met.
      *
-     * @param step waits a little and says whether it holds
+     * @param step waits briefly and returns whether the condition is met
      */
     public boolean await(Step step, Duration until) {
         while (true) {
@@ -160,7 +160,7 @@ public final class PeerSession implements AutoCloseable {
         }
     }
 
-    /** Waits for nothing but the end: until a moment of the world's time, or the stop. */
+    /** Sleeps until a deadline or a stop request. */
     public void rest(Duration until) {
         stop.check();
         while (!isOver(until)) {
@@ -170,7 +170,7 @@ public final class PeerSession implements AutoCloseable {
         }
     }
 
-    /** A wait that may be repeated. */
+    /** A short wait for a condition, which may be repeated. */
     public interface Step {
         boolean within(Duration time);
     }

@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What a running command says of its peer when {@code starling status} asks. */
+/** Builds the JSON line with which a running command responds to {@code starling status}. */
 public final class PeerStatusLine {
     private final String command;
     private final World world;
@@ -59,7 +59,7 @@ public final class PeerStatusLine {
                 .toList();
     }
 
-    /** By whom others are let in: everybody, everybody by way of a relay, or the local network. */
+    /** Classifies the reachability: public, through a relay, or local only. */
     private static String reached(List<Multiaddr> addresses) {
         if (addresses.stream().anyMatch(PeerStatusLine::isPublic)) {
             return "directly";

@@ -4,7 +4,7 @@ import dev.starling.cli.frame.Durations;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
-/** What a home's router is asked for. */
+/** The option for port mapping on the home router. */
 public final class RouterOptions {
     @Option(
             names = "--map-ports",
@@ -13,9 +13,8 @@ public final class RouterOptions {
             fallbackValue = "2h",
             converter = Durations.class,
             order = 13,
-            description =
-                    "Ask the home's router to let strangers in (PCP, NAT-PMP or UPnP), for so long at a time (2h);"
-                            + " taken back at the end.")
+            description = "Ask the router to forward this peer's ports (PCP, NAT-PMP or UPnP) until the command exits."
+                    + " LEASE is the lifetime of each mapping request. Default lease: 2h.")
     public Duration mapPorts = Duration.ZERO;
 
     public RouterOptions() {}

@@ -16,16 +16,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What was found, under numbers that people type. Safe to use from any thread. */
+/** The search results, numbered for the user's {@code get} command. Thread-safe. */
 final class Findings {
-    /** Who answers one search with more is not heard to the end, and so many are remembered. */
+    /** The maximum number of results per search, and the size at which older results are cleared. */
     private static final int MAX = 10_000;
 
     private static final Duration TICK = Duration.ofMillis(50);
 
     private final Results results;
     private final World world;
-    /** By their numbers, which go on from search to search. */
+    /** The results by number. Numbering continues across searches. */
     private final Map<Integer, FoundFile> all = new TreeMap<>();
 
     private final Map<String, Integer> numbers = new HashMap<>();
@@ -39,7 +39,7 @@ final class Findings {
         this.world = world;
     }
 
-    /** Another answer: told to the user once in each search. */
+    /** Adds a result and prints it, once per search. */
     void add(FoundFile found) {
         int number;
         synchronized (this) {
@@ -72,7 +72,7 @@ final class Findings {
         return Optional.ofNullable(all.get(number));
     }
 
-    /** The same file at all who have it, this owner first. */
+    /** Returns all sources of the same file, this result's owner first. */
     synchronized List<FileFetch.Source> sources(FoundFile wanted) {
         List<FileFetch.Source> sources = new ArrayList<>();
         sources.add(wanted.source());
@@ -85,7 +85,7 @@ final class Findings {
         return sources;
     }
 
-    /** A search begins. */
+    /** Starts a new search. */
     synchronized void begin() {
         over = false;
         answers.clear();
@@ -96,12 +96,15 @@ final class Findings {
         lastAt = world.elapsed();
     }
 
-    /** Whoever was asked has no more to say. */
+    /** Marks the search as complete. */
     synchronized void end() {
         over = true;
     }
 
-    /** Waits until nothing more comes for a while, or for all of the time where there was no answer; whether there was one. */
+    /**
+     * Waits until no result has arrived for {@code quiet}, but at most for {@code most}. Returns whether there was any
+     * result.
+     */
     boolean settled(Duration quiet, Duration most) {
         Duration until = world.elapsed().plus(most);
         while (world.elapsed().compareTo(until) < 0) {

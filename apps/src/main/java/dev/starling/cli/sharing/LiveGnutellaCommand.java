@@ -30,9 +30,10 @@ import picocli.CommandLine.Parameters;
 
 /** {@code starling gnutella}. */
 @Command(
-        header = "Share a folder, search and fetch by Gnutella.",
+        header = "Share, search for and download files with Gnutella.",
         description = {
-            "Joins a network without a server, of Starling or other programs, and stays until Ctrl-C. Type search WORDS, get N, peers or quit.",
+            "Joins a serverless network of Starling or other Gnutella programs, and runs until"
+                    + " Ctrl-C. Type search WORDS, get N, peers or quit.",
             "",
             "With --json {\"event\":\"listening\",\"address\",\"role\",\"files\"}, {\"event\":\"neighbour\",\"address\",\"role\",\"program\"},"
                     + " {\"event\":\"found\",\"number\",\"name\",\"bytes\",\"owner\",\"sha1\"},"
@@ -46,21 +47,24 @@ public final class LiveGnutellaCommand extends CliCommand {
     private static final String LISTEN = "0.0.0.0:6346";
     private static final String ANYWHERE = "0.0.0.0:0";
 
-    @Parameters(arity = "0..1", paramLabel = "FOLDER", description = "Its files are found, and given to whoever asks.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FOLDER",
+            description = "Folder whose files any peer can search for and download.")
     private @Nullable Path folder;
 
     @Option(
             names = "--connect",
             paramLabel = "HOST:PORT",
             order = 1,
-            description = "Somebody who is in the network; may be repeated.")
+            description = "Gnutella peer through which to join the network; may be repeated.")
     private List<String> connect = new ArrayList<>();
 
     @Option(
             names = "--listen",
             paramLabel = "ADDRESS:PORT",
             order = 2,
-            description = "Where others connect. Default: " + LISTEN + ", or any port if it is taken.")
+            description = "Address to listen on. Default: " + LISTEN + ", or any port if it is taken.")
     private @Nullable String listen;
 
     @Option(
@@ -68,7 +72,7 @@ public final class LiveGnutellaCommand extends CliCommand {
             paramLabel = "ROLE",
             order = 3,
             description =
-                    "leaf, ultrapeer (relays for others), or servent (protocol 0.4). Default: leaf with --connect,"
+                    "This node's role: leaf, ultrapeer (relays for others), or servent (protocol 0.4). Default: leaf with --connect,"
                             + " otherwise ultrapeer.")
     private @Nullable Position position;
 
@@ -84,7 +88,7 @@ public final class LiveGnutellaCommand extends CliCommand {
         options.check(this);
         Position own = position != null ? position : connect.isEmpty() ? Position.ULTRAPEER : Position.LEAF;
         if (own == Position.LEAF && connect.isEmpty()) {
-            throw usage("a leaf needs somebody who relays for it: name one with --connect");
+            throw usage("a leaf needs an ultrapeer: specify one with --connect");
         }
         Multiaddr wanted = SharingOptions.listen(this, listen == null ? LISTEN : listen);
         List<Endpoint> first = connect.stream()
@@ -106,7 +110,7 @@ public final class LiveGnutellaCommand extends CliCommand {
         }
     }
 
-    /** The member, and what it tells. */
+    /** Adapts a Gnutella node to the session, and prints its events. */
     private final class Live implements Network, GnutellaMember.Watch, AutoCloseable {
         private final Results results;
         private final Findings findings;
@@ -156,7 +160,7 @@ public final class LiveGnutellaCommand extends CliCommand {
         private GnutellaMember up() {
             GnutellaMember made = member;
             if (made == null) {
-                throw new IllegalStateException("asked before it was up");
+                throw new IllegalStateException("the node has not been started");
             }
             return made;
         }
@@ -202,7 +206,7 @@ public final class LiveGnutellaCommand extends CliCommand {
 
         @Override
         public void lost(GnutellaMember.Neighbour neighbour) {
-            results.note("gone: " + neighbour.address());
+            results.note("disconnected: " + neighbour.address());
         }
 
         @Override
@@ -213,7 +217,7 @@ public final class LiveGnutellaCommand extends CliCommand {
                 }
                 unreachable.add(other);
             }
-            results.note(other + " does not take us: " + TerminalText.inline(why) + "; it is tried again and again");
+            results.note("cannot connect to " + other + ": " + TerminalText.inline(why) + "; retrying periodically");
         }
 
         @Override

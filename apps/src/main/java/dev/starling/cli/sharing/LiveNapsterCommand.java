@@ -32,9 +32,10 @@ import picocli.CommandLine.Parameters;
 
 /** {@code starling napster}. */
 @Command(
-        header = "Share a folder, search and fetch by Napster, or be its server.",
+        header = "Share, search for and download files with Napster, or run its server.",
         description = {
-            "The server knows who has what; files go from one user to another. Stays until Ctrl-C. Type search WORDS, get N, peers or quit.",
+            "The server indexes the shared files, and users download directly from each other. Runs until"
+                    + " Ctrl-C. Type search WORDS, get N, peers or quit.",
             "",
             "With --json {\"event\":\"listening\",\"address\"} for a server, {\"event\":\"joined\",\"server\",\"nick\",\"files\"},"
                     + " {\"event\":\"found\",\"number\",\"name\",\"bytes\",\"owner\"}, {\"event\":\"received\",\"path\",\"bytes\",\"checked\"}."
@@ -49,27 +50,30 @@ public final class LiveNapsterCommand extends CliCommand {
     private static final String ANYWHERE = "0.0.0.0:0";
     private static final int NICK_CHARS = 64;
 
-    @Parameters(arity = "0..1", paramLabel = "FOLDER", description = "Its files are found, and given to whoever asks.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FOLDER",
+            description = "Folder whose files any user can search for and download.")
     private @Nullable Path folder;
 
     @Option(names = "--server", paramLabel = "HOST:PORT", order = 1, description = "The server to join.")
     private @Nullable String server;
 
-    @Option(names = "--serve", order = 2, description = "Be a server.")
+    @Option(names = "--serve", order = 2, description = "Run a Napster server instead of a client.")
     private boolean serve;
 
     @Option(
             names = "--nick",
             paramLabel = "NAME",
             order = 3,
-            description = "What others call you. Default: starling and a number.")
+            description = "Your user name on the server. Default: starling and a number.")
     private @Nullable String nick;
 
     @Option(
             names = "--listen",
             paramLabel = "ADDRESS:PORT",
             order = 4,
-            description = "Where others connect. Default: any port; for a server " + SERVER + ".")
+            description = "Address to listen on. Default: any port; for a server " + SERVER + ".")
     private @Nullable String listen;
 
     @Mixin
@@ -83,13 +87,13 @@ public final class LiveNapsterCommand extends CliCommand {
     public int run(Console console) {
         options.check(this);
         if (serve == (server != null)) {
-            throw usage("say --server HOST:PORT to join one, or --serve to be one");
+            throw usage("specify either --server HOST:PORT to join a server, or --serve to run one");
         }
         if (serve && (folder != null || nick != null || options.search != null || options.firewalled)) {
-            throw usage("a server shares and searches nothing: join it by another  starling napster --server");
+            throw usage("a server does not share or search files; for that, run a separate  starling napster --server");
         }
         if (nick != null && (nick.length() > NICK_CHARS || !nick.matches("[A-Za-z0-9_\\[\\]{}@^!$-]+"))) {
-            throw usage("--nick has 1 to " + NICK_CHARS + " letters, digits or _[]{}-@^!$, not \"" + nick + "\"");
+            throw usage("--nick must have 1 to " + NICK_CHARS + " letters, digits or _[]{}-@^!$, not \"" + nick + "\"");
         }
         Stop stop = new Stop();
         shell().worlds().signalsTo(stop);
@@ -138,7 +142,7 @@ public final class LiveNapsterCommand extends CliCommand {
         }
     }
 
-    /** The member, and what it tells. */
+    /** Adapts a Napster client to the session, and prints its events. */
     private static final class Live implements Network, NapsterMember.Watch {
         private final Results results;
         private final Findings findings;
@@ -161,7 +165,7 @@ public final class LiveNapsterCommand extends CliCommand {
         private NapsterMember up() {
             NapsterMember made = member;
             if (made == null) {
-                throw new IllegalStateException("asked before it was up");
+                throw new IllegalStateException("the client has not been started");
             }
             return made;
         }
@@ -214,12 +218,12 @@ public final class LiveNapsterCommand extends CliCommand {
 
         @Override
         public void alone(String why) {
-            results.note("the server " + server + " is not there: " + why + "; it is tried again and again");
+            results.note("the server " + server + " is unreachable: " + why + "; retrying periodically");
         }
 
         @Override
         public void refused(String why) {
-            results.stop().because(new CommandFailed("the server does not let us in: " + TerminalText.inline(why)));
+            results.stop().because(new CommandFailed("the server refused the login: " + TerminalText.inline(why)));
         }
     }
 }

@@ -3,17 +3,17 @@ package dev.starling.cli.sharing;
 import dev.starling.programs.transfer.Downloads;
 import java.util.List;
 
-/** Where one searches. */
+/** A file-sharing network that can be searched. */
 interface Network {
-    /** Whether there is anybody to ask. */
+    /** Returns whether there is a peer or server to query. */
     boolean isUp();
 
-    /** Asks for files with these words in their names; answers go to the findings. */
+    /** Starts a search for files with these words in their names. Results arrive asynchronously. */
     void search(String words);
 
-    /** How its files are fetched. */
+    /** Returns the download protocol. */
     Downloads.Protocol protocol();
 
-    /** Who is connected, a line each. */
+    /** Returns a description of each connected peer. */
     List<String> peers();
 }

@@ -8,9 +8,7 @@ import dev.starling.cli.frame.Paint;
 import dev.starling.cli.frame.Stop;
 import java.util.function.Supplier;
 
-/**
- * What the threads of the network print. Where nobody reads it any more the command ends, and no connection breaks.
- */
+/** Prints results from network threads. A failed write stops the command instead of breaking a connection. */
 record Results(Console console, Stop stop) {
     Paint paint() {
         return console.paint();

@@ -10,35 +10,40 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What both networks are told. */
+/** The options that {@code gnutella} and {@code napster} share. */
 final class SharingOptions {
     @Option(
             names = {"-o", "--output"},
             paramLabel = "PATH",
             order = 10,
-            description = "The folder for what is fetched, or its name. Default: here.")
+            description = "Folder or file name for downloads. Default: the current folder.")
     private @Nullable String output;
 
-    @Option(names = "--search", paramLabel = "WORDS", order = 11, description = "Search, print what is found, and end.")
+    @Option(
+            names = "--search",
+            paramLabel = "WORDS",
+            order = 11,
+            description = "Search for file names with these words, print the results, and exit.")
     @Nullable
     String search;
 
-    @Option(names = "--get", order = 12, description = "With --search: fetch the first file that is found.")
+    @Option(names = "--get", order = 12, description = "With --search, download the first file that is found.")
     boolean get;
 
     @Option(
             names = "--firewalled",
             order = 13,
-            description = "Say that nobody can connect to this machine: it connects to those who want its files.")
+            description =
+                    "Declare that this machine accepts no inbound connections, so that it connects to downloaders itself.")
     boolean firewalled;
 
     @Option(
             names = "--private",
             order = 14,
-            description = "Connect to any private address that others name; for a network of your own.")
+            description = "Also connect to private addresses that other peers report; for use in your own network.")
     boolean nearby;
 
-    /** What {@code --output} comes to, once it is checked. */
+    /** The validated value of {@code --output}. */
     Destination destination = new Destination(Path.of(""), true);
 
     SharingOptions() {}
@@ -48,12 +53,12 @@ final class SharingOptions {
             throw command.usage("--search takes words of a file's name");
         }
         if (get && search == null) {
-            throw command.usage("--get fetches what --search finds: say that, too");
+            throw command.usage("--get requires --search");
         }
         destination = Destination.of(command.shell(), output, command::usage);
     }
 
-    /** Where to listen. */
+    /** Parses the listen address. */
     static Multiaddr listen(CliCommand command, String text) {
         return Multiaddr.of(endpoint(command, "--listen", text), "tcp");
     }
@@ -65,16 +70,17 @@ final class SharingOptions {
                 return found;
             }
         } catch (IllegalArgumentException e) {
-            throw command.usage(option + " is ADDRESS:PORT, such as 0.0.0.0:6346, not \"" + text + "\"");
+            throw command.usage(option + " must be ADDRESS:PORT, such as 0.0.0.0:6346, not \"" + text + "\"");
         }
-        throw command.usage(option + " is an IPv4 address, the only ones that these protocols know, not " + text);
+        throw command.usage(
+                option + " must be an IPv4 address, because these protocols support no others, not " + text);
     }
 
-    /** Somebody else, by address or name. */
+    /** Parses and resolves a remote address. */
     static Endpoint other(CliCommand command, Shell shell, String option, String text) {
         int colon = text.lastIndexOf(':');
         if (colon < 1 || !text.substring(colon + 1).matches("[0-9]{1,5}")) {
-            throw command.usage(option + " is HOST:PORT, not \"" + text + "\"");
+            throw command.usage(option + " must be HOST:PORT, not \"" + text + "\"");
         }
         if (text.substring(0, colon).matches("[0-9.]+") || text.startsWith("[")) {
             return endpoint(command, option, text);
@@ -85,6 +91,6 @@ final class SharingOptions {
                 .filter(ip -> ip.v4() && port <= 65_535)
                 .map(ip -> new Endpoint(ip, port))
                 .orElseThrow(() -> new CommandFailed(
-                        option + ": " + text.substring(0, colon) + " has no IPv4 address that can be found"));
+                        option + ": " + text.substring(0, colon) + " cannot be resolved to an IPv4 address"));
     }
 }

@@ -33,13 +33,13 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One command's part in a network: what is typed, searched and fetched. */
+/** Runs the interactive or one-shot searches and downloads of a file-sharing command. */
 final class SharingSession {
     private static final String HELP = """
-            search WORDS   files with these words in their names
-            get N          fetch what was found under this number
-            peers          who is connected
-            quit, Ctrl-C   the end""";
+            search WORDS   search for files with these words in their names
+            get N          download the search result with this number
+            peers          list the connected peers
+            quit, Ctrl-C   exit""";
 
     private static final int NAMED_MAX = 20;
     private static final Duration LONG = Duration.ofDays(3650);
@@ -75,12 +75,12 @@ final class SharingSession {
         return results;
     }
 
-    /** How the files of a folder are shared in a network. */
+    /** Creates the shared files in the form that a network needs. */
     interface Sharing {
         SharedFiles of(World world, Contents contents, Consumer<String> given);
     }
 
-    /** What is given to others: the files of a folder, or nothing. */
+    /** Shares the files of a folder, if one was given. */
     Optional<SharedFiles> share(@Nullable Path folder, Sharing sharing) {
         if (folder == null) {
             return Optional.empty();
@@ -96,12 +96,12 @@ final class SharingSession {
         }
     }
 
-    /** What has names in it that others may have chosen. */
+    /** Prints a note that may contain untrusted names. */
     private void noteLine(String text) {
         console.note(TerminalText.inline(text));
     }
 
-    /** Names some of what is left out, and counts the others. */
+    /** Lists the first files that cannot be shared, and counts the rest. */
     void notShared(List<String> leftOut) {
         leftOut.stream().limit(NAMED_MAX).forEach(one -> noteLine("not shared: " + one));
         if (leftOut.size() > NAMED_MAX) {
@@ -109,7 +109,7 @@ final class SharingSession {
         }
     }
 
-    /** Does what the options say, or what is typed, until that is all. */
+    /** Runs the search of {@code --search}, or else the commands from stdin, and returns the exit code. */
     int run(Network network, boolean shares) {
         String words = options.search;
         if (words != null) {
@@ -131,8 +131,8 @@ final class SharingSession {
         if (!search(network, words)) {
             throw new CommandFailed(
                     network.isUp()
-                            ? "nobody has answered with \"" + words + "\" within 10 s"
-                            : "nobody is there to ask");
+                            ? "no results for \"" + words + "\" within 10 s"
+                            : "not connected to any peer or server");
         }
         if (options.get) {
             fetch(network, findings.get(1).orElseThrow());
@@ -140,7 +140,7 @@ final class SharingSession {
         return ExitCode.DONE;
     }
 
-    /** Whether anything was found. */
+    /** Searches, and returns whether anything was found. */
     private boolean search(Network network, String words) {
         boolean up = Waiting.of(world, stop, "company", () -> {
             Duration until = world.elapsed().plus(COMPANY);
@@ -199,16 +199,16 @@ final class SharingSession {
         String[] words = line.split("\\s+", 2);
         switch (words[0]) {
             case "quit", "exit" -> stop.with(ExitCode.DONE);
-            case "help" -> console.note(("what can be asked:\n" + HELP).lines().toList());
+            case "help" -> console.note(("commands:\n" + HELP).lines().toList());
             case "peers" -> {
                 List<String> peers = network.peers();
-                console.note(peers.isEmpty() ? List.of("nobody is connected") : peers);
+                console.note(peers.isEmpty() ? List.of("no peer is connected") : peers);
             }
             case "search" -> {
                 if (words.length < 2) {
-                    console.note("search for what? Say words of a file's name");
+                    console.note("search needs words from a file name");
                 } else if (!search(network, words[1])) {
-                    throw new CommandFailed(network.isUp() ? "nobody has answered" : "nobody is there to ask");
+                    throw new CommandFailed(network.isUp() ? "no results" : "not connected to any peer or server");
                 }
             }
             case "get" -> get(network, words.length < 2 ? "" : words[1]);
@@ -221,8 +221,8 @@ final class SharingSession {
                 number.matches("[0-9]{1,6}") ? findings.get(Integer.parseInt(number)) : Optional.empty();
         fetch(
                 network,
-                found.orElseThrow(() ->
-                        new CommandFailed("get takes the number of something that was found, not \"" + number + "\"")));
+                found.orElseThrow(
+                        () -> new CommandFailed("get takes the number of a search result, not \"" + number + "\"")));
     }
 
     private void fetch(Network network, FoundFile found) {
@@ -237,7 +237,7 @@ final class SharingSession {
                             findings.sources(found));
                     TransferLine _ = TransferLine.begin(shell, console.json(), fetch::progress)) {
                 if (fetch.kept() > 0) {
-                    console.note("goes on: " + ByteSize.text((double) fetch.kept()) + " are there already");
+                    console.note("resuming: " + ByteSize.text((double) fetch.kept()) + " are already downloaded");
                 }
                 String where = Waiting.of(
                         world,
@@ -251,7 +251,7 @@ final class SharingSession {
                                 .with("checked", found.sha1().isPresent()),
                         () -> "saved: " + TerminalText.inline(where));
                 if (found.sha1().isEmpty()) {
-                    console.note("nobody has told its digest, so that nothing but its length was checked");
+                    console.note("no source reported a digest, so only the file's length was checked");
                 }
             }
         } catch (PeerException e) {
@@ -267,13 +267,13 @@ final class SharingSession {
         while (to.exists() || to.inTheWay(listing)) {
             if (named) {
                 throw new CommandFailed(to.target() + (to.exists() ? "" : ".part")
-                        + " exists, and is not replaced: name another with --output");
+                        + " already exists and is not overwritten; choose another name with --output");
             }
             to = to.beside();
         }
         OptionalLong free = to.store().free();
         if (free.isPresent() && free.getAsLong() < found.bytes()) {
-            throw new CommandFailed(to.target() + " needs " + ByteSize.text((double) found.bytes()) + ", and "
+            throw new CommandFailed(to.target() + " needs " + ByteSize.text((double) found.bytes()) + ", but only "
                     + ByteSize.text((double) free.getAsLong()) + " are free there");
         }
         return to;

@@ -1,4 +1,7 @@
-/** {@code starling gnutella} and {@code starling napster}: sharing, searching and fetching as it began. */
+/**
+ * {@code starling gnutella} and {@code starling napster}: sharing, searching and downloading with the original
+ * file-sharing protocols.
+ */
 @NullMarked
 package dev.starling.cli.sharing;
 

@@ -10,8 +10,8 @@ import picocli.CommandLine.Option;
 
 /** {@code starling simulate anonymity}. */
 @Command(
-        header = "Spies among the peers guess where a message began.",
-        description = "Prints precision, how often they are right.",
+        header = "Measure how well colluding spies can guess a message's origin.",
+        description = "Prints precision: the fraction of correct guesses.",
         footer = "  starling simulate anonymity --spread dandelion --spies 0.2")
 final class AnonymitySimulation extends ExperimentSimulation {
     @Option(
@@ -24,7 +24,7 @@ final class AnonymitySimulation extends ExperimentSimulation {
             names = "--spies",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "Peers that put together what they see. Default: 0.1.")
+            description = "Fraction of the peers that are colluding spies. Default: 0.1.")
     private @Nullable Double spies;
 
     @Option(
@@ -36,23 +36,24 @@ final class AnonymitySimulation extends ExperimentSimulation {
     @Option(
             names = "--fanout",
             paramLabel = "N",
-            description = "gossip: random peers that a message goes to. Default: 5.")
+            description = "For gossip: number of random peers that a message is forwarded to. Default: 5.")
     private @Nullable Integer fanout;
 
-    @Option(names = "--messages", paramLabel = "N", description = "Messages in a run. Default: 100.")
+    @Option(names = "--messages", paramLabel = "N", description = "Number of messages per run. Default: 100.")
     private @Nullable Integer messages;
 
     @Option(
             names = "--graph",
             paramLabel = "KIND",
-            description = "regular:DEGREE, random:MEAN_DEGREE, or powerlaw:EXPONENT with degrees from 2 to √N."
-                    + " Default: regular:8.")
+            description =
+                    "Topology: regular:DEGREE, random:MEAN_DEGREE, or powerlaw:EXPONENT with degrees from 2 to √N."
+                            + " Default: regular:8.")
     private @Nullable String graph;
 
     @Option(
             names = "--latency-ticks",
             paramLabel = "MAX",
-            description = "A message takes 1 to MAX ticks, drawn for each. Default: ${DEFAULT-VALUE}.")
+            description = "Maximum latency; each message takes a random 1 to MAX ticks. Default: ${DEFAULT-VALUE}.")
     private int latencyTicks = 1;
 
     AnonymitySimulation(Shell shell) {

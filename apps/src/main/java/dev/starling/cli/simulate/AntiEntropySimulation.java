@@ -10,18 +10,21 @@ import picocli.CommandLine.Option;
 
 /** {@code starling simulate anti-entropy}. */
 @Command(
-        header = "Each peer compares all it has with a random partner, round by round.",
+        header = "Anti-entropy: in each round, every peer synchronizes with a random partner.",
         description = "Prints residueByRound, theoryByRound, roundsToAll, copiesPerPeer.",
         footer = "  starling simulate anti-entropy --mode pull --informed 0.9 --peers 10000")
 final class AntiEntropySimulation extends ExperimentSimulation {
-    @Option(names = "--mode", paramLabel = "MODE", description = "push, pull or push-pull. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--mode",
+            paramLabel = "MODE",
+            description = "Direction of the exchange: push, pull or push-pull. Default: ${DEFAULT-VALUE}.")
     private String mode = "push";
 
     @Option(
             names = "--informed",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "Peers that have the item at first. Default: one peer.")
+            description = "Fraction of the peers that have the item at the start. Default: one peer.")
     private double informed;
 
     @Mixin

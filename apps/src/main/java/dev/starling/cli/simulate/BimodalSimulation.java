@@ -9,14 +9,14 @@ import picocli.CommandLine.Option;
 
 /** {@code starling simulate bimodal}. */
 @Command(
-        header = "An item is sent once to all; anti-entropy repairs what was lost.",
+        header = "Bimodal multicast: one lossy broadcast, then repair by anti-entropy.",
         description = "Prints residueByRound, theoryByRound, roundsToAll, copiesPerPeer.",
         footer = "  starling simulate bimodal --loss 0.2 --offered 5 --peers 1000 --json")
 final class BimodalSimulation extends ExperimentSimulation {
     @Option(
             names = "--offered",
             paramLabel = "ROUNDS",
-            description = "Rounds for which a peer offers an item. Default: ${DEFAULT-VALUE}.")
+            description = "Number of rounds for which a peer offers an item. Default: ${DEFAULT-VALUE}.")
     private int offered = 10;
 
     @Mixin

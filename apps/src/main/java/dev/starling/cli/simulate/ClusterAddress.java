@@ -8,11 +8,11 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Where a member of a cluster listens: HOST:PORT. Names are resolved when the address is used. */
+/** The HOST:PORT address of a cluster member. Names are resolved when the address is used. */
 record ClusterAddress(UdpAddress address) {
     private static final Pattern HOST_PORT = Pattern.compile("[^/]+:[0-9]+");
 
-    /** For picocli. */
+    /** Parses an option's value. */
     static final class Converter implements ITypeConverter<ClusterAddress> {
         Converter() {}
 
@@ -23,7 +23,7 @@ record ClusterAddress(UdpAddress address) {
                     return new ClusterAddress(UdpAddress.parse(text));
                 }
             } catch (PeerException malformed) {
-                // Said below: that other commands take more is of no use here.
+                // Reported below, because the parser's message lists forms that this option does not accept.
             }
             throw new TypeConversionException("\"" + text + "\" is not HOST:PORT, such as 192.0.2.7:5701");
         }

@@ -15,36 +15,36 @@ import picocli.CommandLine.Option;
 
 /** {@code starling simulate documents}. */
 @Command(
-        header = "Peers edit one document while some crash and the network falls apart; all end equal.",
+        header = "Test whether a shared document converges despite crashes and a partition.",
         description =
-                "For a minute somebody writes now and then; the network is two halves from the tenth second on, and crashed"
-                        + " peers come back in the 40th. Prints equal, editors, missing, contradictions, togetherSeconds,"
-                        + " documentBytes, events, cpuSeconds. The exit code is 1 where not all end equal or a word is"
+                "Random peers edit for one minute. The network splits in two after 10 s, and crashed peers restart after"
+                        + " 40 s. Prints equal, editors, missing, contradictions, togetherSeconds,"
+                        + " documentBytes, events, cpuSeconds. The exit code is 1 if the copies differ or a word is"
                         + " missing.",
         footer = "  starling simulate documents --peers 1000 --edits 1000 --loss 0.01 --seed 1")
 final class DocumentsSimulation extends Simulation {
-    @Option(names = "--edits", paramLabel = "N", description = "Edits in all. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--edits", paramLabel = "N", description = "Total number of edits. Default: ${DEFAULT-VALUE}.")
     private int edits = 200;
 
     @Option(
             names = "--loss",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "Packets that get lost. Default: ${DEFAULT-VALUE}.")
+            description = "Fraction of the packets that are lost. Default: ${DEFAULT-VALUE}.")
     private double loss = 0.01;
 
     @Option(
             names = "--crashing",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "Peers that crash and come back. Default: ${DEFAULT-VALUE}.")
+            description = "Fraction of the peers that crash and restart. Default: ${DEFAULT-VALUE}.")
     private double crashing = 0.1;
 
     @Option(
             names = "--apart",
             paramLabel = "TIME",
             converter = Durations.class,
-            description = "How long the two halves do not reach each other. Default: 20s.")
+            description = "Duration of the network partition. Default: 20s.")
     private Duration apart = Duration.ofSeconds(20);
 
     DocumentsSimulation(Shell shell) {
@@ -84,7 +84,8 @@ final class DocumentsSimulation extends Simulation {
                 line,
                 () -> String.format(
                         Locale.ROOT,
-                        "seed %d: %,d of %,d peers have the same %d s after the last of %,d edits by %,d of them, %,d crashed meanwhile; %,d"
+                        "seed %d: %,d of %,d peers have the same document %d s after the last of %,d edits"
+                                + " by %,d of them, %,d crashed meanwhile; %,d"
                                 + " words missing, %,d contradictions; %,d bytes, %,d events, %.1f s CPU; trace %s",
                         run.seed(),
                         run.equal(),

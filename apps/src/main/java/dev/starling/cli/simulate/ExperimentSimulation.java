@@ -18,13 +18,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 
-/** A simulation that is an experiment of the laboratory: its runs are independent, so several go at once. */
+/** A simulation that is a lab experiment. Its runs are independent, so they can run in parallel. */
 abstract class ExperimentSimulation extends Simulation implements Work {
     private static final int TIDIED_FROM_PEERS = 300_000;
 
     private static final int RUNS = 10;
     private static final int THREADS_MAX = 64;
-    /** What changes neither a run's numbers nor belongs to one run. */
+    /** The options that do not affect the result of a single run. */
     private static final Set<String> NOT_OF_THE_EXPERIMENT =
             Set.of("--seeds", "--seed", "--threads", "--cluster", "--cost");
 
@@ -32,7 +32,7 @@ abstract class ExperimentSimulation extends Simulation implements Work {
             names = "--threads",
             paramLabel = "N",
             order = 53,
-            description = "Runs at once. The numbers do not depend on it. Default: ${DEFAULT-VALUE}.")
+            description = "Number of parallel runs; it does not affect the results. Default: ${DEFAULT-VALUE}.")
     private int threads = 1;
 
     @Option(
@@ -40,10 +40,10 @@ abstract class ExperimentSimulation extends Simulation implements Work {
             paramLabel = "HOST:PORT",
             order = 54,
             converter = ClusterAddress.Converter.class,
-            description = "Also on machines that run 'starling lab member'.")
+            description = "Also run on the cluster of the 'starling lab member' at this address.")
     private List<ClusterAddress> cluster = List.of();
 
-    @Option(names = "--cost", order = 55, description = "Say at the end how much CPU time and heap the runs took.")
+    @Option(names = "--cost", order = 55, description = "Print the CPU time and heap size at the end.")
     private boolean cost;
 
     ExperimentSimulation(Shell shell, int peers) {
@@ -51,13 +51,13 @@ abstract class ExperimentSimulation extends Simulation implements Work {
     }
 
     /**
-     * What the options mean.
+     * Builds the experiment from the options.
      *
-     * @throws IllegalArgumentException where they mean nothing
+     * @throws IllegalArgumentException if the options are invalid
      */
     abstract Experiment experiment();
 
-    /** Whether a run went as it has to. */
+    /** Returns whether a run's outcome is correct. */
     boolean holds(Outcome outcome) {
         return true;
     }
@@ -95,7 +95,11 @@ abstract class ExperimentSimulation extends Simulation implements Work {
         return tell(console, progress, crew.ask(sweeps().getFirst())::each);
     }
 
-    /** @param runs tells each outcome, in the order of the seeds */
+    /**
+     * Prints each outcome and the summary.
+     *
+     * @param runs supplies the outcomes in seed order
+     */
     private boolean tell(Console console, Progress progress, Consumer<Consumer<Outcome>> runs) {
         int count = count();
         List<Outcome> outcomes = new ArrayList<>();
@@ -123,7 +127,10 @@ abstract class ExperimentSimulation extends Simulation implements Work {
         return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
     }
 
-    /** Between runs next to nothing lives. A collection in the middle of the next one would copy all its peers. */
+    /**
+     * Collects garbage between large runs, when almost nothing is live. A collection during a run would copy all its
+     * peers.
+     */
     private Experiment tidy(Experiment experiment) {
         if (threads > 1 || peers() < TIDIED_FROM_PEERS) {
             return experiment;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Experiments by the words that stand for them where another machine is to run them. */
+/** Builds and caches experiments from the arguments that describe them, so that another machine can run them. */
 final class Experiments {
     private static final int KEPT = 256;
 
@@ -19,9 +19,9 @@ final class Experiments {
     }
 
     /**
-     * The experiment.
+     * Returns the experiment.
      *
-     * @throws IllegalArgumentException where there is none
+     * @throws IllegalArgumentException if the arguments describe no experiment
      */
     Experiment of(List<String> words) {
         if (made.size() > KEPT) {

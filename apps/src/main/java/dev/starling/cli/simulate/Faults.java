@@ -3,20 +3,20 @@ package dev.starling.cli.simulate;
 import dev.starling.cli.frame.Share;
 import picocli.CommandLine.Option;
 
-/** What goes wrong among peers that send an item around. */
+/** The fault options of the dissemination simulations. */
 final class Faults {
     @Option(
             names = "--dead",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "Peers that are dead from the start, unnoticed. Default: 0.")
+            description = "Fraction of the peers that are dead from the start, without the others knowing. Default: 0.")
     double dead;
 
     @Option(
             names = "--loss",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "Messages that get lost, each alone. Default: 0.")
+            description = "Probability that a message is lost. Default: 0.")
     double loss;
 
     Faults() {}

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 
 /** {@code starling simulate flood}. */
 @Command(
-        header = "A message goes to all neighbours; duplicates are suppressed.",
+        header = "Flooding: each peer forwards to all neighbours and suppresses duplicates.",
         description = "Prints messages, duplicates, reach (peers besides the source), reachByTtl, lastHop, treeBound.",
         footer = {
             "  starling simulate flood --graph regular:4 --ttl 7 --peers 10000 --json",
@@ -20,23 +20,24 @@ final class FloodSimulation extends ExperimentSimulation {
     @Option(
             names = "--graph",
             paramLabel = "KIND",
-            description = "regular:DEGREE, random:MEAN_DEGREE, or powerlaw:EXPONENT with degrees from 2 to √N."
-                    + " Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Topology: regular:DEGREE, random:MEAN_DEGREE, or powerlaw:EXPONENT with degrees from 2 to √N."
+                            + " Default: ${DEFAULT-VALUE}.")
     private String graph = "regular:6";
 
-    @Option(
-            names = "--ttl",
-            paramLabel = "T",
-            description = "Links that a message crosses at most. Default: any number.")
+    @Option(names = "--ttl", paramLabel = "T", description = "Maximum number of hops of a message. Default: unlimited.")
     private @Nullable Integer ttl;
 
-    @Option(names = "--messages", paramLabel = "N", description = "Messages in a run. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--messages",
+            paramLabel = "N",
+            description = "Number of messages per run. Default: ${DEFAULT-VALUE}.")
     private int messages = 1;
 
     @Option(
             names = "--latency-ticks",
             paramLabel = "MAX",
-            description = "A message takes 1 to MAX ticks, drawn for each. Default: ${DEFAULT-VALUE}.")
+            description = "Maximum latency; each message takes a random 1 to MAX ticks. Default: ${DEFAULT-VALUE}.")
     private int latencyTicks = 1;
 
     @Mixin

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 
 /** {@code starling simulate freeriders}. */
 @Command(
-        header = "A swarm fetches a file, and some peers upload nothing.",
+        header = "Measure a BitTorrent-like swarm in which some peers upload nothing.",
         description = "Prints contributorSeconds, riderSeconds, handicap.",
         footer = "  starling simulate freeriders --free-riders 0.3 --choking none")
 final class FreeRidersSimulation extends ExperimentSimulation {
@@ -18,53 +18,59 @@ final class FreeRidersSimulation extends ExperimentSimulation {
             names = "--free-riders",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "Peers that upload nothing. Default: 0.3.")
+            description = "Fraction of the peers that upload nothing. Default: 0.3.")
     private @Nullable Double freeRiders;
 
     @Option(
             names = "--choking",
             paramLabel = "WORD",
-            description = "tit-for-tat, or none: uploads go by luck. Default: ${DEFAULT-VALUE}.")
+            description = "Choking strategy: tit-for-tat, or none (upload to random peers). Default: ${DEFAULT-VALUE}.")
     private String choking = "tit-for-tat";
 
     @Option(
             names = "--selection",
             paramLabel = "WORD",
-            description = "Which piece a peer asks for: rarest or random. Default: ${DEFAULT-VALUE}.")
+            description = "Piece selection strategy: rarest or random. Default: ${DEFAULT-VALUE}.")
     private String selection = "rarest";
 
-    @Option(names = "--pieces", paramLabel = "N", description = "Pieces of the file. Default: 200.")
+    @Option(names = "--pieces", paramLabel = "N", description = "Number of pieces in the file. Default: 200.")
     private @Nullable Integer pieces;
 
     @Option(
             names = "--slots",
             paramLabel = "N",
-            description = "Peers that are unchoked for what they give; one more by luck. Default: 4.")
+            description = "Number of best uploaders that a peer unchokes, besides one optimistic unchoke. Default: 4.")
     private @Nullable Integer slots;
 
     @Option(
             names = "--initial-seeds",
             paramLabel = "N",
-            description = "Peers that have the file from the start and stay. Default: 1.")
+            description = "Number of seeders that have the file from the start and stay. Default: 1.")
     private @Nullable Integer seeds;
 
     @Option(
             names = "--head-start",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "Pieces, at random, that each peer has at the start. Default: 0.5.")
+            description = "Fraction of the pieces, chosen at random, that each peer has at the start. Default: 0.5.")
     private @Nullable Double headStart;
 
     @Option(
             names = "--piece-seconds",
             paramLabel = "S",
-            description = "How long an uplink takes for a piece. Default: 1.")
+            description = "Seconds that a peer needs to upload one piece. Default: 1.")
     private @Nullable Double pieceSeconds;
 
-    @Option(names = "--linger", paramLabel = "S", description = "How long a finished peer keeps uploading. Default: 0.")
+    @Option(
+            names = "--linger",
+            paramLabel = "S",
+            description = "Seconds for which a finished peer keeps uploading. Default: 0.")
     private @Nullable Integer linger;
 
-    @Option(names = "--arrivals", paramLabel = "N", description = "Peers that come a second. Default: all at once.")
+    @Option(
+            names = "--arrivals",
+            paramLabel = "N",
+            description = "Number of peers that join per second. Default: all at once.")
     private @Nullable Double arrivals;
 
     FreeRidersSimulation(Shell shell) {

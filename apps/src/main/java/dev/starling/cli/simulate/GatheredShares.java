@@ -24,12 +24,12 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What pods have printed, read back: a hand that has done all runs already. */
+/** The outcomes that pods have printed, read back and served as a worker that has already done all runs. */
 final class GatheredShares implements Crew.Hand {
-    /** A run. */
+    /** Identifies a run. */
     private record Key(List<String> words, long seed) {}
 
-    /** Whose runs these are; all files have to say the same. */
+    /** The header that identifies a Job. It must be the same in all files. */
     private record Head(String starling, int pods, List<String> command) {}
 
     private static final JsonMapper JSON = new JsonMapper();
@@ -41,9 +41,9 @@ final class GatheredShares implements Crew.Hand {
     private GatheredShares() {}
 
     /**
-     * Reads files, the files of folders, and with {@code -} what is typed.
+     * Reads files, folders of files, and stdin for {@code -}.
      *
-     * @throws CommandFailed where they cannot be read, or are not of one Job
+     * @throws CommandFailed if they cannot be read or belong to different Jobs
      */
     static GatheredShares read(Shell shell, Console console, List<String> places) {
         GatheredShares all = new GatheredShares();
@@ -104,7 +104,7 @@ final class GatheredShares implements Crew.Hand {
             return;
         }
         if (head != null && !head.equals(next)) {
-            throw new CommandFailed("these are of different Jobs: " + String.join(" ", head.command()) + " in "
+            throw new CommandFailed("the logs are from different Jobs: " + String.join(" ", head.command()) + " in "
                     + head.pods()
                     + " pods of " + head.starling() + ", and " + String.join(" ", next.command()) + " in " + next.pods()
                     + " pods of " + next.starling());
@@ -124,7 +124,7 @@ final class GatheredShares implements Crew.Hand {
         }
         List<String> words = strings(node.path("of"));
         Outcome earlier = outcomes.put(new Key(words, outcome.seed()), outcome);
-        // A pod that was started again tells what the first one told.
+        // A restarted pod must repeat the same outcomes.
         if (earlier != null && !earlier.equals(outcome)) {
             throw new CommandFailed("two pods give different numbers for " + String.join(" ", words) + ", seed "
                     + outcome.seed() + ": run all on machines of one kind");
@@ -146,9 +146,9 @@ final class GatheredShares implements Crew.Hand {
     }
 
     /**
-     * The command whose runs these are.
+     * Returns the command that produced these runs.
      *
-     * @throws CommandFailed where there is none, or it was another version's
+     * @throws CommandFailed if there is no header, or it is from another version
      */
     List<String> command() {
         if (head == null) {
@@ -156,16 +156,16 @@ final class GatheredShares implements Crew.Hand {
         }
         String version = BuildInfo.load().name();
         if (!head.starling().equals(version)) {
-            throw new CommandFailed("these are numbers of Starling " + head.starling() + ", and this is " + version
-                    + "; put them together with the same");
+            throw new CommandFailed("these results are from Starling " + head.starling() + ", and this is " + version
+                    + "; gather them with the same version");
         }
         return head.command();
     }
 
     /**
-     * Looks whether all runs are there.
+     * Checks that all runs are present.
      *
-     * @throws CommandFailed naming the pods that have not told all of theirs
+     * @throws CommandFailed naming the pods whose runs are missing
      */
     void check(List<Sweep> sweeps) {
         PodShares shares = new PodShares(command(), sweeps, head == null ? 1 : head.pods());
@@ -183,7 +183,7 @@ final class GatheredShares implements Crew.Hand {
             int pod = missing.keySet().iterator().next();
             throw new CommandFailed("of " + place + " runs "
                     + missing.values().stream().mapToInt(n -> n).sum()
-                    + " are missing, of the pods " + missing.keySet() + "; add their logs, or do such a share here:"
+                    + " are missing, of the pods " + missing.keySet() + "; add their logs, or run a missing share here:"
                     + " JOB_COMPLETION_INDEX=" + pod + " starling lab share --pods " + shares.pods() + " -- "
                     + String.join(" ", shares.command()));
         }

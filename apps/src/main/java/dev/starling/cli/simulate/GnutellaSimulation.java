@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 
 /** {@code starling simulate gnutella}. */
 @Command(
-        header = "Searches in Gnutella 0.4, or 0.6 with its ultrapeers.",
+        header = "Measure searches in Gnutella 0.4, or in 0.6 with ultrapeers.",
         description = "Prints messages and bytes by type, success, reach, firstHops, pingPongShare.",
         footer = {
             "  starling simulate gnutella --version 0.4 --peers 10000 --queries 50 --pings 50",
@@ -21,52 +21,59 @@ final class GnutellaSimulation extends ExperimentSimulation {
     @Option(
             names = "--gnutella",
             paramLabel = "0.4|0.6",
-            description = "The protocol's version; --version 0.4|0.6 says the same. Default: ${DEFAULT-VALUE}.")
+            description = "The protocol's version; --version 0.4|0.6 is an alias. Default: ${DEFAULT-VALUE}.")
     private String version = "0.4";
 
-    @Option(names = "--queries", paramLabel = "N", description = "Searches in a run. Default: 100.")
+    @Option(names = "--queries", paramLabel = "N", description = "Number of searches per run. Default: 100.")
     private @Nullable Integer queries;
 
-    @Option(names = "--pings", paramLabel = "N", description = "0.4: pings to all in a run. Default: 100.")
+    @Option(
+            names = "--pings",
+            paramLabel = "N",
+            description = "For 0.4: number of broadcast pings per run. Default: 100.")
     private @Nullable Integer pings;
 
-    @Option(names = "--seconds", paramLabel = "S", description = "Over how long they are spread. Default: 60.")
+    @Option(
+            names = "--seconds",
+            paramLabel = "S",
+            description = "Seconds over which the searches and pings are spread. Default: 60.")
     private @Nullable Integer seconds;
 
     @Option(
             names = "--ttl",
             paramLabel = "T",
-            description = "Links that a message crosses at most. Default: 7; 0.6: 4.")
+            description = "Maximum number of hops of a message. Default: 7, or 4 for version 0.6.")
     private @Nullable Integer ttl;
 
     @Option(
             names = "--graph",
             paramLabel = "KIND",
-            description = "0.4: regular:DEGREE, random:MEAN_DEGREE, or powerlaw:EXPONENT with degrees from 2 to √N."
-                    + " Default: random:3.4.")
+            description =
+                    "For 0.4, the topology: regular:DEGREE, random:MEAN_DEGREE, or powerlaw:EXPONENT with degrees from 2 to √N."
+                            + " Default: random:3.4.")
     private @Nullable String graph;
 
     @Option(
             names = "--degree",
             paramLabel = "N",
-            description = "0.6: links among ultrapeers that each takes. Default: 15.")
+            description = "For 0.6: number of links from each ultrapeer to other ultrapeers. Default: 15.")
     private @Nullable Integer degree;
 
-    @Option(names = "--leaves", paramLabel = "N", description = "0.6: leaves of an ultrapeer. Default: 30.")
+    @Option(names = "--leaves", paramLabel = "N", description = "For 0.6: number of leaves per ultrapeer. Default: 30.")
     private @Nullable Integer leaves;
 
     @Option(
             names = "--fit",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "0.6: peers that may become ultrapeers where they are needed. Default: 0.2.")
+            description = "For 0.6: fraction of the peers that can become ultrapeers. Default: 0.2.")
     private @Nullable Double fit;
 
     @Option(
             names = "--dead",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "Peers that are dead from the start, unnoticed. Default: 0.")
+            description = "Fraction of the peers that are dead from the start, without the others knowing. Default: 0.")
     private double dead;
 
     @Mixin

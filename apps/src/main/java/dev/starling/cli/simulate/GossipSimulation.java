@@ -9,26 +9,30 @@ import picocli.CommandLine.Option;
 
 /** {@code starling simulate gossip}. */
 @Command(
-        header = "An item spreads in rounds among peers who all know each other.",
+        header = "Gossip: an item spreads in rounds among peers that all know each other.",
         description = "Prints infectedByRound, roundsTo999, roundsToAll, messagesPerPeer, reach.",
         footer = {
             "  starling simulate gossip --mode push --fanout 1 --peers 10000 --loss 0.5 --runs 20",
             "  starling simulate gossip --mode push --fanout 3 --policy die --dead 0.3 --json"
         })
 final class GossipSimulation extends ExperimentSimulation {
-    @Option(names = "--mode", paramLabel = "MODE", description = "push, pull or push-pull. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--mode",
+            paramLabel = "MODE",
+            description = "Direction of the exchange: push, pull or push-pull. Default: ${DEFAULT-VALUE}.")
     private String mode = "push";
 
     @Option(
             names = "--fanout",
             paramLabel = "N",
-            description = "Random peers that an item goes to in a round. Default: ${DEFAULT-VALUE}.")
+            description = "Number of random peers that a peer contacts per round. Default: ${DEFAULT-VALUE}.")
     private int fanout = 1;
 
     @Option(
             names = "--policy",
             paramLabel = "WORD",
-            description = "How long a peer goes on: forever, or die after one round. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "How long a peer spreads an item: forever, or die (one round only). Default: ${DEFAULT-VALUE}.")
     private String policy = "forever";
 
     @Mixin

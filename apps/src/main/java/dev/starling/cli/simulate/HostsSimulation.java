@@ -18,10 +18,10 @@ import picocli.CommandLine.Option;
 
 /** {@code starling simulate hosts}. */
 @Command(
-        header = "libp2p hosts in one process connect and ping, with every byte of their handshakes.",
+        header = "Connect and ping many libp2p hosts, with complete handshakes.",
         description =
                 "Prints connections, handshakes, pings, failed, events, cpuSeconds, heapBytesPerHost. The exit code is 1"
-                        + " where not every host got connected.",
+                        + " if a host could not connect.",
         footer = "  starling simulate hosts --peers 1000 --links 2 --seed 1")
 final class HostsSimulation extends Simulation {
     private static final double KIB = 1024;
@@ -29,10 +29,13 @@ final class HostsSimulation extends Simulation {
     @Option(
             names = "--links",
             paramLabel = "N",
-            description = "Others that each host dials. Default: ${DEFAULT-VALUE}.")
+            description = "Number of other hosts that each host dials. Default: ${DEFAULT-VALUE}.")
     private int links = 2;
 
-    @Option(names = "--security", paramLabel = "NAME", description = "noise or tls. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--security",
+            paramLabel = "NAME",
+            description = "Security protocol: noise or tls. Default: ${DEFAULT-VALUE}.")
     private String security = "noise";
 
     @Mixin
@@ -42,10 +45,10 @@ final class HostsSimulation extends Simulation {
             names = "--duration",
             paramLabel = "TIME",
             converter = Durations.class,
-            description = "From the first host to the end. Default: 30s.")
+            description = "Simulated time from the first host's start to the end of the run. Default: 30s.")
     private Duration duration = Duration.ofSeconds(30);
 
-    /** Was never refused and never had an effect: streams lose nothing. */
+    /** Accepted for compatibility. It has no effect, because streams are reliable. */
     @SuppressWarnings("UnusedVariable")
     @Option(names = "--loss", hidden = true, converter = Share.class, description = "Has no effect.")
     private double loss;
@@ -93,7 +96,7 @@ final class HostsSimulation extends Simulation {
                 () -> String.format(
                         Locale.ROOT,
                         "seed %d: %,d hosts, %,d connections, %,d handshakes, %,d pings, %,d failed in %.1f virtual s; %,d"
-                                + " events, %.1f s CPU, %.0f KiB of heap a host; trace %s",
+                                + " events, %.1f s CPU, %.0f KiB of heap per host; trace %s",
                         run.seed(),
                         run.hosts(),
                         run.connections(),

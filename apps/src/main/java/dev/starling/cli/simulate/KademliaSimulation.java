@@ -12,13 +12,12 @@ import picocli.CommandLine.Option;
 
 /** {@code starling simulate kademlia}. */
 @Command(
-        header = "A Kademlia network: members that come and go, long ways, hostile neighbours.",
+        header = "Measure Kademlia lookups: under churn, in hops, or under an eclipse attack.",
         description = {
-            "churn prints found, the share of searches for a member that succeed, closest and provided, how long they took,"
-                    + " and messages of a member in a second; in the beginning members know each other as after 20 minutes."
-                    + " hops prints how many peers lead to the closest one, and rounds until a lookup is over, among up to"
-                    + " millions. eclipse prints success, the share of searches that find a provider whom members close to the"
-                    + " key hide."
+            "churn prints found (the fraction of successful peer lookups), closest, provided, the lookup times, and the messages"
+                    + " per node and second; routing tables start as if the network had run for 20 minutes. hops prints the path length"
+                    + " and the rounds per lookup, for up to millions of nodes. eclipse prints success: the fraction of lookups that"
+                    + " find a provider although hostile nodes near the key hide it."
         },
         footer = {
             "  starling simulate kademlia --peers 10000 --churn 0.5 --seed 1",
@@ -26,7 +25,7 @@ import picocli.CommandLine.Option;
             "  starling simulate kademlia --measure eclipse --hostile 20 --undefended"
         })
 final class KademliaSimulation extends ExperimentSimulation {
-    /** What is measured. */
+    /** The available measurements. */
     enum Measure {
         CHURN,
         HOPS,
@@ -38,28 +37,46 @@ final class KademliaSimulation extends ExperimentSimulation {
         }
     }
 
-    @Option(names = "--measure", paramLabel = "WORD", description = "churn, hops or eclipse. Default: churn.")
+    @Option(
+            names = "--measure",
+            paramLabel = "WORD",
+            description = "The measurement: churn, hops or eclipse. Default: churn.")
     private Measure measure = Measure.CHURN;
 
     @Option(
             names = "--churn",
             paramLabel = "SHARE",
-            description = "Members that leave in an hour, of all; as many join. Default: 0.5.")
+            description = "For churn: fraction of the nodes that are replaced per hour. Default: 0.5.")
     private @Nullable Double churn;
 
-    @Option(names = "--minutes", paramLabel = "N", description = "How long members come and go. Default: 60.")
+    @Option(
+            names = "--minutes",
+            paramLabel = "N",
+            description = "For churn: simulated duration in minutes. Default: 60.")
     private @Nullable Integer minutes;
 
-    @Option(names = "--searches", paramLabel = "N", description = "Searches of each kind in a run. Default: 500.")
+    @Option(
+            names = "--searches",
+            paramLabel = "N",
+            description = "Number of lookups of each kind per run. Default: 500.")
     private int searches = 500;
 
-    @Option(names = "--hostile", paramLabel = "N", description = "Members that hide what is near them. Default: 20.")
+    @Option(
+            names = "--hostile",
+            paramLabel = "N",
+            description = "For eclipse: number of hostile nodes that hide the records near them. Default: 20.")
     private @Nullable Integer hostile;
 
-    @Option(names = "--undefended", description = "Nobody looks further where more live near a key than can be.")
+    @Option(
+            names = "--undefended",
+            description =
+                    "For eclipse: disable the defence that widens a lookup if too many nodes are close to the key.")
     private boolean undefended;
 
-    @Option(names = "--paths", paramLabel = "N", description = "Parts of a lookup that share no peer. Default: 3.")
+    @Option(
+            names = "--paths",
+            paramLabel = "N",
+            description = "For hops: number of disjoint paths per lookup. Default: 3.")
     private @Nullable Integer paths;
 
     KademliaSimulation(Shell shell) {
@@ -69,13 +86,13 @@ final class KademliaSimulation extends ExperimentSimulation {
     @Override
     Experiment experiment() {
         if (measure != Measure.CHURN && (churn != null || minutes != null)) {
-            throw new IllegalArgumentException("--churn and --minutes go with --measure churn");
+            throw new IllegalArgumentException("--churn and --minutes require --measure churn");
         }
         if (measure != Measure.ECLIPSE && (hostile != null || undefended)) {
-            throw new IllegalArgumentException("--hostile and --undefended go with --measure eclipse");
+            throw new IllegalArgumentException("--hostile and --undefended require --measure eclipse");
         }
         if (measure != Measure.HOPS && paths != null) {
-            throw new IllegalArgumentException("--paths goes with --measure hops");
+            throw new IllegalArgumentException("--paths requires --measure hops");
         }
         return switch (measure) {
             case CHURN ->

@@ -33,21 +33,20 @@ import picocli.CommandLine.Parameters;
 
 /** {@code starling lab}. */
 @Command(
-        header = "Try what people say about peer-to-peer networks.",
+        header = "Test published claims about peer-to-peer networks in the simulator.",
         description = {
-            "list names the claims, with their sources and the tolerances that were stated before any run. run tries one of"
-                    + " them, or all, and says of each whether it holds.",
+            "list shows the claims, with their sources and the tolerances that were fixed in advance. run tests one claim"
+                    + " or all, and reports whether each holds.",
             "",
-            "run all goes on where an earlier one was interrupted: findings are kept in --out, one CSV file each, and only"
-                    + " those are run that are not there. Afterwards report.html, with plots of what was measured over what is"
-                    + " claimed, claims.md and findings.jsonl lie beside them. The numbers are the same on every machine and any number of"
-                    + " threads.",
+            "run all stores one CSV file per claim in --out and skips claims that already have one, so it can be resumed."
+                    + " It then writes report.html (with plots of measured against claimed values), claims.md and findings.jsonl."
+                    + " The results are the same on every machine and with any number of threads.",
             "",
-            "compare shows ways to reach everybody side by side: copies a living peer, the share of the living that is reached,"
-                    + " and the links or rounds that it takes, with --dead of the peers dead and nobody the wiser.",
+            "compare shows broadcast methods side by side: the copies per live peer, the fraction of live peers reached,"
+                    + " and the hops or rounds needed, with a fraction --dead of undetected dead peers.",
             "",
-            "member lends this machine to 'lab run --cluster' and 'simulate --cluster'. manifest prints a Kubernetes Job for a"
-                    + " command's runs, share does those of one pod, gather puts the pods' logs together."
+            "member offers this machine to 'lab run --cluster' and 'simulate --cluster'. manifest prints a Kubernetes Job for a"
+                    + " command's runs, share executes one pod's runs, and gather combines the pods' logs."
         },
         footer = {
             "  starling lab list",
@@ -66,40 +65,40 @@ public final class LabCommand extends CliCommand {
             new ActionHelp(
                     "list",
                     "",
-                    "Name the claims, with their sources and the tolerances stated before any run.",
+                    "List the claims, with their sources and the tolerances stated before any run.",
                     Set.of()),
             new ActionHelp(
                     "run",
                     "CLAIM|all",
-                    "Try one claim, or all, and say of each whether it holds. all goes on where an earlier run was interrupted,"
+                    "Test one claim or all, and report whether each holds. all resumes an interrupted run,"
                             + " and writes report.html, claims.md and findings.jsonl to --out.",
                     Set.of("--out", "--fresh", "--threads", "--cluster")),
             new ActionHelp(
                     "compare",
                     "",
-                    "Show ways to reach everybody side by side: copies a living peer, the share of the living that is reached,"
-                            + " and the links or rounds that it takes.",
+                    "Compare broadcast methods: the copies per live peer, the fraction of live"
+                            + " peers reached, and the hops or rounds needed.",
                     Set.of("--peers", "--dead", "--runs", "--threads")),
             new ActionHelp(
                     "member",
                     "",
-                    "Lend this machine to 'lab run --cluster' and 'simulate --cluster' elsewhere, until Ctrl-C. There is no"
-                            + " password: listen where only machines reach it that you trust.",
+                    "Offer this machine to 'lab run --cluster' and 'simulate --cluster' until Ctrl-C. There is no"
+                            + " authentication, so listen only on a trusted network.",
                     Set.of("--listen", "--cluster", "--threads")),
             new ActionHelp(
                     "manifest",
                     "-- COMMAND",
-                    "Print a Kubernetes Job that deals out the runs of 'simulate NAME' or 'lab run' to pods.",
+                    "Print a Kubernetes Job that distributes the runs of 'simulate NAME' or 'lab run' to pods.",
                     Set.of("--pods", "--image")),
             new ActionHelp(
                     "share",
                     "-- COMMAND",
-                    "Do the runs of one pod, whose number is in JOB_COMPLETION_INDEX, and print them for 'lab gather'.",
+                    "Execute the runs of one pod, whose number is in JOB_COMPLETION_INDEX, and print them for 'lab gather'.",
                     Set.of("--pods", "--threads")),
             new ActionHelp(
                     "gather",
                     "FILE|FOLDER|- ...",
-                    "Put together what the pods of a Job have printed, and tell it as the command does that was shared.",
+                    "Combine the logs of a Job's pods, and print the result as the original command would.",
                     Set.of("--out")));
 
     private static final Set<String> SHARING = Set.of("manifest", "share", "gather");
@@ -129,56 +128,63 @@ public final class LabCommand extends CliCommand {
     @Option(
             names = "--out",
             paramLabel = "FOLDER",
-            description = "Where run all keeps its findings and its report. Default: ${DEFAULT-VALUE}.")
+            description = "For run all: folder for the findings and the report. Default: ${DEFAULT-VALUE}.")
     private Path out = Path.of("lab-results");
 
-    @Option(names = "--fresh", description = "With run all: run also what was found before.")
+    @Option(names = "--fresh", description = "For run all: also repeat the claims that already have findings.")
     private boolean fresh;
 
     @Option(
             names = "--threads",
             paramLabel = "N",
-            description = "Runs at once. Default: as many as there are processors.")
+            description = "Number of parallel runs. Default: the number of processors.")
     private int threads = Runtime.getRuntime().availableProcessors();
 
     @Option(
             names = "--cluster",
             paramLabel = "HOST:PORT",
             converter = ClusterAddress.Converter.class,
-            description = "run: also on machines that run 'starling lab member'; member: join those.")
+            description = "Address of a 'starling lab member', whose cluster run also uses and member joins.")
     private List<ClusterAddress> cluster = List.of();
 
     @Option(
             names = "--listen",
             paramLabel = "HOST:PORT",
             converter = ClusterAddress.Converter.class,
-            description = "member: the address by which others reach this machine. Default: 127.0.0.1:5701.")
+            description = "For member: the address at which others reach this machine. Default: 127.0.0.1:5701.")
     private @Nullable ClusterAddress listen;
 
     @Option(
             names = "--pods",
             paramLabel = "N",
-            description = "manifest, share: how many pods. Default: ${DEFAULT-VALUE}.")
+            description = "For manifest and share: number of pods. Default: ${DEFAULT-VALUE}.")
     private int pods = 10;
 
     @Option(
             names = "--image",
             paramLabel = "NAME",
             description =
-                    "manifest: the container of dist/container, as the cluster names it. Default: starling:VERSION.")
+                    "For manifest: name of the container image built from dist/container. Default: starling:VERSION.")
     private @Nullable String image;
 
-    @Option(names = "--peers", paramLabel = "N", description = "compare: how many peers. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--peers",
+            paramLabel = "N",
+            description = "For compare: number of peers. Default: ${DEFAULT-VALUE}.")
     private int peers = 1000;
 
     @Option(
             names = "--dead",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "compare: peers that are dead, unnoticed. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "For compare: fraction of the peers that are dead without the others knowing. Default: ${DEFAULT-VALUE}.")
     private double dead;
 
-    @Option(names = "--runs", paramLabel = "N", description = "compare: seeds, from 1 on. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--runs",
+            paramLabel = "N",
+            description = "For compare: number of runs, with random seeds from 1. Default: ${DEFAULT-VALUE}.")
     private int runs = 5;
 
     public LabCommand(Shell shell) {
@@ -196,7 +202,7 @@ public final class LabCommand extends CliCommand {
             throw usage("--threads takes 1 to 64, not " + threads);
         }
         if (!more.isEmpty() && !SHARING.contains(action)) {
-            throw usage("what is \"" + more.getFirst() + "\"?");
+            throw usage("unexpected argument \"" + more.getFirst() + "\"");
         }
         try {
             return act(console);
@@ -215,7 +221,7 @@ public final class LabCommand extends CliCommand {
             }
             case "run" -> {
                 if (name.isEmpty()) {
-                    throw usage("run which claim? Try all, or one that starling lab list names");
+                    throw usage("missing claim: specify all, or a name from starling lab list");
                 }
                 tell(console, claims());
             }
@@ -226,9 +232,9 @@ public final class LabCommand extends CliCommand {
             case "gather" -> {
                 return sharing().gather(console);
             }
-            case "" -> throw usage("list, run, compare, member, manifest, share or gather?");
+            case "" -> throw usage("missing action: specify list, run, compare, member, manifest, share or gather");
             default ->
-                throw usage("there is no \"" + action
+                throw usage("there is no action \"" + action
                         + "\"; there are: list, run, compare, member, manifest, share, gather");
         }
         return ExitCode.DONE;
@@ -281,7 +287,7 @@ public final class LabCommand extends CliCommand {
                             .with("steps", summary.mean("steps")),
                     () -> String.format(
                             Locale.ROOT,
-                            "%-22s %6.2f copies a peer, reaches %7.3f %%, in %.1f steps",
+                            "%-22s %6.2f copies per peer, reaches %7.3f %%, in %.1f steps",
                             way,
                             summary.mean("copiesPerPeer"),
                             100 * summary.mean("reach"),

@@ -8,13 +8,13 @@ import java.util.Locale;
 import java.util.StringJoiner;
 import java.util.function.ToDoubleFunction;
 
-/** Outcomes of experiments as lines: in JSON with all their numbers, for people with those that a line holds. */
+/** Formats experiment outcomes: as JSON with all values, or as text with those that fit a line. */
 final class LabLines {
     private static final int ROW_SHOWN = 12;
 
     private LabLines() {}
 
-    /** One run. */
+    /** Formats one run as JSON. */
     static JsonLine run(Outcome outcome) {
         JsonLine line = JsonLine.event("run").with("seed", outcome.seed());
         for (Outcome.Value value : outcome.values()) {
@@ -27,7 +27,7 @@ final class LabLines {
         return line;
     }
 
-    /** All runs: means by the names of the numbers, then how far they spread. */
+    /** Formats the summary as JSON: the means under the values' names, then their distributions. */
     static JsonLine summary(Summary summary) {
         JsonLine line = JsonLine.event("summary").with("runs", summary.runs());
         summary.spreads().forEach(spread -> line.with(spread.name(), spread.mean()));
@@ -52,7 +52,7 @@ final class LabLines {
                         .forEach(spread -> number(fields, spread.name(), number.applyAsDouble(spread))));
     }
 
-    /** Counts stay whole numbers. */
+    /** Adds a number, as an integer if it is whole. */
     private static void number(JsonLine line, String name, double number) {
         if (number == Math.rint(number) && Math.abs(number) < 1e15) {
             line.with(name, (long) number);
@@ -61,7 +61,7 @@ final class LabLines {
         }
     }
 
-    /** One run for people. */
+    /** Formats one run as text. */
     static String text(Outcome outcome) {
         StringJoiner parts = new StringJoiner(", ", "seed " + outcome.seed() + ": ", "");
         for (Outcome.Value value : outcome.values()) {
@@ -74,7 +74,7 @@ final class LabLines {
         return parts.toString();
     }
 
-    /** All runs for people. */
+    /** Formats the summary as text. */
     static String text(Summary summary) {
         StringJoiner lines = new StringJoiner("\n", summary.runs() + " runs:\n", "");
         for (Spread spread : summary.spreads()) {

@@ -12,11 +12,11 @@ import dev.starling.core.Endpoint;
 import dev.starling.testbed.lab.Crew;
 import java.util.List;
 
-/** {@code starling lab member}: this machine does the runs of others. */
+/** {@code starling lab member}, which executes runs for other machines. */
 final class LabMember {
     private LabMember() {}
 
-    /** Stays until it is stopped. */
+    /** Runs the cluster member until it is stopped. */
     static void run(Shell shell, Console console, Endpoint listen, List<Endpoint> others, int threads) {
         Stop stop = new Stop();
         shell.worlds().signalsTo(stop);
@@ -28,12 +28,12 @@ final class LabMember {
                             .with("address", address)
                             .with("threads", threads)
                             .with("members", member.members()),
-                    () -> "lends " + threads + (threads == 1 ? " thread" : " threads") + " at " + address
+                    () -> "offering " + threads + (threads == 1 ? " thread" : " threads") + " at " + address
                             + (others.isEmpty() ? "" : ", one of " + member.members() + " members")
                             + "\nelsewhere: starling lab run all --cluster " + address);
             if (!listen.ip().isLoopback()) {
-                console.note("whoever reaches " + address
-                        + " can use this machine, without a password: let only machines" + " there that you trust");
+                console.note("any machine that can reach " + address
+                        + " can use this one without a password; allow only machines that you trust");
             }
             stop.await();
         } catch (Crew.Refused e) {

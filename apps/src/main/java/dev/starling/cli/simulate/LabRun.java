@@ -30,17 +30,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * {@code starling lab run}.
  *
- * @param claim the one to be tried; null for all
- * @param out where those of all are kept
- * @param fresh whether what lies there already is tried again
+ * @param claim the claim to test, or null for all
+ * @param out the folder for the findings of all claims
+ * @param fresh whether to repeat claims that already have findings
  */
 record LabRun(@Nullable Claim claim, Path out, boolean fresh) implements Work {
     static final String ALL = "all";
 
     /**
-     * By a claim's name, or all.
+     * Creates a run for a claim's name or {@code all}.
      *
-     * @throws IllegalArgumentException where there is no such claim
+     * @throws IllegalArgumentException if there is no such claim
      */
     static LabRun of(String name, Path out, boolean fresh) {
         if (name.equals(ALL)) {
@@ -71,7 +71,7 @@ record LabRun(@Nullable Claim claim, Path out, boolean fresh) implements Work {
         try {
             all(console, progress, crew);
         } catch (IOException e) {
-            throw new CommandFailed("cannot keep findings in " + out + ": " + Problems.text(e));
+            throw new CommandFailed("cannot save the findings in " + out + ": " + Problems.text(e));
         }
         return true;
     }
@@ -86,7 +86,7 @@ record LabRun(@Nullable Claim claim, Path out, boolean fresh) implements Work {
             if (kept.isPresent()) {
                 earlier.put(one.name(), kept.get());
             } else {
-                // All at once, so that nobody waits while the last run of a claim goes on.
+                // Submit all claims at once, so that no worker idles during the last run of a claim.
                 trials.put(one.name(), Laboratory.begin(one, crew));
                 left += one.points().size();
             }

@@ -3,20 +3,21 @@ package dev.starling.cli.simulate;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
-/** How long packets travel between simulated peers. */
+/** The option for the latency between simulated peers. */
 final class Latencies {
     @Option(
             names = "--latency-ms",
             paramLabel = "MIN..MAX",
-            description = "One way, drawn once a pair. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Range of the one-way latency in milliseconds; each pair of peers gets a random value. Default: ${DEFAULT-VALUE}.")
     private String latency = "20..120";
 
     Latencies() {}
 
     /**
-     * The least and the greatest.
+     * Returns the minimum and the maximum.
      *
-     * @throws IllegalArgumentException where the option means nothing
+     * @throws IllegalArgumentException if the option is invalid
      */
     Duration[] range() {
         if (!latency.matches("[0-9]{1,5}\\.\\.[0-9]{1,5}")) {
@@ -27,7 +28,8 @@ final class Latencies {
         int min = Integer.parseInt(latency.substring(0, dots));
         int max = Integer.parseInt(latency.substring(dots + 2));
         if (min > max) {
-            throw new IllegalArgumentException("--latency-ms goes upwards, e.g. 20..120, not \"" + latency + "\"");
+            throw new IllegalArgumentException(
+                    "--latency-ms must have the minimum first, e.g. 20..120, not \"" + latency + "\"");
         }
         return new Duration[] {Duration.ofMillis(min), Duration.ofMillis(max)};
     }

@@ -11,7 +11,10 @@ import dev.starling.testbed.lab.Crew;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What does the runs of a command: threads here, and with {@code --cluster} those of other machines. Without it nothing of Hazelcast is loaded. */
+/**
+ * The workers that execute a command's runs: local threads and, with {@code --cluster}, those of other machines.
+ * Hazelcast is loaded only for a cluster.
+ */
 final class Machines implements AutoCloseable {
     private final Crew crew;
     private final @Nullable AutoCloseable cluster;
@@ -22,10 +25,10 @@ final class Machines implements AutoCloseable {
     }
 
     /**
-     * Gets them together.
+     * Starts the threads and joins the cluster.
      *
-     * @param addresses of members; none for this machine alone
-     * @throws CommandFailed where no member answers, or one has another version
+     * @param addresses the members' addresses, or empty for this machine only
+     * @throws CommandFailed if no member responds or one has a different version
      */
     static Machines of(Shell shell, Console console, Progress progress, int threads, List<ClusterAddress> addresses) {
         Crew crew = new Crew(threads);
@@ -57,12 +60,12 @@ final class Machines implements AutoCloseable {
         int members = cluster.members();
         int threads = cluster.threads();
         return members
-                + (members == 1 ? " member lends " : " members lend ")
+                + (members == 1 ? " member offers " : " members offer ")
                 + threads
                 + (threads == 1 ? " thread" : " threads");
     }
 
-    /** Whoever wants a smaller package may take that jar out of it. */
+    /** Returns the error for a package from which the Hazelcast jar was removed. */
     static CommandFailed withoutHazelcast(NoClassDefFoundError e) {
         if (!String.valueOf(e.getMessage()).contains("com/hazelcast")) {
             throw e;

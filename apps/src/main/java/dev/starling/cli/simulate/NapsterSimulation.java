@@ -10,26 +10,26 @@ import picocli.CommandLine.Option;
 
 /** {@code starling simulate napster}. */
 @Command(
-        header = "Searches at one server that serves, queues, refuses and may die.",
+        header = "Measure searches at a central server that queues, refuses and may fail.",
         description = "Prints success, successAfter, waitMs, queueMax.",
         footer = "  starling simulate napster --rate 80 --service-rate 100 --kill-at 30")
 final class NapsterSimulation extends ExperimentSimulation {
-    @Option(names = "--rate", paramLabel = "N", description = "Searches a second, of all peers. Default: 50.")
+    @Option(names = "--rate", paramLabel = "N", description = "Total number of searches per second. Default: 50.")
     private @Nullable Double rate;
 
-    @Option(names = "--seconds", paramLabel = "S", description = "For how long peers search. Default: 60.")
+    @Option(names = "--seconds", paramLabel = "S", description = "Seconds for which peers search. Default: 60.")
     private @Nullable Integer seconds;
 
-    @Option(names = "--kill-at", paramLabel = "S", description = "When the server dies. Default: never.")
+    @Option(names = "--kill-at", paramLabel = "S", description = "Second at which the server fails. Default: never.")
     private @Nullable Integer killAt;
 
     @Option(
             names = "--service-rate",
             paramLabel = "N",
-            description = "Requests that the server serves in a second; 0 for any number. Default: 100.")
+            description = "Requests per second that the server can handle; 0 for unlimited. Default: 100.")
     private @Nullable Double serviceRate;
 
-    @Option(names = "--queue", paramLabel = "N", description = "Requests that may wait. Default: 100.")
+    @Option(names = "--queue", paramLabel = "N", description = "Maximum number of queued requests. Default: 100.")
     private @Nullable Integer queue;
 
     @Mixin

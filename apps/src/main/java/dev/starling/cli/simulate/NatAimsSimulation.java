@@ -13,10 +13,10 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code starling simulate nat-aims}. */
 @Command(
-        header = "What traversal, netcheck and relays reach, each beside its aim.",
+        header = "Compare NAT traversal, netcheck and relays with their targets.",
         description = {
-            "With 50 ms to and fro between any two hosts. Pairs in which chance has a part are run --runs times, the others once; the exit code is 1"
-                    + " where an aim is missed. nat-mix and nat-changes have the figures of many homes and of routers that restart.",
+            "The round-trip time between any two hosts is 50 ms. Randomized cases run --runs times, the others once. The exit code is 1"
+                    + " if a target is missed. See nat-mix for many homes, and nat-changes for router restarts.",
             "",
             "With --json each line is {\"event\":\"figure\",\"name\",\"value\",\"aim\",\"unit\",\"samples\",\"met\"}."
         },
@@ -59,7 +59,7 @@ final class NatAimsSimulation extends Simulation {
                 figure.met() ? "" : ": MISSED");
     }
 
-    /** There are always two. */
+    /** Removes {@code --peers}, because there are always two. */
     @Override
     public void narrow(CommandSpec whole) {
         super.narrow(whole);

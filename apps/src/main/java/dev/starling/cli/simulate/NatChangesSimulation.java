@@ -16,24 +16,27 @@ import picocli.CommandLine.Option;
 
 /** {@code starling simulate nat-changes}. */
 @Command(
-        header = "How soon two at home talk again when a router restarts.",
+        header = "Measure how fast two peers behind NATs recover from a router restart.",
         description = {
-            "Both are behind NATs and talk without pause: by a stream over TCP or QUIC, or in a group of the Stream Relay Protocol (srp). After a"
-                    + " minute the router of one forgets all flows (mappings), or is seen elsewhere, too (address), as a laptop in another network."
-                    + " Tells the longest silence of all runs in milliseconds; the exit code is 1 where it is more than --within.",
+            "The peers exchange data continuously over TCP, QUIC or the Stream Relay Protocol (srp). After a minute, one router loses"
+                    + " its mappings (mappings), or also gets a new public address (address)."
+                    + " Prints the longest interruption in milliseconds; the exit code is 1 if it exceeds --within.",
             "",
             "With --json each line is {\"event\":\"change\",\"transport\",\"what\",\"side\",\"silenceMs\"}, the last one"
                     + " {\"event\":\"summary\",\"kind\",\"silenceMs\"}."
         },
         footer = {"  starling simulate nat-changes", "  starling simulate nat-changes --kind sym --runs 10"})
 final class NatChangesSimulation extends Simulation {
-    @Option(names = "--kind", paramLabel = "NAT", description = "Of both, as of nat-matrix. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--kind",
+            paramLabel = "NAT",
+            description = "NAT type of both peers; see --kinds of nat-matrix. Default: ${DEFAULT-VALUE}.")
     private String kind = "prc";
 
     @Option(
             names = "--within",
             paramLabel = "MS",
-            description = "The longest silence that is right. Default: ${DEFAULT-VALUE}.")
+            description = "Longest acceptable interruption, in milliseconds. Default: ${DEFAULT-VALUE}.")
     private int withinMs = 2_000;
 
     NatChangesSimulation(Shell shell) {
@@ -46,7 +49,7 @@ final class NatChangesSimulation extends Simulation {
     boolean run(Console console, Progress progress, long firstSeed, int runs) {
         String nat = kind.toLowerCase(Locale.ROOT);
         if (withinMs < 1) {
-            throw new IllegalArgumentException("--within takes 1 ms and more, not " + withinMs);
+            throw new IllegalArgumentException("--within must be at least 1 ms, not " + withinMs);
         }
         List<Row> rows = new ArrayList<>();
         for (Transport transport : Transport.values()) {
@@ -81,14 +84,14 @@ final class NatChangesSimulation extends Simulation {
                         .with("silenceMs", row.silenceMs()),
                 () -> String.format(
                         Locale.ROOT,
-                        "%-5s %-9s of who %-7s %6d ms",
+                        "%-5s %-9s of the peer that %-7s %6d ms",
                         row.transport().word(),
                         what,
                         row.side(),
                         row.silenceMs()));
     }
 
-    /** There are always two. */
+    /** Removes {@code --peers}, because there are always two. */
     @Override
     public void narrow(CommandSpec whole) {
         super.narrow(whole);

@@ -26,10 +26,10 @@ import picocli.CommandLine.Option;
 
 /** {@code starling simulate nat-matrix}. */
 @Command(
-        header = "Who reaches whom: two peers at home behind every pair of NATs.",
+        header = "Test connectivity between two peers for every pair of NAT types.",
         description = {
-            "They know nothing but a public peer. Each cell says after how many milliseconds nobody was in between any more, or"
-                    + " relay, or none; with srp since the caller was opened, which finds out first what its NAT does. The exit code is 1 where two could not talk at all.",
+            "Both peers know only one public peer. Each cell shows the milliseconds until a direct connection, or relay, or none."
+                    + " For srp the time includes the caller's NAT detection. The exit code is 1 if a pair cannot communicate at all.",
             "",
             "With --json each pair is {\"event\":\"pair\",\"transport\",\"caller\",\"called\",\"connected\",\"direct\",\"connectedMs\","
                     + "\"directMs\",\"directMsP95\",\"method\",\"probesMax\"}, the last line {\"event\":\"summary\",\"transport\",\"pairs\",\"connected\",\"direct\"}."
@@ -45,7 +45,7 @@ final class NatMatrixSimulation extends Simulation {
             names = "--transport",
             paramLabel = "NAME",
             description =
-                    "tcp (libp2p streams), quic (the same with QUIC as well) or srp (the Stream Relay Protocol over UDP)."
+                    "Transport: tcp (libp2p streams), quic (the same with QUIC as well) or srp (the Stream Relay Protocol over UDP)."
                             + " Default: ${DEFAULT-VALUE}.")
     private String transport = "tcp";
 
@@ -54,17 +54,17 @@ final class NatMatrixSimulation extends Simulation {
             paramLabel = "LIST",
             split = ",",
             description =
-                    "Some of open, full, arc, prc, prch, prcr, cgneim, sym, symblk, symseq, adm, fw6, prc+prc, prc+sym,"
+                    "Comma-separated NAT types: open, full, arc, prc, prch, prcr, cgneim, sym, symblk, symseq, adm, fw6, prc+prc, prc+sym,"
                             + " tcponly, tcp443. Default: all.")
     private List<String> names = List.of();
 
     @Option(
             names = "--latency",
             paramLabel = "MS",
-            description = "One way, between any two. Default: ${DEFAULT-VALUE}.")
+            description = "One-way latency between any two hosts, in milliseconds. Default: ${DEFAULT-VALUE}.")
     private int latencyMs = 25;
 
-    @Option(names = "--svg", paramLabel = "FILE", description = "Draw it as a heat map.")
+    @Option(names = "--svg", paramLabel = "FILE", description = "Write the matrix to FILE as an SVG heat map.")
     private @Nullable Path svg;
 
     NatMatrixSimulation(Shell shell) {
@@ -106,7 +106,7 @@ final class NatMatrixSimulation extends Simulation {
         List<Router> all = new ArrayList<>();
         for (String name : names) {
             Router kind = Router.parse(name.strip().toLowerCase(Locale.ROOT))
-                    .orElseThrow(() -> new IllegalArgumentException("--kinds: there is no NAT \"" + name + "\""));
+                    .orElseThrow(() -> new IllegalArgumentException("--kinds: unknown NAT type \"" + name + "\""));
             if (!all.contains(kind)) {
                 all.add(kind);
             }
@@ -162,7 +162,7 @@ final class NatMatrixSimulation extends Simulation {
                 .toString();
     }
 
-    /** There are always two. */
+    /** Removes {@code --peers}, because there are always two. */
     @Override
     public void narrow(CommandSpec whole) {
         super.narrow(whole);

@@ -11,10 +11,10 @@ import picocli.CommandLine.Option;
 
 /** {@code starling simulate nat-mix}. */
 @Command(
-        header = "Many homes behind mixed NATs all call each other at once.",
+        header = "Connect many peers behind mixed NAT types to each other at once.",
         description = {
-            "They know nothing but one relay. Tells how many pairs are connected a minute later, and how many directly;"
-                    + " the exit code is 1 where a pair is not connected.",
+            "The peers know only one relay. Prints how many pairs are connected a minute later, and how many directly;"
+                    + " the exit code is 1 if a pair is not connected.",
             "",
             "With --json each run is {\"event\":\"run\",\"seed\",\"pairs\",\"connected\",\"direct\",\"connectedMs\"}."
         },
@@ -23,7 +23,8 @@ final class NatMixSimulation extends Simulation {
     @Option(
             names = "--hard",
             paramLabel = "SHARE",
-            description = "Homes behind symmetric NATs; the others are port-restricted. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Fraction of the peers behind symmetric NATs; the others are port-restricted. Default: ${DEFAULT-VALUE}.")
     private double hard = 0.3;
 
     NatMixSimulation(Shell shell) {
@@ -36,7 +37,7 @@ final class NatMixSimulation extends Simulation {
             throw new IllegalArgumentException("--peers takes 2 to " + NatMix.HOMES_MAX + ", not " + peers());
         }
         if (!(hard >= 0 && hard <= 1)) {
-            throw new IllegalArgumentException("--hard takes a share from 0 to 1, not " + hard);
+            throw new IllegalArgumentException("--hard takes a fraction from 0 to 1, not " + hard);
         }
         boolean allConnected = true;
         for (int i = 0; i < runs; i++) {

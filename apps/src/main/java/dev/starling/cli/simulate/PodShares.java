@@ -12,23 +12,23 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * A command's runs dealt out to pods like cards, so that each has some of every experiment.
+ * Distributes a command's runs round-robin to pods, so that each pod gets a part of every experiment.
  *
- * @param command whose runs these are
- * @param sweeps all of them
+ * @param command the command that defines the runs
+ * @param sweeps all its runs
  */
 record PodShares(List<String> command, List<Sweep> sweeps, int pods) {
-    /** How many runs there are. */
+    /** Returns the total number of runs. */
     int runs() {
         return sweeps.stream().mapToInt(Sweep::runs).sum();
     }
 
-    /** The pod that has a run, by the run's place among all. */
+    /** Returns the pod for the run with this index. */
     int podOf(int place) {
         return place % pods;
     }
 
-    /** Does one pod's runs, and prints each as a line of JSON with every bit of its numbers. */
+    /** Executes one pod's runs, and prints each as a JSON line at full precision. */
     void run(Console console, int pod, Crew crew) {
         console.out()
                 .lineNow(JsonLine.event("share")
@@ -61,7 +61,7 @@ record PodShares(List<String> command, List<Sweep> sweeps, int pods) {
                 .end();
     }
 
-    /** In the words of Java, which has some for what is no number. */
+    /** Formats a value as Java does, which preserves NaN and infinity. */
     private static String text(Outcome.Value value) {
         return value.row() ? Arrays.toString(value.numbers()) : String.valueOf(value.number());
     }

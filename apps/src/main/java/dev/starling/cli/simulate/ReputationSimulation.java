@@ -10,30 +10,34 @@ import picocli.CommandLine.Option;
 
 /** {@code starling simulate reputation}. */
 @Command(
-        header = "Some peers give rubbish and praise each other; the others learn whom to trust.",
-        description = "Prints rubbish, the share of downloads that is.",
+        header = "Measure reputation systems against colluding peers that serve bad files.",
+        description = "Prints rubbish: the fraction of downloads that are bad.",
         footer = "  starling simulate reputation --trust gossip --polluters 0.4")
 final class ReputationSimulation extends ExperimentSimulation {
     @Option(
             names = "--trust",
             paramLabel = "WORD",
-            description = "none, gossip (what others report adds up) or eigentrust. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Reputation system: none, gossip (the sum of other peers' reports) or eigentrust. Default: ${DEFAULT-VALUE}.")
     private String trust = "eigentrust";
 
     @Option(
             names = "--polluters",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "Peers that give rubbish and rate each other well. Default: 0.3.")
+            description = "Fraction of the peers that serve bad files and rate each other well. Default: 0.3.")
     private @Nullable Double polluters;
 
     @Option(
             names = "--pre-trusted",
             paramLabel = "N",
-            description = "Peers that all trust from the start; 0 for all alike. Default: 5.")
+            description = "Number of peers that are trusted from the start; 0 trusts all equally. Default: 5.")
     private @Nullable Integer preTrusted;
 
-    @Option(names = "--cycles", paramLabel = "N", description = "Times ten downloads. Default: 12.")
+    @Option(
+            names = "--cycles",
+            paramLabel = "N",
+            description = "Number of cycles, each with ten downloads. Default: 12.")
     private @Nullable Integer cycles;
 
     ReputationSimulation(Shell shell) {

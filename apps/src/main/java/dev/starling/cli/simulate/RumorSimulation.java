@@ -13,33 +13,34 @@ import picocli.CommandLine.Option;
         description = "Prints residue, traffic, tAve, tLast.",
         footer = "  starling simulate rumor --variant pull --feedback on --counter on --k 2 --peers 1000 --runs 100")
 final class RumorSimulation extends ExperimentSimulation {
-    @Option(names = "--variant", paramLabel = "WORD", description = "push or pull. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--variant",
+            paramLabel = "WORD",
+            description = "Direction of the exchange: push or pull. Default: ${DEFAULT-VALUE}.")
     private String variant = "push";
 
     @Option(
             names = "--feedback",
             paramLabel = "on|off",
-            description =
-                    "on: a peer loses interest only by contacts that knew the rumor; off: by every one. Default: on.")
+            description = "Whether a peer loses interest only through contacts that already knew the rumor"
+                    + " (on), or through all (off). Default: on.")
     private SimulationSwitch feedback = SimulationSwitch.on;
 
     @Option(
             names = "--counter",
             paramLabel = "on|off",
-            description = "on: interest ends after k such contacts; off: by a coin of 1/k at each. Default: on.")
+            description =
+                    "Whether a peer loses interest after k contacts (on), or with probability 1/k at each (off). Default: on.")
     private SimulationSwitch counter = SimulationSwitch.on;
 
-    @Option(
-            names = "--k",
-            paramLabel = "K",
-            description = "The counter's limit or the coin. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--k", paramLabel = "K", description = "The parameter k of --counter. Default: ${DEFAULT-VALUE}.")
     private int k = 1;
 
     @Option(
             names = "--loss",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "Messages that get lost, each alone. Default: 0.")
+            description = "Probability that a message is lost. Default: 0.")
     private double loss;
 
     RumorSimulation(Shell shell) {

@@ -5,25 +5,28 @@ import dev.starling.testbed.lab.SearchSimulations;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which files there are to search for, and who has them. */
+/** The options for the files in a search simulation and their distribution among peers. */
 final class SharedFiles {
-    @Option(names = "--items", paramLabel = "N", description = "Different files. Default: 10000.")
+    @Option(names = "--items", paramLabel = "N", description = "Number of distinct files. Default: 10000.")
     private @Nullable Integer items;
 
-    @Option(names = "--popularity", paramLabel = "A", description = "Files are asked for ∝ rank^−A. Default: 0.8.")
+    @Option(
+            names = "--popularity",
+            paramLabel = "A",
+            description = "Zipf exponent: requests for a file are proportional to rank^−A. Default: 0.8.")
     private @Nullable Double popularity;
 
     @Option(
             names = "--free-riders",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "Peers that share nothing. Default: 0.66.")
+            description = "Fraction of the peers that share nothing. Default: 0.66.")
     private @Nullable Double freeRiders;
 
     @Option(
             names = "--files",
             paramLabel = "MEAN",
-            description = "Files of a peer that shares; few peers have most. Default: 30.")
+            description = "Mean number of files per sharing peer; a few peers have most of them. Default: 30.")
     private @Nullable Double files;
 
     SharedFiles() {}

@@ -14,14 +14,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code starling lab manifest}, {@code share} and {@code gather}: a command's runs in the pods of a Kubernetes Job.
+ * {@code starling lab manifest}, {@code share} and {@code gather}, which execute a command's runs in the pods of a
+ * Kubernetes Job.
  *
- * @param action which of them
- * @param words the command to share, or the files to gather
- * @param out where the findings of {@code lab run all} are kept
+ * @param action the action's name
+ * @param words the command to distribute, or the files to gather
+ * @param out the folder for the findings of {@code lab run all}
  */
 record Sharing(LabCommand lab, String action, List<String> words, int pods, Path out) {
-    /** What a command has to run, and to tell. */
+    /** Parses the command to distribute. */
     private Work work(List<String> command) {
         if (command.getFirst().equals(SimulateCommand.NAME)) {
             return SimulateCommand.part(lab.shell(), command.subList(1, command.size()));
@@ -29,13 +30,12 @@ record Sharing(LabCommand lab, String action, List<String> words, int pods, Path
         if (command.size() == 3 && command.subList(0, 2).equals(List.of("lab", "run"))) {
             return LabRun.of(command.getLast(), out, true);
         }
-        throw new IllegalArgumentException(
-                "the runs of 'simulate NAME' and of 'lab run CLAIM' can be shared, not these");
+        throw new IllegalArgumentException("only the runs of 'simulate NAME' and 'lab run CLAIM' can be shared");
     }
 
     private PodShares shares() {
         if (words.isEmpty()) {
-            throw lab.usage(action + " whose runs? Put the command behind two dashes: -- simulate gossip --runs 1000");
+            throw lab.usage(action + " needs a command after two dashes, such as -- simulate gossip --runs 1000");
         }
         PodShares shares;
         try {
@@ -49,7 +49,7 @@ record Sharing(LabCommand lab, String action, List<String> words, int pods, Path
         return shares;
     }
 
-    /** Prints the Job. */
+    /** Prints the Job's manifest. */
     void manifest(Console console, @Nullable String image) {
         if (image != null && !image.matches("\\S+")) {
             throw lab.usage("--image takes the name of a container, not \"" + image + "\"");
@@ -69,12 +69,12 @@ record Sharing(LabCommand lab, String action, List<String> words, int pods, Path
                         .stripTrailing());
     }
 
-    /** Does the runs of the pod that this is. */
+    /** Executes this pod's runs. */
     void share(Console console, int threads) {
         PodShares shares = shares();
         String index = lab.shell().variable("JOB_COMPLETION_INDEX");
         if (!index.matches("[0-9]{1,9}") || Integer.parseInt(index) >= pods) {
-            throw lab.usage("JOB_COMPLETION_INDEX is 0 to " + (pods - 1) + ", not \"" + index
+            throw lab.usage("JOB_COMPLETION_INDEX must be from 0 to " + (pods - 1) + ", not \"" + index
                     + "\"; Kubernetes sets it in the pods of an Indexed Job");
         }
         try (Crew crew = new Crew(threads)) {
@@ -82,10 +82,10 @@ record Sharing(LabCommand lab, String action, List<String> words, int pods, Path
         }
     }
 
-    /** Tells what all pods have printed. */
+    /** Combines the pods' logs and prints the result. */
     int gather(Console console) {
         if (words.isEmpty()) {
-            throw lab.usage("gather which files? Those with the pods' logs; - is what is typed");
+            throw lab.usage("gather needs the files with the pods' logs, or - for stdin");
         }
         GatheredShares shares = GatheredShares.read(lab.shell(), console, words);
         Work work = work(shares.command());

@@ -13,16 +13,15 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Parameters;
 
-/** {@code starling simulate}: its simulations are commands of their own. */
+/** {@code starling simulate}, with one subcommand for each simulation. */
 @Command(
         header = "Measure a protocol in the simulated world.",
         synopsisSubcommandLabel = "NAME",
         description = {
             "Each simulation takes --peers, --runs, --seed and options of its own, which its --help explains.",
             "",
-            "Prints a line a run, one run a seed, then a summary: means under the names of the runs' numbers, and by those names"
-                    + " within sd, min, p50, p90, p99 and max. The same options and seed give the same numbers in every"
-                    + " process and on any number of threads; topology, roles, loss and each peer draw from streams of their own."
+            "Prints one line per run, each with its own random seed, and then a summary with the mean, sd, min, p50, p90, p99"
+                    + " and max of each value. The same options and seed always give the same results, on any number of threads."
         },
         footer = {
             "  starling simulate gossip --help      the options of one, and more examples",
@@ -59,7 +58,7 @@ public final class SimulateCommand extends CliCommand {
             new Commands.Entry("nat-changes", NatChangesSimulation::new),
             new Commands.Entry("nat-aims", NatAimsSimulation::new)));
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "What to simulate.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "The simulation to run.")
     private String name = "";
 
     public SimulateCommand(Shell shell) {
@@ -71,7 +70,10 @@ public final class SimulateCommand extends CliCommand {
         return SIMULATIONS;
     }
 
-    /** With {@code --version 0.6} as {@code --gnutella 0.6}: alone it asks for Starling's own version. */
+    /**
+     * Rewrites {@code --version 0.6} to {@code --gnutella 0.6}. Without a value, {@code --version} prints Starling's
+     * version.
+     */
     @Override
     public List<String> respelled(List<String> arguments) {
         List<String> all = new ArrayList<>(arguments);
@@ -87,20 +89,20 @@ public final class SimulateCommand extends CliCommand {
     }
 
     /**
-     * A simulation whose runs others can do, from its name and its options.
+     * Parses a simulation whose runs can be distributed, from its name and options.
      *
-     * @throws IllegalArgumentException where there is none
-     * @throws CommandLine.ParameterException where the options are not its own
+     * @throws IllegalArgumentException if there is no such simulation
+     * @throws CommandLine.ParameterException if its options are invalid
      */
     static ExperimentSimulation part(Shell shell, List<String> words) {
         SimulateCommand whole = new SimulateCommand(shell);
         Commands.Entry entry = words.isEmpty() ? null : SIMULATIONS.find(words.getFirst());
         if (entry == null) {
-            throw new IllegalArgumentException(
-                    "name one right behind it; there are " + String.join(", ", SIMULATIONS.names()));
+            throw new IllegalArgumentException("the name of a simulation must follow directly; there are "
+                    + String.join(", ", SIMULATIONS.names()));
         }
         if (!(entry.make().apply(shell) instanceof ExperimentSimulation simulation)) {
-            throw new IllegalArgumentException("this one runs on one machine only");
+            throw new IllegalArgumentException("this simulation runs on one machine only");
         }
         new CommandLine(simulation)
                 .setCommandName("starling " + NAME + " " + entry.name())
@@ -110,16 +112,16 @@ public final class SimulateCommand extends CliCommand {
         return simulation;
     }
 
-    /** Runs only where no simulation was named. */
+    /** Reports a missing or unknown simulation. It is not called otherwise. */
     @Override
     public int run(Console console) {
         throw usage(
                 name.isEmpty()
-                        ? "which simulation? There are " + String.join(", ", SIMULATIONS.names())
+                        ? "missing simulation: specify one of " + String.join(", ", SIMULATIONS.names())
                         : "there is no simulation \"" + name + "\"" + SIMULATIONS.insteadOf(name));
     }
 
-    /** The simulations' options are in their own help. */
+    /** Removes the simulations' options, which their own help pages describe. */
     @Override
     public void narrow(CommandSpec whole) {
         for (OptionSpec option : List.copyOf(whole.options())) {

@@ -11,32 +11,36 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** A subcommand of {@code starling simulate}: what all of them take, and how they end. */
+/** The base class of the subcommands of {@code starling simulate}, with their common options and exit codes. */
 abstract class Simulation extends CliCommand {
     private static final int RUNS_MAX = 10_000;
 
-    @Option(names = "--peers", paramLabel = "N", order = 50, description = "How many peers. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--peers",
+            paramLabel = "N",
+            order = 50,
+            description = "Number of peers. Default: ${DEFAULT-VALUE}.")
     private int peers;
 
     @Option(
             names = {"--runs", "--seeds"},
             paramLabel = "N",
             order = 51,
-            description = "Runs, with seeds one after another. Default: ${DEFAULT-VALUE}; 1 with --seed.")
+            description = "Number of runs, with consecutive random seeds. Default: ${DEFAULT-VALUE}; 1 with --seed.")
     private int runs;
 
     @Option(
             names = "--seed",
             paramLabel = "N",
             order = 52,
-            description = "The first seed; without --runs it means one run. Default: 1.")
+            description = "Random seed of the first run; without --runs there is only one run. Default: 1.")
     private @Nullable Long seed;
 
     /**
-     * A simulation that was called.
+     * Creates a simulation.
      *
-     * @param peers how many there are unless the user says otherwise
-     * @param runs the same of runs
+     * @param peers the default number of peers
+     * @param runs the default number of runs
      */
     Simulation(Shell shell, int peers, int runs) {
         super(shell);
@@ -45,10 +49,10 @@ abstract class Simulation extends CliCommand {
     }
 
     /**
-     * Runs it and tells.
+     * Runs the simulation and prints its results.
      *
-     * @return false when a run failed
-     * @throws IllegalArgumentException where the options mean nothing
+     * @return false if a run failed
+     * @throws IllegalArgumentException if the options are invalid
      */
     abstract boolean run(Console console, Progress progress, long firstSeed, int count);
 
@@ -60,9 +64,9 @@ abstract class Simulation extends CliCommand {
         return seed == null ? 1 : seed;
     }
 
-    /** How many runs. */
+    /** Returns the number of runs. */
     final int count() {
-        // An option goes by its longest name here.
+        // given() lists an option under its longest name.
         int count = seed != null && !given().contains("--seeds") ? 1 : runs;
         if (count < 1 || count > RUNS_MAX) {
             throw usage("--runs and --seeds take 1 to " + RUNS_MAX + ", not " + count);
@@ -74,7 +78,7 @@ abstract class Simulation extends CliCommand {
     public final int run(Console console) {
         int count = count();
         try {
-            // Signals keep their own meaning, which is the end at once: there is nothing to put in order.
+            // No signal handler is installed, because there is nothing to clean up.
             return run(console, new Progress(shell(), true), firstSeed(), count) ? ExitCode.DONE : ExitCode.FAILED;
         } catch (IllegalArgumentException e) {
             throw usage(String.valueOf(e.getMessage()));
@@ -83,7 +87,7 @@ abstract class Simulation extends CliCommand {
         }
     }
 
-    /** The exit codes are those of every command; without them the help of a simulation is one screen. */
+    /** Omits the exit codes, which are the usual ones, so that the help fits one screen. */
     @Override
     public void narrow(CommandSpec whole) {
         whole.usageMessage().exitCodeListHeading("");

@@ -1,6 +1,6 @@
 package dev.starling.cli.simulate;
 
-/** Words for a switch. */
+/** The values of an on/off option. */
 enum SimulationSwitch {
     on,
     off

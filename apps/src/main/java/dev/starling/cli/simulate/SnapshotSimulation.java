@@ -11,10 +11,10 @@ import picocli.CommandLine.Option;
 
 /** {@code starling simulate snapshots}. */
 @Command(
-        header = "Banks pay each other while snapshots of them are taken and checked.",
+        header = "Take and verify distributed snapshots of peers that transfer money.",
         description =
-                "Their channels lose and repair. Prints done, complete, conserved, contents, consistent, errors. The exit code"
-                        + " is 1 where there are errors.",
+                "The channels lose and retransmit messages. Prints done, complete, conserved, contents, consistent, errors. The exit code"
+                        + " is 1 if there are errors.",
         footer = "  starling simulate snapshots --algorithm lai-yang --churn on --snapshots 3 --runs 1000 --json")
 final class SnapshotSimulation extends ExperimentSimulation {
     private static final int PAY_EVERY_MS = 20;
@@ -22,44 +22,45 @@ final class SnapshotSimulation extends ExperimentSimulation {
     @Option(
             names = "--algorithm",
             paramLabel = "NAME",
-            description = "chandy-lamport or lai-yang. Default: ${DEFAULT-VALUE}.")
+            description = "Snapshot algorithm: chandy-lamport or lai-yang. Default: ${DEFAULT-VALUE}.")
     private String algorithm = "chandy-lamport";
 
     @Option(
             names = "--order",
             paramLabel = "on|off",
-            description = "Whether channels keep the order. Default: on for chandy-lamport, off for lai-yang.")
+            description = "Whether channels preserve message order. Default: on for chandy-lamport, off for lai-yang.")
     private @Nullable SimulationSwitch order;
 
     @Option(
             names = "--churn",
             paramLabel = "on|off",
-            description = "Three peers come and three go meanwhile. Default: off.")
+            description = "Whether three peers join and three leave during the run. Default: off.")
     private SimulationSwitch churn = SimulationSwitch.off;
 
     @Option(
             names = "--channels",
             paramLabel = "on|off",
-            description = "off leaves the channels' states out, which the checks have to find. Default: on.")
+            description =
+                    "Whether snapshots include messages in flight; with off, the checks must report errors. Default: on.")
     private SimulationSwitch channels = SimulationSwitch.on;
 
     @Option(
             names = "--neighbours",
             paramLabel = "N",
-            description = "Links that each peer makes to those before it. Default: ${DEFAULT-VALUE}.")
+            description = "Number of links from each peer to earlier peers. Default: ${DEFAULT-VALUE}.")
     private int degree = 3;
 
     @Option(
             names = "--snapshots",
             paramLabel = "N",
-            description = "How many in a run, 300 ms apart. Default: ${DEFAULT-VALUE}.")
+            description = "Number of snapshots per run, 300 ms apart. Default: ${DEFAULT-VALUE}.")
     private int snapshots = 1;
 
     @Option(
             names = "--loss",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "Messages that get lost, each alone. Default: ${DEFAULT-VALUE}.")
+            description = "Probability that a message is lost. Default: ${DEFAULT-VALUE}.")
     private double loss = 0.02;
 
     SnapshotSimulation(Shell shell) {
@@ -78,7 +79,7 @@ final class SnapshotSimulation extends ExperimentSimulation {
             case "lai-yang" -> true;
             default ->
                 throw new IllegalArgumentException(
-                        "--algorithm is chandy-lamport or lai-yang, not \"" + algorithm + "\"");
+                        "--algorithm must be chandy-lamport or lai-yang, not \"" + algorithm + "\"");
         };
         return new SnapshotExperiment(
                 laiYang,

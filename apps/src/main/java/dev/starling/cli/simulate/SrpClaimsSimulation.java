@@ -18,10 +18,11 @@ import picocli.CommandLine.Option;
 
 /** {@code starling simulate srp-claims}. */
 @Command(
-        header = "What is claimed of the Stream Relay Protocol, and whether it holds.",
+        header = "Test the claims about the Stream Relay Protocol.",
         description = {
-            "Spread and idle cost in the world of the protocol's document, churn, a day's absence among eight times as many peers, a large message, and"
-                    + " attacks. Dearer experiments get fewer runs; all of it takes some twenty minutes of a core. The exit code is 1 where an aim is missed.",
+            "Measures dissemination and idle cost, churn, a day's absence among eight times as many peers, a large message, and"
+                    + " attacks. Expensive experiments get fewer runs; all together take about twenty CPU"
+                    + " minutes. The exit code is 1 if a target is missed.",
             "",
             FigureTable.JSON
         },
@@ -34,33 +35,35 @@ final class SrpClaimsSimulation extends Simulation {
             names = "--only",
             paramLabel = "LIST",
             split = ",",
-            description = "Some of spread, churn, absence, large, attacks. Default: all.")
+            description = "Comma-separated experiments: spread, churn, absence, large, attacks. Default: all.")
     private @Nullable List<String> only;
 
     @Option(
             names = "--sizes",
             paramLabel = "LIST",
             split = ",",
-            description =
-                    "Numbers of peers, from 8, for spread and churn besides --peers; 10000 needs 3 GB of heap. Default: 1024.")
+            description = "Further network sizes (at least 8 peers) for spread and churn, besides --peers;"
+                    + " 10000 needs 3 GB of heap. Default: 1024.")
     private List<Integer> sizes = List.of();
 
     @Option(
             names = "--flooded",
             paramLabel = "N",
-            description = "Peers of the day with full caches, 14 MB of heap each. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Number of peers in the day-long run with full caches; each needs 14 MB of heap. Default: ${DEFAULT-VALUE}.")
     private int flooded = 48;
 
     @Option(
             names = "--flock",
             paramLabel = "N",
-            description = "Instead: one message among so many peers, and no page; each takes up to 300 kB of heap.")
+            description =
+                    "Only send one message among N peers, without a report; each peer needs up to 300 kB of heap.")
     private @Nullable Integer flock;
 
     @Option(
             names = "--report",
             paramLabel = "FILE",
-            description = "Where the page with table and plots goes. Default: ${DEFAULT-VALUE}.")
+            description = "HTML file for the report with tables and plots. Default: ${DEFAULT-VALUE}.")
     private Path report = Path.of("srp-claims.html");
 
     SrpClaimsSimulation(Shell shell) {
@@ -81,7 +84,7 @@ final class SrpClaimsSimulation extends Simulation {
                 runs);
         Path folder = report.toAbsolutePath().getParent();
         if (Files.isDirectory(report) || folder == null || !Files.isWritable(folder)) {
-            throw new IllegalArgumentException("--report names a file in a folder that can be written, not " + report);
+            throw new IllegalArgumentException("--report must name a file in a writable folder, not " + report);
         }
         FigureTable table = new FigureTable(console, progress);
         Findings findings = Claims.run(plan, progress, table);
@@ -90,7 +93,7 @@ final class SrpClaimsSimulation extends Simulation {
         } catch (IOException e) {
             throw new CommandFailed("cannot write " + report + ": " + e.getMessage());
         }
-        console.note("the same with plots: " + report);
+        console.note("report with plots: " + report);
         return table.end();
     }
 

@@ -20,11 +20,11 @@ import picocli.CommandLine.Option;
 
 /** {@code starling simulate srp}. */
 @Command(
-        header = "Messages of the Stream Relay Protocol among peers behind NATs.",
+        header = "Measure Stream Relay Protocol message delivery among peers behind NATs.",
         description =
-                "How far and how fast they spread, with two seeds besides the peers. Mechanisms can be switched off one by"
-                        + " one, so that a result can be explained: --anti-entropy off also switches off the comparison on first"
-                        + " contact and the questions for gaps, unless --first-sync or --gaps say otherwise.",
+                "Measures coverage and latency, with two seeds in addition to the peers. Mechanisms can be disabled one by one."
+                        + " --anti-entropy off also disables the sync on first contact and the requests for gaps, unless --first-sync"
+                        + " or --gaps enable them.",
         footer = {
             "  starling simulate srp --peers 128 --seeds 5 --nat-hard 0.3 --subscribers 0.5 --loss 0.01",
             "  starling simulate srp --fanout 3 --anti-entropy off --json"
@@ -34,33 +34,33 @@ final class SrpSimulation extends Simulation {
             names = "--nat-hard",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "Peers behind symmetric NATs. Default: 0.3.")
+            description = "Fraction of the peers behind symmetric NATs. Default: 0.3.")
     private double natHard = 0.3;
 
     @Option(
             names = "--peers-per-home",
             paramLabel = "N",
-            description = "Peers behind each router, as in an office. Default: 1.")
+            description = "Number of peers behind each router, as in an office. Default: 1.")
     private int peersPerHome = 1;
 
     @Option(
             names = "--homes-per-network",
             paramLabel = "N",
-            description = "Homes that share a /24, as in a town. Default: 1.")
+            description = "Number of routers that share a /24 network. Default: 1.")
     private int homesPerNetwork = 1;
 
     @Option(
             names = "--subscribers",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "Peers that read the group. Default: 0.5.")
+            description = "Fraction of the peers that subscribe to the group. Default: 0.5.")
     private double subscribers = 0.5;
 
     @Option(
             names = "--loss",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "Datagrams that get lost, each alone. Default: ${DEFAULT-VALUE}.")
+            description = "Probability that a datagram is lost. Default: ${DEFAULT-VALUE}.")
     private double loss = 0.01;
 
     @Mixin
@@ -69,54 +69,58 @@ final class SrpSimulation extends Simulation {
     @Option(
             names = "--churn-per-min",
             paramLabel = "RATE",
-            description = "Replacements per peer and minute. Default: 0.")
+            description = "Fraction of the peers that are replaced per minute. Default: 0.")
     private double churn;
 
     @Option(
             names = "--fanout",
             paramLabel = "N",
-            description = "Random neighbours that a packet goes to. Default: ${DEFAULT-VALUE}.")
+            description = "Number of random neighbours that a packet is forwarded to. Default: ${DEFAULT-VALUE}.")
     private int fanout = 3;
 
-    @Option(names = "--messages", paramLabel = "N", description = "Messages, one a second. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--messages",
+            paramLabel = "N",
+            description = "Number of messages, published one per second. Default: ${DEFAULT-VALUE}.")
     private int messages = 10;
 
     @Option(
             names = "--extras",
             paramLabel = "on|off",
-            description = "Also send to an indexed peer and to one of the group, as the reference does. Default: off.")
+            description =
+                    "Also forward to one seed and one group member, as the reference implementation does. Default: off.")
     private SimulationSwitch extras = SimulationSwitch.off;
 
     @Option(
             names = "--anti-entropy",
             paramLabel = "on|off",
-            description = "Compare caches with random neighbours. Default: on.")
+            description = "Periodically synchronize caches with random neighbours. Default: on.")
     private SimulationSwitch antiEntropy = SimulationSwitch.on;
 
     @Option(
             names = "--first-sync",
             paramLabel = "on|off",
-            description = "Compare caches on first contact. Default: as --anti-entropy.")
+            description = "Synchronize caches on first contact. Default: as --anti-entropy.")
     private @Nullable SimulationSwitch firstSync;
 
     @Option(
             names = "--gaps",
             paramLabel = "on|off",
-            description = "Ask for packets that others link to. Default: as --anti-entropy.")
+            description = "Request missing packets that received packets refer to. Default: as --anti-entropy.")
     private @Nullable SimulationSwitch gaps;
 
     @Option(
             names = "--warm-up",
             paramLabel = "TIME",
             converter = Durations.class,
-            description = "Before the idle measurement. Default: 20s.")
+            description = "Simulated time before idle traffic is measured. Default: 20s.")
     private Duration warmUp = Duration.ofSeconds(20);
 
     @Option(
             names = "--duration",
             paramLabel = "TIME",
             converter = Durations.class,
-            description = "From the first message to the end, e.g. 30s. Default: 30s.")
+            description = "Simulated time from the first message to the end, e.g. 30s. Default: 30s.")
     private Duration duration = Duration.ofSeconds(30);
 
     SrpSimulation(Shell shell) {
@@ -176,8 +180,8 @@ final class SrpSimulation extends Simulation {
                 line,
                 () -> String.format(
                         Locale.ROOT,
-                        "seed %d: %.2f %% at 2.5 s, %.2f %% at the end, last after %.0f ms; %.2f PUBLISH datagrams a node and"
-                                + " message, %.2f a node and second when idle; trace %s, %.1f s CPU",
+                        "seed %d: %.2f %% at 2.5 s, %.2f %% at the end, last after %.0f ms; %.2f PUBLISH datagrams per node and"
+                                + " message, %.2f per node and second when idle; trace %s, %.1f s CPU",
                         run.seed(),
                         100 * run.coverageAt2500ms(),
                         100 * run.coverage(),

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 
 /** {@code starling simulate topics}. */
 @Command(
-        header = "A topic of gossipsub: who gets the messages, when, and at what price.",
+        header = "Measure delivery, latency and traffic of a GossipSub topic.",
         description =
                 "Prints delivered, medianMs, p99Ms, maxMs, sent, sentBytes, duplicates, virtualSeconds, cpuSeconds. Meshes have 5 s"
                         + " to settle.",
@@ -30,31 +30,37 @@ import picocli.CommandLine.Option;
 final class TopicsSimulation extends Simulation {
     private static final ThreadMXBean CPU = ManagementFactory.getThreadMXBean();
 
-    @Option(names = "--links", paramLabel = "N", description = "Neighbours of each host. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--links",
+            paramLabel = "N",
+            description = "Number of neighbours of each host. Default: ${DEFAULT-VALUE}.")
     private int links = 30;
 
-    @Option(names = "--messages", paramLabel = "N", description = "How many are published. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--messages",
+            paramLabel = "N",
+            description = "Number of messages to publish. Default: ${DEFAULT-VALUE}.")
     private int messages = 10;
 
     @Option(
             names = "--message",
             paramLabel = "BYTES",
             converter = ByteSize.class,
-            description = "How long each is. Default: 1KiB.")
+            description = "Size of each message. Default: 1KiB.")
     private long messageBytes = 1024;
 
     @Option(
             names = "--silent",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "Hosts that take everything and pass nothing on. Default: ${DEFAULT-VALUE}.")
+            description = "Fraction of the hosts that receive messages but forward none. Default: ${DEFAULT-VALUE}.")
     private double silent;
 
     @Option(
             names = "--bandwidth",
             paramLabel = "BYTES",
             converter = ByteSize.class,
-            description = "What a host sends and receives in a second. Default: 10MiB.")
+            description = "Bandwidth of each host in each direction, in bytes per second. Default: 10MiB.")
     private long bandwidth = 10 << 20;
 
     @Mixin

@@ -10,59 +10,61 @@ import picocli.CommandLine.Option;
 
 /** {@code starling simulate tree}. */
 @Command(
-        header = "A tree is built, loses peers, and mends; items are published meanwhile.",
+        header = "Measure how a broadcast tree recovers from failures.",
         description =
-                "One item is published right after the loss, another when the tree is mended. Prints reach, reachHealed,"
+                "One item is published right after the failure, another after the repair. Prints reach, reachHealed,"
                         + " redundancy, lastHop, convergenceMs, controlMessages.",
         footer = "  starling simulate tree --protocol plumtree --peers 1000 --dead 0.1")
 final class TreeSimulation extends ExperimentSimulation {
     @Option(
             names = "--protocol",
             paramLabel = "NAME",
-            description = "stp (802.1D), rstp (802.1w), plumtree, or bfs (a breadth-first tree that nothing mends)."
-                    + " Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Tree protocol: stp (802.1D), rstp (802.1w), plumtree, or bfs (a breadth-first tree without repair)."
+                            + " Default: ${DEFAULT-VALUE}.")
     private String protocol = "stp";
 
     @Option(
             names = "--graph",
             paramLabel = "KIND",
-            description = "regular:DEGREE, random:MEAN_DEGREE, or powerlaw:EXPONENT with degrees from 2 to √N."
-                    + " Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Topology: regular:DEGREE, random:MEAN_DEGREE, or powerlaw:EXPONENT with degrees from 2 to √N."
+                            + " Default: ${DEFAULT-VALUE}.")
     private String graph = "regular:6";
 
     @Option(
             names = "--dead",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "Peers that die when the tree is built, unnoticed. Default: 0.")
+            description = "Fraction of the peers that fail silently once the tree is built. Default: 0.")
     private double dead;
 
     @Option(
             names = "--failure",
             paramLabel = "WORD",
             description =
-                    "What fails when it is built: peers (--dead of them), or for stp and rstp the root or a link of the"
+                    "What fails once the tree is built: peers (--dead of them), or for stp and rstp the root or a link of the"
                             + " tree. Default: ${DEFAULT-VALUE}.")
     private String failure = "peers";
 
     @Option(
             names = "--told",
             paramLabel = "on|off",
-            description = "Neighbours of the dead see at once that their links broke. Default: off.")
+            description = "Whether the neighbours of a failed peer detect the failure immediately. Default: off.")
     private SimulationSwitch told = SimulationSwitch.off;
 
     @Option(
             names = "--threshold",
             paramLabel = "HOPS",
-            description =
-                    "plumtree leaves a branch that is longer by so many links than one that is announced; 0 never."
-                            + " Default: 7.")
+            description = "For plumtree: switch to an announced path if it is this many hops shorter; 0 for never."
+                    + " Default: 7.")
     private @Nullable Integer threshold;
 
     @Option(
             names = "--between",
             paramLabel = "N",
-            description = "Items published while the tree mends, which is what plumtree mends by. Default: 0.")
+            description =
+                    "Number of items published during the repair; plumtree needs them to repair its tree. Default: 0.")
     private int between;
 
     TreeSimulation(Shell shell) {

@@ -10,50 +10,56 @@ import picocli.CommandLine.Option;
 
 /** {@code starling simulate volunteers}. */
 @Command(
-        header = "A job is lent out to volunteers, some of whom lie.",
+        header = "Measure result verification in a job with some cheating volunteers.",
         description =
-                "Prints wrong (the share of units with a wrong result), missing, perLiar, perAnswer, computations (for each unit), time"
-                        + " (1: nobody ever waits, nothing is computed twice), caught (liars), banished (honest ones).",
+                "Prints wrong (the fraction of units with a wrong result), missing, perLiar, perAnswer, computations (for each unit), time"
+                        + " (1 means no idle time and no repeated work), caught (liars) and banished (honest volunteers).",
         footer = "  starling simulate volunteers --liars 0.2 --check boinc")
 final class VolunteersSimulation extends ExperimentSimulation {
     @Option(
             names = "--check",
             paramLabel = "WORD",
-            description =
-                    "How results are checked: one, two or three that agree, boinc, or trust, as 'starling compute' does. Default: ${DEFAULT-VALUE}.")
+            description = "Verification method: one, two or three (matching results), boinc, or trust (as in"
+                    + " 'starling compute'). Default: ${DEFAULT-VALUE}.")
     private String check = "trust";
 
-    @Option(names = "--units", paramLabel = "N", description = "Units of the job. Default: 50 for each peer.")
+    @Option(
+            names = "--units",
+            paramLabel = "N",
+            description = "Number of work units in the job. Default: 50 for each peer.")
     private @Nullable Integer units;
 
-    @Option(names = "--seconds", paramLabel = "S", description = "How long a unit takes on average. Default: 60.")
+    @Option(
+            names = "--seconds",
+            paramLabel = "S",
+            description = "Mean computing time per unit, in seconds. Default: 60.")
     private @Nullable Double seconds;
 
     @Option(
             names = "--liars",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "Peers that lie, all the same. Default: 0.")
+            description = "Fraction of the peers that cheat, all with the same wrong results. Default: 0.")
     private @Nullable Double liars;
 
     @Option(
             names = "--lying",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "How much of what liars say is wrong, where they lie. Default: 1.")
+            description = "Probability that a liar returns a wrong result when --lies allows it. Default: 1.")
     private @Nullable Double lying;
 
     @Option(
             names = "--lies",
             paramLabel = "WORD",
             description =
-                    "any-time, when-trusted, or together: where another liar has the same unit. Default: ${DEFAULT-VALUE}.")
+                    "When liars cheat: any-time, when-trusted, or together (if another liar has the same unit). Default: ${DEFAULT-VALUE}.")
     private String lies = "any-time";
 
     @Option(
             names = "--churn",
             paramLabel = "SHARE",
-            description = "Peers that go in an hour without a word, each followed by a new one. Default: 0.")
+            description = "Fraction of the peers that silently leave and are replaced per hour. Default: 0.")
     private @Nullable Double churn;
 
     VolunteersSimulation(Shell shell) {

@@ -10,52 +10,56 @@ import picocli.CommandLine.Option;
 
 /** {@code starling simulate walks}. */
 @Command(
-        header = "Random walkers search beside expanding rings and floods on one graph.",
+        header = "Compare random walks, expanding rings and floods as search methods.",
         description = "Prints success, messages and steps of each.",
         footer = "  starling simulate walks --walkers 32 --replication square-root")
 final class WalksSimulation extends ExperimentSimulation {
-    @Option(names = "--walkers", paramLabel = "K", description = "Walkers of a search. Default: 32.")
+    @Option(names = "--walkers", paramLabel = "K", description = "Number of walkers per search. Default: 32.")
     private @Nullable Integer walkers;
 
-    @Option(names = "--walk-ttl", paramLabel = "T", description = "Steps of a walker at most. Default: 1024.")
+    @Option(names = "--walk-ttl", paramLabel = "T", description = "Maximum number of steps per walker. Default: 1024.")
     private @Nullable Integer walkTtl;
 
     @Option(
             names = "--check",
             paramLabel = "N",
-            description = "After so many steps a walker asks whether to go on. Default: 4.")
+            description = "Number of steps after which a walker asks the searcher whether to continue. Default: 4.")
     private @Nullable Integer check;
 
-    @Option(names = "--ttl", paramLabel = "T", description = "Links that rings and floods cross at most. Default: 8.")
+    @Option(names = "--ttl", paramLabel = "T", description = "Maximum number of hops for rings and floods. Default: 8.")
     private @Nullable Integer ttl;
 
-    @Option(names = "--queries", paramLabel = "N", description = "Searches in a run. Default: 100.")
+    @Option(names = "--queries", paramLabel = "N", description = "Number of searches per run. Default: 100.")
     private @Nullable Integer queries;
 
-    @Option(names = "--items", paramLabel = "N", description = "Different objects. Default: 100.")
+    @Option(names = "--items", paramLabel = "N", description = "Number of distinct objects. Default: 100.")
     private @Nullable Integer items;
 
-    @Option(names = "--popularity", paramLabel = "A", description = "Objects are asked for ∝ rank^−A. Default: 1.2.")
+    @Option(
+            names = "--popularity",
+            paramLabel = "A",
+            description = "Zipf exponent: requests for an object are proportional to rank^−A. Default: 1.2.")
     private @Nullable Double popularity;
 
     @Option(
             names = "--copies",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "Copies of an object on the average, of all peers. Default: 0.01.")
+            description = "Mean fraction of the peers that have a copy of an object. Default: 0.01.")
     private @Nullable Double copies;
 
     @Option(
             names = "--replication",
             paramLabel = "WORD",
-            description = "uniform, proportional or square-root. Default: uniform.")
+            description = "Replication strategy: uniform, proportional or square-root. Default: uniform.")
     private @Nullable String replication;
 
     @Option(
             names = "--graph",
             paramLabel = "KIND",
-            description = "regular:DEGREE, random:MEAN_DEGREE, or powerlaw:EXPONENT with degrees from 2 to √N."
-                    + " Default: regular:4.")
+            description =
+                    "Topology: regular:DEGREE, random:MEAN_DEGREE, or powerlaw:EXPONENT with degrees from 2 to √N."
+                            + " Default: regular:4.")
     private @Nullable String graph;
 
     WalksSimulation(Shell shell) {

@@ -6,15 +6,15 @@ import dev.starling.testbed.lab.Crew;
 import dev.starling.testbed.lab.Sweep;
 import java.util.List;
 
-/** What a command has to run and to tell, whoever does the runs: this machine, a cluster, or pods whose outcomes are gathered. */
+/** The runs of a command and their report, independent of whether this machine, a cluster or pods execute them. */
 interface Work {
-    /** All its runs. Others can make their experiments from the words. */
+    /** Returns all runs. Other machines can rebuild the experiments from their arguments. */
     List<Sweep> sweeps();
 
     /**
-     * Has them done and tells of them.
+     * Executes the runs and prints the results.
      *
-     * @return false where a run did not go as it has to
+     * @return false if a run had an incorrect outcome
      */
     boolean tell(Console console, Progress progress, Crew crew);
 }

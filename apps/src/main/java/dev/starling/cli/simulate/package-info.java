@@ -1,5 +1,6 @@
 /**
- * Measurements in the simulated world, {@code starling simulate}, and what is claimed about them, {@code starling lab}.
+ * {@code starling simulate}, which measures protocols in the simulator, and {@code starling lab}, which tests claims
+ * about them.
  */
 @NullMarked
 package dev.starling.cli.simulate;

@@ -4,18 +4,17 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import dev.starling.cli.frame.CommandFailed;
 import java.lang.management.ManagementFactory;
 
-/** How many files, sockets among them, this process may have open. */
+/** Checks the process's limit on open files, which includes sockets. */
 final class OpenFiles {
-    /** Jars, the terminal, loops and what else a process has open before its first socket. */
+    /** The allowance for jars, the terminal, event loops and other files that are open before the first socket. */
     private static final long OWN = 100;
 
     private OpenFiles() {}
 
     /**
-     * Refuses what needs more sockets than there can be: where they run out no class can be loaded either, and errors name
-     * anything but files.
+     * Fails early if the limit is too low. Once descriptors run out, class loading fails with misleading errors.
      *
-     * @throws CommandFailed that says how many are needed
+     * @throws CommandFailed with the number of files needed
      */
     static void require(long sockets, String what) {
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix

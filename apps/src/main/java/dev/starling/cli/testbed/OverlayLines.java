@@ -11,14 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Rounds of an overlay and what came of them, for people and for programs. */
+/** Formats the rounds and the summary of an overlay run as text and as JSON. */
 final class OverlayLines {
     private OverlayLines() {}
 
     static String started(OverlaySettings settings, World world) {
         return String.format(
                 Locale.ROOT,
-                "%s world: %d peers of %s linked after %.1f s; a round each %d s",
+                "%s world: %d peers of %s linked after %.1f s; one round every %d s",
                 world.name(),
                 settings.peers(),
                 settings.kind(),
@@ -68,7 +68,7 @@ final class OverlayLines {
                 round.transfersDone(),
                 round.transfersFailed(),
                 round.possible() < round.wanted()
-                        ? "   (" + (round.wanted() - round.possible()) + " for what nobody else has)"
+                        ? "   (" + (round.wanted() - round.possible()) + " for files that no other peer has)"
                         : "");
     }
 

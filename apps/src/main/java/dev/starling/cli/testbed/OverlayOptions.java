@@ -10,9 +10,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What a testbed of overlays takes besides its peers and its seed. */
+/** The testbed's options for overlay runs. */
 final class OverlayOptions {
-    /** Of the testbed's options, those that overlays have no use for. */
+    /** The testbed options that do not apply to overlays. */
     private static final List<String> OTHERS =
             List.of("--topology", "--transport", "--record", "--trace", "--otlp", "--zipkin", "--trace-rate", "--page");
 
@@ -24,28 +24,30 @@ final class OverlayOptions {
     @Option(
             names = "--overlay",
             paramLabel = "NAME",
-            description = "Peers of an overlay instead of the main job: gossip, plumtree, gossipsub, kademlia, gnutella"
-                    + " or napster.")
+            description =
+                    "Run an overlay network instead of the default test: gossip, plumtree, gossipsub, kademlia, gnutella"
+                            + " or napster.")
     private @Nullable String overlay;
 
     @Option(
             names = "--kill",
             paramLabel = "WHOM",
             description =
-                    "With --overlay: who dies, server (napster), root (gossip, plumtree, gossipsub: who publishes), a share such as"
-                            + " 30%%, or a peer's number.")
+                    "With --overlay, the peers to kill: server (napster), root (the publisher in gossip, plumtree and gossipsub), a"
+                            + " percentage such as 30%%, or a peer's number.")
     private @Nullable String kill;
 
     @Option(
             names = "--kill-at",
             paramLabel = "ROUND",
-            description = "With --kill: right before which round. Default: 5.")
+            description = "With --kill, the round before which the peers are killed. Default: 5.")
     private int killAt = KILL_AT;
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            description = "With --overlay: end after so many. Default: until Ctrl-C; simulated without --port 15.")
+            description =
+                    "With --overlay, the number of rounds. Default: until Ctrl-C, or 15 if simulated without --port.")
     private int rounds;
 
     @Option(
@@ -59,11 +61,11 @@ final class OverlayOptions {
     OverlayOptions() {}
 
     /**
-     * A run that was asked for.
+     * A validated overlay run.
      *
-     * @param killAt right before this round; before the only one where it is {@code once}
-     * @param rounds 0 for until it is stopped
-     * @param page where its page is served, −1 for the usual port; empty for no page
+     * @param killAt the round before which peers are killed; 1 with {@code once}
+     * @param rounds the number of rounds, or 0 to run until stopped
+     * @param page the web page's port, −1 for the default, or empty for no page
      */
     record Run(
             OverlaySettings settings,
@@ -78,10 +80,10 @@ final class OverlayOptions {
     }
 
     /**
-     * What was asked for; empty for the main job.
+     * Validates the options and returns the run, or empty without {@code --overlay}.
      *
-     * @param action what the testbed is to do; none goes with an overlay
-     * @param port where a page is wanted, −1 where nothing was said; empty where none is
+     * @param action the testbed's action, which must be empty for an overlay
+     * @param port the web page's port, −1 if it was not given, or empty for no page
      */
     Optional<Run> check(
             CliCommand command,
@@ -95,22 +97,22 @@ final class OverlayOptions {
         if (overlay == null) {
             for (String option : OWN) {
                 if (given.contains(option)) {
-                    throw command.usage(option + " does not go without --overlay; say which, such as --overlay gossip");
+                    throw command.usage(option + " requires --overlay, such as --overlay gossip");
                 }
             }
             return Optional.empty();
         }
         if (!action.isEmpty()) {
-            throw command.usage("--overlay does not go with " + action);
+            throw command.usage("--overlay cannot be combined with " + action);
         }
         for (String option : OTHERS) {
             if (given.contains(option)) {
-                throw command.usage(option + " does not go with --overlay");
+                throw command.usage(option + " cannot be combined with --overlay");
             }
         }
         OverlaySettings settings = settings(command, peers, seed);
         Optional<Victims> victims = victims(command, settings);
-        // Virtual time is over in a moment: who wants to see it says where.
+        // A simulated run ends almost at once, so it gets a page only with an explicit port.
         Optional<Integer> page = port.filter(number -> !once && (!simulated || number >= 0));
         int most = rounds(command, given, simulated && page.isEmpty(), once);
         killAt(command, given, most, once);
@@ -131,7 +133,7 @@ final class OverlayOptions {
             throw command.usage("--gnutella: " + e.getMessage());
         }
         if (kind != OverlayKind.GNUTELLA && command.given().contains("--gnutella")) {
-            throw command.usage("--gnutella does not go with --overlay " + kind);
+            throw command.usage("--gnutella cannot be combined with --overlay " + kind);
         }
         if (peers < OverlaySettings.PEERS_MIN || peers > OverlaySettings.PEERS_MAX) {
             throw command.usage("--peers takes " + OverlaySettings.PEERS_MIN + " to " + OverlaySettings.PEERS_MAX
@@ -154,12 +156,14 @@ final class OverlayOptions {
         switch (victims) {
             case Victims.Server v -> {
                 if (kind != OverlayKind.NAPSTER) {
-                    throw command.usage("--kill server does not go with --overlay " + kind + ", which has no server");
+                    throw command.usage(
+                            "--kill server cannot be combined with --overlay " + kind + ", which has no server");
                 }
             }
             case Victims.Root v -> {
                 if (kind.searches()) {
-                    throw command.usage("--kill root does not go with --overlay " + kind + ", which has no root");
+                    throw command.usage(
+                            "--kill root cannot be combined with --overlay " + kind + ", which has no root");
                 }
             }
             case Victims.Share v -> {
@@ -181,7 +185,7 @@ final class OverlayOptions {
             return once ? 1 : simulated ? SIMULATED_ROUNDS : 0;
         }
         if (once) {
-            throw command.usage("--rounds does not go with --once, which is one round");
+            throw command.usage("--rounds cannot be combined with --once, which is one round");
         }
         if (rounds < 1 || rounds > ROUNDS_MAX) {
             throw command.usage("--rounds takes 1 to " + ROUNDS_MAX + ", not " + rounds);
@@ -191,7 +195,7 @@ final class OverlayOptions {
 
     private void killAt(CliCommand command, List<String> given, int most, boolean once) {
         if (given.contains("--kill-at") && (once || kill == null)) {
-            throw command.usage("--kill-at does not go " + (once ? "with --once" : "without --kill"));
+            throw command.usage("--kill-at " + (once ? "cannot be combined with --once" : "requires --kill"));
         }
         if (once) {
             killAt = 1;

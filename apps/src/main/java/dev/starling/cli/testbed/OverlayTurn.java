@@ -13,7 +13,7 @@ import dev.starling.testbed.web.OverlayStage;
 import java.util.List;
 import java.util.Optional;
 
-/** A scenario of an overlay that was chosen on the testbed's page, and takes its place until something else is. */
+/** Runs an overlay scenario that was chosen on the testbed's page, until another run is chosen. */
 final class OverlayTurn {
     private final Console console;
     private final Stop stop;
@@ -47,7 +47,7 @@ final class OverlayTurn {
                         job,
                         round -> scenario.lesson() ? List.of() : lines(scenario, round),
                         (line, why) -> {
-                            console.note(line + " was not done: " + why.getMessage());
+                            console.note(line + " failed: " + why.getMessage());
                             stage.refused(line, String.valueOf(why.getMessage()));
                         },
                         () -> typed.isOver() || page.wantsNext());

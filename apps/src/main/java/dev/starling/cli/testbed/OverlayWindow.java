@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The page of an overlay, where one is wanted and can be. */
+/** The optional web page of an overlay run. */
 final class OverlayWindow implements AutoCloseable {
     private final @Nullable OverlayPage page;
 
@@ -17,7 +17,11 @@ final class OverlayWindow implements AutoCloseable {
         this.page = page;
     }
 
-    /** @param controls does a line, or fails with the reason */
+    /**
+     * Opens the page if one was requested.
+     *
+     * @param controls executes a command line, or fails with the reason
+     */
     static OverlayWindow open(
             Console console, OverlayOptions.Run run, Function<String, CompletableFuture<String>> controls) {
         if (run.page().isEmpty()) {
@@ -35,8 +39,8 @@ final class OverlayWindow implements AutoCloseable {
             }
             return new OverlayWindow(opened);
         } catch (IOException e) {
-            console.note(
-                    "no page: " + e.getMessage() + "; choose another with --port, or --port 0 for any that is free");
+            console.note("cannot serve the web page: " + e.getMessage()
+                    + "; choose another with --port, or --port 0 for any free port");
             return new OverlayWindow(null);
         }
     }

@@ -12,8 +12,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a testbed leaves the address of its page, token included, for other commands of the same user: a file that only its
- * owner can read, gone when the testbed is.
+ * The file in which a running testbed stores its page's URL, including the token, for the same user's other commands.
+ * Only its owner can read it, and it is deleted when the testbed exits.
  */
 final class PageFile implements AutoCloseable {
     private static final Set<PosixFilePermission> OWNER = PosixFilePermissions.fromString("rw-------");
@@ -27,7 +27,7 @@ final class PageFile implements AutoCloseable {
         this.address = address;
     }
 
-    /** Empty for a user without a home folder, as containers have them. */
+    /** Returns the file's path, or empty for a user without a home folder, as in some containers. */
     private static Optional<Path> path() {
         String runtime = System.getenv("XDG_RUNTIME_DIR");
         if (runtime != null && !runtime.isBlank()) {
@@ -36,7 +36,7 @@ final class PageFile implements AutoCloseable {
         return GivenPath.home(System.getenv()).map(home -> home.resolve(".cache/starling/testbed.url"));
     }
 
-    /** Leaves an address, the latest testbed's over that of one before; where that cannot be, nothing is left. */
+    /** Stores the URL, replacing that of an earlier testbed. Does nothing if the file cannot be written. */
     static PageFile leave(String address) {
         Path path = path().orElse(null);
         if (path == null) {
@@ -53,7 +53,7 @@ final class PageFile implements AutoCloseable {
         }
     }
 
-    /** The address that was left; empty where there is none. */
+    /** Returns the stored URL, if any. */
     static Optional<String> read() {
         Path path = path().orElse(null);
         try {
@@ -67,7 +67,7 @@ final class PageFile implements AutoCloseable {
 
     @Override
     public void close() {
-        // A later testbed's is not ours to take away.
+        // Do not delete a later testbed's file.
         if (path != null && read().equals(Optional.of(address))) {
             try {
                 Files.deleteIfExists(path);

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The file of {@code --record}, each line written as it comes; nothing where none was asked for. */
+/** Writes the file of {@code --record}, flushing each line. Does nothing without that option. */
 final class RecordingFile implements BiConsumer<Duration, Control>, AutoCloseable {
     private final @Nullable Path path;
     private final @Nullable BufferedWriter writer;
@@ -22,7 +22,7 @@ final class RecordingFile implements BiConsumer<Duration, Control>, AutoCloseabl
         this.writer = writer;
     }
 
-    /** Begins the file anew. */
+    /** Creates or truncates the file. */
     static RecordingFile open(@Nullable Path path) {
         try {
             return new RecordingFile(path, path == null ? null : Files.newBufferedWriter(path));
@@ -36,7 +36,7 @@ final class RecordingFile implements BiConsumer<Duration, Control>, AutoCloseabl
         line(Recording.line(at, control));
     }
 
-    /** Tells another one as well. */
+    /** Returns a consumer that also notifies {@code other}. */
     BiConsumer<Duration, Control> and(BiConsumer<Duration, Control> other) {
         return andThen(other);
     }

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** What the terminal shows while a scenario or a recording is played, of whichever kind, and the signals that end it. */
+/** Prints the progress and results of any scenario or replay, and handles the signals that end it. */
 final class ScenarioTelling implements AutoCloseable {
     /**
-     * How a scenario has ended.
+     * The result of a scenario.
      *
      * @param started whether all peers were ready and linked in time
      */
@@ -31,7 +31,7 @@ final class ScenarioTelling implements AutoCloseable {
         progress = new Progress(shell, console.json());
     }
 
-    /** Steps of what was asked for come from other threads, which the stop does not concern. */
+    /** Returns a progress listener that also checks for a stop request, but only on the calling thread. */
     static dev.starling.testbed.Progress watched(Progress progress, Stop stop) {
         Thread driver = Thread.currentThread();
         return (step, done, of) -> {
@@ -42,12 +42,12 @@ final class ScenarioTelling implements AutoCloseable {
         };
     }
 
-    /** For a run that this thread drives. */
+    /** Returns the progress listener for a run that this thread drives. */
     dev.starling.testbed.Progress watched() {
         return watched(progress, stop);
     }
 
-    /** Throws when a signal has come. */
+    /** Throws if a signal has arrived. */
     void check() {
         stop.check();
     }
@@ -57,7 +57,7 @@ final class ScenarioTelling implements AutoCloseable {
         console.result(json, text);
     }
 
-    /** What a lesson says, for people. */
+    /** Prints a lesson's caption, except in JSON mode. */
     void caption(String text) {
         if (!console.json() && !text.isEmpty()) {
             progress.clear();
@@ -66,10 +66,10 @@ final class ScenarioTelling implements AutoCloseable {
     }
 
     /**
-     * A line for each check, and one for the whole.
+     * Prints one line for each check, and the summary.
      *
-     * @param fields adds what only this kind of scenario has to the last line of JSON
-     * @param after the same in words, behind "all held"
+     * @param fields adds this kind of scenario's fields to the JSON summary
+     * @param after the text to append to the summary
      * @return the exit code
      */
     int end(Ending ending, UnaryOperator<JsonLine> fields, String after) {

@@ -41,32 +41,31 @@ import picocli.CommandLine.Parameters;
 
 /** {@code starling testbed}. */
 @Command(
-        header = "Start peers, connect them, ping and publish: the main job.",
+        header = "Run many peers on this machine, test them and watch them live.",
         description = {
-            "Starts that many real peers with sockets and identities of their own on loopback, with --transport udp two seeds as"
-                    + " well; links them as the topology says; pings from peer 0 to a random peer and from each peer to the next, all around; publishes"
-                    + " a message that all must receive; and reports. With --simulated the same scenario runs in virtual time.",
+            "Starts --peers real peers on loopback (and two seeds with --transport udp) and links them in the given topology."
+                    + " The default test then pings from peer 0 to a random peer and from each peer to the next, publishes a message"
+                    + " that all must receive, and reports the result. With --simulated it runs in virtual time.",
             "",
-            "Without --once it stays up, serves a page that shows the network live on http://localhost:8700 (the address to open is"
+            "Without --once it keeps running, serves a page that shows the network live on http://localhost:8700 (the address to open is"
                     + " printed, with a token in it), and takes commands on stdin until Ctrl-C: ping, publish, snapshot, add, kill, cut, heal, partition,"
                     + " topology, status and help; simulated also loss, latency, pause, resume, step and speed. The exit code is 1 when a ping"
                     + " or a delivery is missing, or a snapshot is wrong.",
             "",
-            "testbed run plays a scenario, a YAML file or one that testbed scenarios lists: peers, links, what happens over time,"
-                    + " and what has to hold; the exit code says whether it held. --record keeps what was asked of a run, and testbed"
-                    + " replay makes it again: exactly, where it was simulated. testbed compare publishes among real peers, then among"
-                    + " simulated ones with the latency that was measured, and says how far their deliveries and delays are apart.",
+            "testbed run plays a scenario: a YAML file or a built-in one (see testbed scenarios) that defines peers, links, events"
+                    + " and checks. The exit code shows whether the checks held. --record saves a run's commands, and testbed"
+                    + " replay repeats them, exactly if the run was simulated. testbed compare publishes among real peers, then among"
+                    + " simulated ones with the measured latency, and reports the difference in deliveries and delays.",
             "",
-            "With --overlay the same number of peers are of an overlay: gossip or plumtree over HyParView's links, gossipsub or"
-                    + " kademlia, on libp2p streams; gnutella or napster, on TCP connections with the bytes of their own protocols. Each"
-                    + " second or two there is a round, in which the first peer publishes, or ten search; a line says whom that reached."
-                    + " --kill shows what is lost with a server, a root or a share of all; kill, join, partition, heal, hostile, status"
-                    + " and quit can be typed as well. The page shows lookups and messages on their way; that of a simulated overlay"
-                    + " comes with --port, and virtual time then passes as time does. The exit code is 1 when a round before the first"
-                    + " killing, or the last one, did not reach all that could be reached.",
+            "With --overlay the peers form an overlay network: gossip or plumtree over HyParView, gossipsub or kademlia over"
+                    + " libp2p streams, or gnutella or napster over TCP. In each round of a second or two, the first peer publishes or"
+                    + " ten peers search, and one line shows the result. --kill shows the effect of losing a server, a root or a"
+                    + " fraction of the peers. You can also type kill, join, partition, heal, hostile, status and quit. The page shows"
+                    + " lookups and messages in flight; a simulated overlay has a page only with --port, and then runs in real time."
+                    + " The exit code is 1 if a round before the first kill, or the last round, missed a reachable peer.",
             "",
-            "testbed snapshot [PEER] and testbed trace [ID] ask a testbed that another process has up: its page's address, which has the"
-                    + " token in it, is left where only you can read it."
+            "testbed snapshot [PEER] and testbed trace [ID] query a testbed in another process. They find its page's address and"
+                    + " token in a file that only you can read."
         },
         footer = {
             "  starling testbed",
@@ -89,14 +88,14 @@ import picocli.CommandLine.Parameters;
             "  starling testbed trace"
         })
 public final class TestbedCommand extends CliCommand {
-    /** On sockets. */
+    /** The maximum number of peers on real sockets. */
     static final int PEERS_MAX = 1000;
 
     private static final int SIMULATED_PEERS_MAX = 10_000;
     private static final int OBSERVATIONS_MAX = 200_000;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /** Options of the main job and of some actions; those of an overlay check themselves. */
+    /** The options of the default test and of the actions. Overlay options are validated separately. */
     private static final Set<String> OWN = Set.of(
             "--peers",
             "--topology",
@@ -134,26 +133,26 @@ public final class TestbedCommand extends CliCommand {
             help(
                     "run",
                     "SCENARIO",
-                    "Play a scenario: a YAML file, or one that testbed scenarios lists. It says which peers and links there are,"
-                            + " what happens over time, and what has to hold; the exit code says whether it held."),
+                    "Play a scenario: a YAML file, or one that testbed scenarios lists. It defines the peers, links,"
+                            + " events and checks. The exit code shows whether the checks held."),
             help(
                     "replay",
                     "FILE",
-                    "Make a run again that --record has kept: exactly, where it was simulated; on sockets as well as can be."),
+                    "Repeat a run that --record saved: exactly if it was simulated, and approximately on sockets."),
             help("scenarios", "", "List the scenarios that are built in."),
             help(
                     "compare",
                     "",
-                    "Publish among real peers, then among simulated ones with the latency that was measured, and say how far"
-                            + " their deliveries and delays are apart."),
+                    "Publish among real peers, then among simulated ones with the measured latency, and report the difference"
+                            + " in deliveries and delays."),
             help(
                     "snapshot",
                     "[PEER]",
-                    "Let a peer of a testbed that another process has up begin a snapshot; without a number it is peer 0."),
+                    "Start a snapshot at a peer of a testbed that runs in another process. Default: peer 0."),
             help(
                     "trace",
                     "[ID]",
-                    "Show one trace of a testbed that another process has up; without an id, the latest ones."));
+                    "Show one trace of a testbed that runs in another process, or list the latest traces."));
 
     private static ActionHelp help(String action, String arguments, String text) {
         return new ActionHelp(action, arguments, text, USED.getOrDefault(action, Set.of()));
@@ -164,7 +163,7 @@ public final class TestbedCommand extends CliCommand {
             arity = "0..1",
             paramLabel = "ACTION",
             description =
-                    "run, replay, scenarios or compare; snapshot or trace of a testbed that is up; without it the main job.")
+                    "run, replay, scenarios or compare; or snapshot or trace for a running testbed. Default: ping and publish.")
     private String action = "";
 
     @Parameters(
@@ -174,30 +173,33 @@ public final class TestbedCommand extends CliCommand {
             description = "A scenario, a recording, the peer that begins a snapshot, or the id of a trace.")
     private String file = "";
 
-    @Option(names = "--peers", paramLabel = "N", description = "How many peers, from 2. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--peers",
+            paramLabel = "N",
+            description = "Number of peers, at least 2. Default: ${DEFAULT-VALUE}.")
     private int peers = 20;
 
     @Option(
             names = "--topology",
             paramLabel = "SHAPE",
-            description = "Who is linked to whom: full, line, ring or random:K. Default: full.")
+            description = "How the peers are linked: full, line, ring or random:K. Default: full.")
     private String topology = "full";
 
     @Option(
             names = "--transport",
             paramLabel = "NAME",
             description =
-                    "How the peers talk: udp for the Stream Relay Protocol; tcp, ws or, on sockets, quic for libp2p with a"
+                    "Transport between the peers: udp for the Stream Relay Protocol; tcp, ws or, on sockets, quic for libp2p with a"
                             + " stream for each message. Default: udp.")
     private String transport = "udp";
 
     @Option(
             names = "--record",
             paramLabel = "FILE",
-            description = "Keep what is asked of this run, for testbed replay.")
+            description = "Save this run's settings and commands to FILE, for testbed replay.")
     private @Nullable Path record;
 
-    @Option(names = "--once", description = "Run the job once and exit.")
+    @Option(names = "--once", description = "Run the test once and exit.")
     private boolean once;
 
     @Option(names = "--simulated", description = "Run in virtual time instead of on sockets.")
@@ -206,7 +208,8 @@ public final class TestbedCommand extends CliCommand {
     @Option(
             names = "--seed",
             paramLabel = "N",
-            description = "Seed of the topology, the partners and the simulation. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Random seed for the topology, the ping targets and the simulation. Default: ${DEFAULT-VALUE}.")
     private long seed = 1;
 
     @Mixin
@@ -218,17 +221,17 @@ public final class TestbedCommand extends CliCommand {
     @Option(
             names = "--port",
             paramLabel = "N",
-            description =
-                    "Where the page is served on this machine, 0 for any free port. Default: 8700, or the next free one.")
+            description = "Local TCP port of the web page, 0 for any free port. Default: 8700, or the next free one.")
     private int port = -1;
 
     @Option(
             names = "--page",
             paramLabel = "URL",
-            description = "snapshot, trace: the address that the testbed has printed. Default: your latest one's.")
+            description =
+                    "For snapshot and trace: the page URL that the testbed printed. Default: that of your latest testbed.")
     private String pageAddress = "";
 
-    @Option(names = "--no-page", description = "Serve no page.")
+    @Option(names = "--no-page", description = "Do not serve the web page.")
     private boolean noPage;
 
     public TestbedCommand(Shell shell) {
@@ -251,17 +254,21 @@ public final class TestbedCommand extends CliCommand {
         return switch (action) {
             case "" -> mainJob(console);
             case "scenarios" -> TestbedScenarios.list(console);
-            case "run" -> scenarios(console).run(argument("which scenario?"), given().contains("--seed") ? seed : null);
+            case "run" ->
+                scenarios(console)
+                        .run(
+                                argument("needs a scenario: a YAML file, or a name from starling testbed scenarios"),
+                                given().contains("--seed") ? seed : null);
             case "compare" ->
                 new TestbedComparison(shell(), console)
                         .run(given().contains("--peers") ? peers : 20, transport(), shape(), seed);
-            case "replay" -> scenarios(console).replay(argument("which recording?"));
+            case "replay" -> scenarios(console).replay(argument("needs a file that --record has written"));
             case "snapshot" -> remote(console).snapshot(file);
             case "trace" ->
                 file.isEmpty() ? remote(console).traces() : remote(console).trace(file);
             default ->
-                throw usage(
-                        "there is no \"" + action + "\"; there are: run, replay, scenarios, compare, snapshot, trace");
+                throw usage("there is no action \"" + action
+                        + "\"; there are: run, replay, scenarios, compare, snapshot, trace");
         };
     }
 
@@ -272,7 +279,7 @@ public final class TestbedCommand extends CliCommand {
         return port;
     }
 
-    /** An option that an action does not use is a wish that would not be heard. */
+    /** Rejects options that the action would ignore. */
     private void requireUsed() {
         Set<String> used = USED.get(action);
         if (used == null) {
@@ -280,11 +287,11 @@ public final class TestbedCommand extends CliCommand {
         }
         for (String option : given()) {
             if (OWN.contains(option) && !used.contains(option)) {
-                throw usage(
-                        option + " does not go " + (action.isEmpty() ? "without snapshot or trace" : "with " + action)
-                                + (SAID_BY_FILE.contains(option) && (action.equals("run") || action.equals("replay"))
-                                        ? ": the file says it"
-                                        : ""));
+                throw usage(option
+                        + (action.isEmpty() ? " requires snapshot or trace" : " cannot be combined with " + action)
+                        + (SAID_BY_FILE.contains(option) && (action.equals("run") || action.equals("replay"))
+                                ? ": the file sets it"
+                                : ""));
             }
         }
     }
@@ -345,16 +352,17 @@ public final class TestbedCommand extends CliCommand {
         }
     }
 
-    /** The next run would write over them. */
+    /** Stops writing the recording and trace files, which the next run would overwrite. */
     private void keepFiles(Console console) {
         if (record != null) {
-            console.note(record + " has the run until here; those that the page begins are given by its Share");
+            console.note(record + " contains the run so far; to save runs that the page starts, use its Share button");
             record = null;
         }
-        tracing.endFile().ifPresent(file -> console.note(file + " has the spans until here, and gets no more"));
+        tracing.endFile()
+                .ifPresent(file -> console.note(file + " contains the spans so far; later spans are not written"));
     }
 
-    /** Over UDP each peer has two; over streams each has one to listen, and each link one at either end. */
+    /** Estimates the sockets: two per peer for UDP, or one listener per peer and two per link for streams. */
     static long sockets(MainJob.Transport transport, int peers, Topology topology) {
         return transport == MainJob.Transport.UDP
                 ? 2L * peers
@@ -378,7 +386,7 @@ public final class TestbedCommand extends CliCommand {
             boolean started = job.start();
             if (!started) {
                 console.note("not all peers were ready and linked after "
-                        + world.elapsed().minus(began).toSeconds() + " s; going on with those that are");
+                        + world.elapsed().minus(began).toSeconds() + " s; continuing with those that are");
             }
             tell(console, started, world, file);
             page.begins(file);
@@ -421,7 +429,7 @@ public final class TestbedCommand extends CliCommand {
         }
     }
 
-    /** Pings, publishes and takes a snapshot; how many received what was published. */
+    /** Pings, publishes and takes a snapshot. Returns the number of peers that received the message. */
     private static int firstRound(LiveTestbed testbed) {
         testbed.obey(new Control.PingAround());
         ControlAnswer published = testbed.obey(new Control.Publish(0, "hello from peer 0"));
@@ -468,7 +476,7 @@ public final class TestbedCommand extends CliCommand {
 
     static void table(Console console, List<MainJob.Row> rows) {
         Output out = console.out();
-        // The ids of libp2p are longer than the others.
+        // libp2p ids are longer than SRP ids.
         int idWidth = rows.stream().mapToInt(row -> row.id().length()).reduce(16, Math::max);
         String form = "%4s  %-" + idWidth + "s  %-21s  %-20s %6s %9s %7s";
         out.line(console.paint()

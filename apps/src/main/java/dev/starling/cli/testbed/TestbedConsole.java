@@ -21,13 +21,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Commands for a testbed that is up, a line each, until Ctrl-C. */
+/** Reads commands for a running testbed from stdin, one per line, until Ctrl-C. */
 final class TestbedConsole {
     private static final String HELP = String.join("\n", ControlText.FORMS) + """
 
             status                the table and the summary
-            help                  this
-            quit, Ctrl-C          the end""";
+            help                  this list
+            quit, Ctrl-C          exit""";
 
     private final Shell shell;
     private final Console console;
@@ -36,7 +36,7 @@ final class TestbedConsole {
     private final Progress progress;
     private final Stop stop;
     private volatile boolean quit;
-    /** An overlay that has taken the testbed's place. */
+    /** The command handler of an overlay that has replaced the testbed, or null. */
     private volatile @Nullable Function<String, CompletableFuture<String>> overlay;
 
     TestbedConsole(Shell shell, Console console, Progress progress, Stop stop) {
@@ -46,7 +46,7 @@ final class TestbedConsole {
         this.stop = stop;
     }
 
-    /** Runs until the stop, or until another run is wanted; the end of stdin alone does not end it. */
+    /** Runs until a stop or a request for another run. The end of stdin does not end it. */
     void run(LiveTestbed shown, BooleanSupplier another) {
         overlay = null;
         testbed = shown;
@@ -61,18 +61,18 @@ final class TestbedConsole {
         });
     }
 
-    /** What is typed from now on is asked of an overlay. */
+    /** Sends all further commands to an overlay. */
     void turnTo(Function<String, CompletableFuture<String>> other) {
         overlay = other;
     }
 
-    /** Whether somebody has typed that it is to end. */
+    /** Returns whether the user has typed {@code quit}. */
     boolean isOver() {
         return quit;
     }
 
     private LiveTestbed testbed() {
-        return Objects.requireNonNull(testbed, "asked before it was up");
+        return Objects.requireNonNull(testbed, "the testbed has not been started");
     }
 
     private void read() {
@@ -104,7 +104,7 @@ final class TestbedConsole {
         }
         switch (line) {
             case "quit", "exit" -> quit = true;
-            case "help" -> console.note(("what can be asked:\n" + HELP).lines().toList());
+            case "help" -> console.note(("commands:\n" + HELP).lines().toList());
             case "status" -> status();
             default -> tell(line, testbed().submit(line).join());
         }

@@ -6,24 +6,24 @@ import dev.starling.trace.TraceStore;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What the testbed's snapshots look like in lines. */
+/** Formats the testbed's snapshot and trace statistics. */
 final class TestbedLines {
     private TestbedLines() {}
 
-    /** The summary's field; null where no snapshot was taken. */
+    /** Adds the snapshot to the summary, or null if none was taken. */
     static JsonLine snapshot(JsonLine summary, Optional<SnapshotResult> taken) {
         return taken.map(result -> summary.within("snapshot", line -> fields(line, result)))
                 .orElseGet(() -> summary.withNull("snapshot"));
     }
 
-    /** The summary's field. */
+    /** Adds the trace statistics to the summary. */
     static void traces(JsonLine traces, TraceStore.Statistics statistics) {
         traces.with("spans", statistics.spans())
                 .with("peersInLargestTrace", statistics.peersInLargestTrace())
                 .with("hopsP50Ms", Math.round(statistics.hopsP50Ms() * 1000) / 1000.0);
     }
 
-    /** What the summary's sentence says of it. */
+    /** Returns the snapshot's part of the summary text. */
     static String inShort(Optional<SnapshotResult> taken) {
         return taken.map(result -> String.format(
                         Locale.ROOT,

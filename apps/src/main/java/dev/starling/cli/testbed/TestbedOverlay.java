@@ -23,25 +23,25 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** {@code starling testbed --overlay}: a round after the other, a line each, while some are killed and others join. */
+/** {@code starling testbed --overlay}, which prints one line per round while peers are killed and added. */
 final class TestbedOverlay {
     private static final int TYPED_MAX = 100;
     private static final String HELP = "\n" + String.join("\n", OverlayControl.FORMS) + """
 
             status           the summary so far
-            help             this
-            quit, Ctrl-C     the end""";
+            help             this list
+            quit, Ctrl-C     exit""";
 
-    /** What was typed, or pressed on the page. */
+    /** A command from stdin or from the web page. */
     private record Asked(String line, CompletableFuture<String> answer) {}
 
     private final Shell shell;
     private final Console console;
     private final OverlayOptions.Run run;
-    /** Done between two rounds. */
+    /** The commands to execute between two rounds. */
     private final ConcurrentLinkedQueue<Asked> asked = new ConcurrentLinkedQueue<>();
 
-    /** When virtual time began, as far as it keeps pace. */
+    /** The wall-clock time that corresponds to virtual time zero, for pacing. */
     private long beganNs = System.nanoTime();
 
     private boolean quit;
@@ -71,7 +71,7 @@ final class TestbedOverlay {
             try {
                 rounds(job);
             } catch (Stop.Stopped stopped) {
-                // Ctrl-C is the usual end of a run that has no other.
+                // Ctrl-C is the normal end of an unlimited run.
                 summary(job.summary());
                 throw stopped;
             }
@@ -83,7 +83,7 @@ final class TestbedOverlay {
         }
     }
 
-    /** Whoever looks at a simulated overlay sees it as slow as a real one. */
+    /** Slows a simulated overlay to real time while it has a web page. */
     private void keepPace(World world) {
         if (run.simulated() && run.page().isPresent()) {
             long nowNs = System.nanoTime();
@@ -100,7 +100,7 @@ final class TestbedOverlay {
         OverlaySettings settings = run.settings();
         if (!started) {
             console.note("not all peers were linked within "
-                    + settings.patience().toSeconds() + " s; going on with those that are");
+                    + settings.patience().toSeconds() + " s; continuing with those that are");
         }
         console.result(
                 () -> JsonLine.event("started")
@@ -152,7 +152,7 @@ final class TestbedOverlay {
         }
     }
 
-    /** From any thread. */
+    /** Queues a command. Thread-safe. */
     private CompletableFuture<String> ask(String line) {
         Asked wish = new Asked(line, new CompletableFuture<>());
         if (asked.size() >= TYPED_MAX) {
@@ -168,8 +168,7 @@ final class TestbedOverlay {
         try {
             switch (wish.line) {
                 case "quit", "exit" -> quit = true;
-                case "help" ->
-                    console.note(("what can be asked:" + HELP).lines().toList());
+                case "help" -> console.note(("commands:" + HELP).lines().toList());
                 case "status" -> summary(job.summary());
                 default -> wish.answer.complete(obey(job, OverlayControl.parse(wish.line)));
             }

@@ -38,7 +38,10 @@ import java.util.OptionalDouble;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The page of a testbed over several runs, one after the other: what was asked for, and what is to run next. */
+/**
+ * The web page of a testbed across consecutive runs. It records the current run's controls and holds the next run to
+ * start.
+ */
 final class TestbedPage implements AutoCloseable, Runs {
     private static final long ASK_SECONDS_MAX = 2;
 
@@ -56,7 +59,7 @@ final class TestbedPage implements AutoCloseable, Runs {
     private @Nullable ScenarioWatch watch;
     private @Nullable LiveTestbed shown;
     private @Nullable ScenarioPlay play;
-    /** Of the recording that is replayed next, and of the one that is now; empty for other runs. */
+    /** The trace rates of the next and of the current replay, or empty for other runs. */
     private OptionalDouble nextReplayRate = OptionalDouble.empty();
 
     private OptionalDouble replayRate = OptionalDouble.empty();
@@ -70,15 +73,15 @@ final class TestbedPage implements AutoCloseable, Runs {
     }
 
     /**
-     * A page that begins with the first testbed.
+     * Creates a page that opens with the first testbed.
      *
-     * @param port −1 for the usual one or the next
+     * @param port the port, or −1 for the default or the next free one
      */
     static TestbedPage of(Console console, boolean wanted, int port) {
         return new TestbedPage(console, wanted, port);
     }
 
-    /** A run is about to begin: whoever watches over its scenario sees it from the very first on. */
+    /** Prepares for a new run, so that its scenario's checks see all observations from the start. */
     synchronized void watch(ObservationLog log) {
         scenario = nextScenario;
         nextScenario = null;
@@ -89,7 +92,7 @@ final class TestbedPage implements AutoCloseable, Runs {
         watch = scenario == null ? null : new ScenarioWatch(scenario, log);
     }
 
-    /** Sets going what is to happen by itself, now that the peers are linked. */
+    /** Starts the run's scripted events, once the peers are linked. */
     synchronized void direct(LiveTestbed testbed, Recording file, World world, MainJob job, boolean started) {
         if (scenario == null || watch == null) {
             testbed.script(file.controls());
@@ -101,25 +104,25 @@ final class TestbedPage implements AutoCloseable, Runs {
         }
     }
 
-    /** How many of its traces the run records that is about to begin: as its recording or scenario would, otherwise as asked. */
+    /** Returns the trace sampling rate for the next run: that of its recording or scenario, otherwise {@code asked}. */
     synchronized double traceRate(double asked) {
         traceRate = replayRate.orElse(scenario == null ? asked : 1);
         return traceRate;
     }
 
-    /** Whether nothing says what is to happen in this run: neither a recording nor a scenario. */
+    /** Returns whether this run has neither a recording nor a scenario. */
     synchronized boolean isFresh() {
         return scenario == null && replayRate.isEmpty();
     }
 
-    /** A run begins; what is asked for from now on belongs to it. */
+    /** Marks the start of a run, to which all further controls belong. */
     synchronized void begins(Recording file) {
         current = file;
         controls.clear();
         overflown = false;
     }
 
-    /** Shows a testbed that is up, begun as the file says. */
+    /** Shows a running testbed that was started from this recording. */
     void show(LiveTestbed testbed, Recording file, JobTraces traces) {
         synchronized (this) {
             shown = testbed;
@@ -146,8 +149,8 @@ final class TestbedPage implements AutoCloseable, Runs {
             server = opened;
             tell(opened);
         } catch (IOException e) {
-            console.note(
-                    "no page: " + e.getMessage() + "; choose another with --port, or --port 0 for any that is free");
+            console.note("cannot serve the web page: " + e.getMessage()
+                    + "; choose another with --port, or --port 0 for any free port");
         }
     }
 
@@ -163,21 +166,21 @@ final class TestbedPage implements AutoCloseable, Runs {
         }
     }
 
-    /** Shows an overlay in place of a testbed. */
+    /** Shows an overlay instead of a testbed. */
     void show(OverlayStage stage) {
         if (server != null) {
             server.show(stage);
         }
     }
 
-    /** The overlay that is to run in place of a testbed, once. */
+    /** Returns and clears the overlay scenario to run next. */
     synchronized Optional<OverlayScenario> nextOverlay() {
         Optional<OverlayScenario> wantedNext = Optional.ofNullable(nextOverlay);
         nextOverlay = null;
         return wantedNext;
     }
 
-    /** A control begins. */
+    /** Records the start of a control. */
     synchronized void record(Duration time, Control control) {
         if (controls.size() < RunPlan.CONTROLS_MAX) {
             controls.add(new Moment(time, control));
@@ -187,12 +190,12 @@ final class TestbedPage implements AutoCloseable, Runs {
         }
     }
 
-    /** Whether another run is to begin. */
+    /** Returns whether another run has been requested. */
     synchronized boolean wantsNext() {
         return next != null || nextOverlay != null;
     }
 
-    /** The run that is to begin, once. */
+    /** Returns and clears the next run. */
     synchronized Optional<Recording> next() {
         Optional<Recording> wantedNext = Optional.ofNullable(next);
         next = null;
@@ -204,7 +207,7 @@ final class TestbedPage implements AutoCloseable, Runs {
         return Optional.ofNullable(current).map(this::recording);
     }
 
-    /** As --record writes it, so that testbed replay takes it as well. */
+    /** Returns the run in the format of {@code --record}, which {@code testbed replay} accepts. */
     private String recording(Recording file) {
         return Recording.withTraceRate(
                 Recording.text(file.simulated(), file.settings(), file.links(), controls), traceRate);
@@ -224,7 +227,7 @@ final class TestbedPage implements AutoCloseable, Runs {
         }
     }
 
-    /** What cannot run is refused here, before it ends the present run. */
+    /** Schedules a run. An invalid one is rejected here, before the current run is ended. */
     private void want(Recording file) {
         file.settings();
         if (file.simulated()) {
@@ -255,7 +258,7 @@ final class TestbedPage implements AutoCloseable, Runs {
         try {
             if (OverlayScenario.is(text)) {
                 OverlayScenario overlay = OverlayScenario.parse(text);
-                // What cannot run is refused here, before it ends the present run.
+                // Reject an invalid scenario before the current run is ended.
                 overlay.settings(true);
                 nextOverlay = overlay;
             } else {
@@ -290,7 +293,7 @@ final class TestbedPage implements AutoCloseable, Runs {
             return Map.of();
         }
         Duration now = Duration.ofNanos(testbed.overview().timeNs());
-        // A run that is ending answers no more.
+        // A run that is ending no longer responds.
         return testbed.ask(job -> asked.verdicts(now, job))
                 .completeOnTimeout(Map.of(), ASK_SECONDS_MAX, TimeUnit.SECONDS)
                 .join();

@@ -16,13 +16,15 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** {@code starling testbed snapshot} and {@code trace}: ask a testbed that another process runs, through its page. */
+/**
+ * {@code starling testbed snapshot} and {@code trace}, which query a testbed in another process through its web API.
+ */
 final class TestbedRemote {
     private static final int INDENTS_MAX = 40;
     private static final JsonMapper JSON = new JsonMapper();
 
     private final Console console;
-    /** A question that somebody else answers. */
+    /** An HTTP request to the testbed. */
     private interface Question {
         Remote.Answer ask() throws IOException;
     }
@@ -30,10 +32,10 @@ final class TestbedRemote {
     private final Remote remote;
 
     /**
-     * To the testbed at an address.
+     * Creates a client.
      *
-     * @param address of the page, or empty for the latest testbed of this user
-     * @throws IllegalArgumentException when it is no such address
+     * @param address the page's URL, or empty for this user's latest testbed
+     * @throws IllegalArgumentException if the URL is invalid
      */
     TestbedRemote(Console console, String address) {
         this.console = console;
@@ -45,7 +47,7 @@ final class TestbedRemote {
         remote = Remote.of(known);
     }
 
-    /** Takes one. */
+    /** Takes a snapshot and prints the result. */
     int snapshot(String peer) {
         JsonNode answer = ask(() -> remote.control(("snapshot " + peer).strip()));
         if (!answer.path("ok").asBoolean(false)) {
@@ -65,7 +67,7 @@ final class TestbedRemote {
         return right ? ExitCode.DONE : ExitCode.FAILED;
     }
 
-    /** Lists the traces, or those that contain a text. */
+    /** Lists the traces. */
     int traces() {
         JsonNode all = ask(remote::traces);
         for (JsonNode row : all.path("traces")) {
@@ -91,10 +93,10 @@ final class TestbedRemote {
         return ExitCode.DONE;
     }
 
-    /** The spans of one, each below its parent. */
+    /** Prints the spans of one trace as a tree. */
     int trace(String id) {
         if (!id.matches("[0-9a-zA-Z-]{1,64}")) {
-            throw new CommandFailed("\"" + id + "\" is no trace id; starling testbed trace lists them");
+            throw new CommandFailed("\"" + id + "\" is not a valid trace id; starling testbed trace lists them");
         }
         List<JsonNode> spans = new ArrayList<>();
         ask(() -> remote.trace(id)).path("spans").forEach(spans::add);
@@ -129,7 +131,7 @@ final class TestbedRemote {
         }
     }
 
-    /** Where lines would get too long, the depth is said. */
+    /** Returns the indentation, with the depth as a number if it would be too wide. */
     private static String indent(int depth) {
         return "  ".repeat(Math.min(depth, INDENTS_MAX)) + (depth > INDENTS_MAX ? "[" + depth + " deep] " : "");
     }
@@ -158,7 +160,7 @@ final class TestbedRemote {
             throw new CommandFailed("the testbed at " + remote + " answers " + answer.status());
         }
         if (answer.status() != 200) {
-            throw new CommandFailed("the testbed says: " + node.path("error").asString("status " + answer.status()));
+            throw new CommandFailed("the testbed reports: " + node.path("error").asString("status " + answer.status()));
         }
         return node;
     }

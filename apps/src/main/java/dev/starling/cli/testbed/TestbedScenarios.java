@@ -74,7 +74,11 @@ final class TestbedScenarios {
     }
 
     private record Listed(String name, String about, boolean simulated, int peers, Set<String> checks) {
-        /** @param key of what its peers speak: a transport, or an overlay */
+        /**
+         * Prints the entry.
+         *
+         * @param key the JSON field for the protocol: transport or overlay
+         */
         void tell(Console console, String key, String speaks) {
             String world = simulated ? "simulated" : "any";
             console.result(
@@ -94,7 +98,7 @@ final class TestbedScenarios {
         String text = written(name);
         if (OverlayScenario.is(text)) {
             if (record != null) {
-                throw new CommandFailed("--record does not go with " + name + ", a scenario of an overlay");
+                throw new CommandFailed("--record cannot be combined with " + name + ", which is an overlay scenario");
             }
             OverlayScenario written = read(name, text, OverlayScenario::parse);
             return play(seed == null ? written : written.seed(seed));
@@ -175,11 +179,11 @@ final class TestbedScenarios {
         return shell.worlds().open(console::note);
     }
 
-    /** A line for each thing that happens to an overlay. */
+    /** Prints one line for each event and round of an overlay. */
     private static final class Rounds implements OverlayScenarioRun.Listener {
         private final ScenarioTelling telling;
         private final OverlayScenario scenario;
-        /** What the round that follows is to show. */
+        /** The caption to print after the next round. */
         private String seen = "";
 
         Rounds(ScenarioTelling telling, OverlayScenario scenario) {
@@ -208,7 +212,7 @@ final class TestbedScenarios {
         }
     }
 
-    /** A scenario that is read and recorded into would be gone. */
+    /** Refuses to record into the scenario's own file, which would destroy it. */
     private void requireKept(String name) {
         try {
             if (record != null && Files.exists(record) && Files.isSameFile(record, Path.of(name))) {
@@ -216,7 +220,7 @@ final class TestbedScenarios {
                         "--record " + record + " is the scenario itself, which would be lost; name another file");
             }
         } catch (IOException | InvalidPathException oneThatComesAlong) {
-            // No file is read.
+            // A built-in scenario has no file.
         }
     }
 
@@ -235,13 +239,13 @@ final class TestbedScenarios {
     private static String scenario(String name) {
         if (!name.contains("/") && !name.contains(".") && !Files.exists(Path.of(name))) {
             throw new CommandFailed("there is no scenario and no file \"" + name
-                    + "\"; starling testbed scenarios lists those that come along");
+                    + "\"; starling testbed scenarios lists the built-in ones");
         }
         return file(name);
     }
 
     private static String file(String name) {
-        // A pipe has no size: what counts is what comes.
+        // A pipe has no size, so the read is limited instead.
         try (InputStream in = Files.newInputStream(Path.of(name))) {
             byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
             if (bytes.length > FILE_BYTES_MAX) {
@@ -249,7 +253,7 @@ final class TestbedScenarios {
             }
             return Texts.decode(bytes);
         } catch (InvalidPathException e) {
-            throw new CommandFailed("\"" + name + "\" is no path: " + e.getReason());
+            throw new CommandFailed("\"" + name + "\" is not a valid path: " + e.getReason());
         } catch (IllegalArgumentException e) {
             throw new CommandFailed(name + " cannot be read: " + e.getMessage());
         } catch (IOException e) {
@@ -284,7 +288,7 @@ final class TestbedScenarios {
         try {
             List<String> lines = file(name).lines().toList();
             if (!lines.isEmpty() && !lines.getFirst().stripLeading().startsWith("{")) {
-                throw new CommandFailed(name + " is no recording; starling testbed run plays scenarios");
+                throw new CommandFailed(name + " is not a recording; starling testbed run plays scenarios");
             }
             List<String> whole = Recording.whole(lines);
             recording = Recording.parse(whole);
@@ -320,7 +324,9 @@ final class TestbedScenarios {
                 () -> String.format(Locale.ROOT, "%-36s %s", line, answer.text()));
     }
 
-    /** A real run cannot be exact; a simulated one has to be, where the recording has its end. */
+    /**
+     * Prints the replay's summary. A simulated replay must be exact if the recording is complete; a real one cannot be.
+     */
     private int tell(ScenarioTelling telling, Recording recording, Replay.Result result) {
         boolean comparable = recording.simulated() && !recording.traceHash().isEmpty();
         telling.result(

@@ -25,7 +25,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where the spans of a testbed go, besides its memory. */
+/** The options that export a testbed's trace spans. */
 final class TraceOptions {
     @Option(names = "--trace", paramLabel = "FILE", description = "Write every span to this file, a line of JSON each.")
     private @Nullable Path file;
@@ -35,7 +35,7 @@ final class TraceOptions {
             paramLabel = "URL",
             description =
                     "Send every span to this OpenTelemetry collector, by OTLP over HTTP, such as http://127.0.0.1:4318."
-                            + " Headers that it wants stand in OTEL_EXPORTER_OTLP_HEADERS.")
+                            + " Extra headers are read from OTEL_EXPORTER_OTLP_HEADERS.")
     private @Nullable URI otlp;
 
     @Option(
@@ -48,15 +48,15 @@ final class TraceOptions {
             names = "--trace-rate",
             paramLabel = "SHARE",
             converter = Share.class,
-            description = "How many of the traces are recorded, 0 to 1. Default: ${DEFAULT-VALUE}.")
+            description = "Fraction of the traces to record, from 0 to 1. Default: ${DEFAULT-VALUE}.")
     private double rate = 1;
 
     TraceOptions() {}
 
     /**
-     * Opens what the options name.
+     * Opens the selected exporters.
      *
-     * @throws CommandFailed when the file cannot be written
+     * @throws CommandFailed if the file cannot be written
      */
     JobTraces open(Shell shell, World world, long seed, double share) {
         List<SpanSink> sinks = new ArrayList<>();
@@ -80,14 +80,14 @@ final class TraceOptions {
         return rate;
     }
 
-    /** Runs that are opened from now on write to no file; the one that they would have written to. */
+    /** Stops writing to the trace file for later runs, and returns its path. */
     Optional<Path> endFile() {
         Optional<Path> last = Optional.ofNullable(file);
         file = null;
         return last;
     }
 
-    /** {@code key=value,other=value}, percent-encoded, as OpenTelemetry's exporters read it. */
+    /** Parses {@code key=value,other=value} with percent-encoding, as OpenTelemetry's exporters do. */
     private static Map<String, String> headers(String variable) {
         Map<String, String> headers = new TreeMap<>();
         for (String pair : variable.split(",")) {
@@ -99,13 +99,13 @@ final class TraceOptions {
                                 pair.substring(equals + 1).strip().replace("+", "%2B"), StandardCharsets.UTF_8));
             } else if (!pair.isBlank()) {
                 throw new CommandFailed(
-                        "OTEL_EXPORTER_OTLP_HEADERS wants key=value,key=value; a part of it has no equals sign");
+                        "OTEL_EXPORTER_OTLP_HEADERS must have the form key=value,key=value; a part of it has no equals sign");
             }
         }
         return headers;
     }
 
-    /** Refuses what means nothing, before anything is opened. */
+    /** Validates the options before anything is opened. */
     void check(CliCommand command, @Nullable Path record) {
         if (file != null && file.equals(record)) {
             throw command.usage("--trace and --record name the same file, " + file);

@@ -1,5 +1,5 @@
 /**
- * {@code starling testbed}: many peers at once, in either world, with a page, a terminal, scenarios and overlays.
+ * {@code starling testbed}, which runs many real or simulated peers with a web page, a console, scenarios and overlays.
  */
 @NullMarked
 package dev.starling.cli.testbed;

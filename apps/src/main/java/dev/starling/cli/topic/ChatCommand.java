@@ -34,15 +34,16 @@ import picocli.CommandLine.Parameters;
 
 /** {@code starling chat}. */
 @Command(
-        header = "Talk in a room that belongs to nobody.",
+        header = "Chat in an encrypted room without a server.",
         description = {
-            "Prints what was said in a room and what is said from now on, and says the lines of stdin. Whoever comes later gets"
-                    + " what he has missed from anybody who is there; with --state this peer keeps it, too. Who knows the"
-                    + " room's name and secret reads and writes; nobody else can.",
+            "Prints the room's history and new messages, and sends each line of stdin. A peer that joins later gets the history"
+                    + " from any member; with --state this peer also stores it. Only those who know the room's name and secret"
+                    + " can read and write.",
             "",
             "In a terminal: " + Conversation.COMMANDS + ".",
             "",
-            "Stays until Ctrl-C; where lines were said or files taken, and none given, until stdin ends and all has arrived. With --json"
+            "Runs until Ctrl-C. If it has sent lines or downloaded files and offers no files, it exits once stdin ends and all has arrived."
+                    + " With --json"
                     + " {\"event\":\"joined\",\"room\",\"peers\"}, {\"event\":\"message\",\"room\",\"from\",\"text\",\"at\",\"file\"},"
                     + " {\"event\":\"people\",\"room\",\"names\"} and {\"event\":\"received\",\"path\",\"bytes\"}."
         },
@@ -63,7 +64,7 @@ public final class ChatCommand extends CliCommand {
             names = "--name",
             paramLabel = "NAME",
             order = 1,
-            description = "Who you are to the others. Default: your user name.")
+            description = "Your display name in the room. Default: your user name.")
     private @Nullable String name;
 
     @Option(
@@ -71,18 +72,21 @@ public final class ChatCommand extends CliCommand {
             paramLabel = "FILE",
             order = 2,
             description =
-                    "The room's secret is the content of FILE, a text. Default: the variable STARLING_SECRET; without"
-                            + " any, everybody who knows the room's name comes in.")
+                    "Read the room's secret from the text file FILE. Default: the variable STARLING_SECRET; without"
+                            + " a secret, anyone who knows the room's name can join.")
     private @Nullable Path secret;
 
-    @Option(names = "--commands", order = 3, description = "Take /send, /get and /who also where stdin is no terminal.")
+    @Option(
+            names = "--commands",
+            order = 3,
+            description = "Accept /send, /get and /who even if stdin is not a terminal.")
     private boolean commands;
 
     @Option(
             names = "--into",
             paramLabel = "DIR",
             order = 4,
-            description = "Where /get saves. Default: the current folder.")
+            description = "Folder in which /get saves files. Default: the current folder.")
     private Path into = Path.of("");
 
     @Option(
@@ -147,18 +151,18 @@ public final class ChatCommand extends CliCommand {
 
     private ChatFiles.Settings transfers() {
         if (!Files.isDirectory(into.toAbsolutePath())) {
-            throw usage("--into is a folder that exists, not " + into);
+            throw usage("--into must be an existing folder, not " + into);
         }
         Optional<URI> named = Optional.ofNullable(server)
                 .map(url -> ChatFiles.server(url)
-                        .orElseThrow(() ->
-                                usage("\"" + url + "\" is no mailbox server; one is like ws://192.0.2.7:4000/v1")));
+                        .orElseThrow(() -> usage("\"" + url
+                                + "\" is not a valid mailbox server; expected e.g. ws://192.0.2.7:4000/v1")));
         return new ChatFiles.Settings(named, into, settings.timeout());
     }
 
     private String room() {
         if (room == null || room.isBlank()) {
-            throw usage("which room? Say its name: starling chat ROOM");
+            throw usage("missing argument ROOM: use starling chat ROOM");
         }
         return room;
     }
@@ -166,9 +170,9 @@ public final class ChatCommand extends CliCommand {
     private String name() {
         String given = name == null ? shell().variable("USER") : name;
         if (name != null && (name.isBlank() || name.length() > NAME_CHARS_MAX)) {
-            throw usage("--name has 1 to " + NAME_CHARS_MAX + " characters");
+            throw usage("--name must have 1 to " + NAME_CHARS_MAX + " characters");
         }
-        return given.isBlank() ? "somebody" : given;
+        return given.isBlank() ? "anonymous" : given;
     }
 
     private String secret(String otherwise) {
@@ -186,7 +190,9 @@ public final class ChatCommand extends CliCommand {
         }
         String state = there
                 ? "others are there"
-                : metOthers ? "others are there; fetching the history" : "nobody else is there yet, Ctrl-C ends it";
+                : metOthers
+                        ? "others are there; fetching the history"
+                        : "nobody else is there yet; press Ctrl-C to stop";
         console.note("you are " + from + "; " + state);
         if (!metOthers) {
             company.tellIfAlone(session, console);
@@ -204,7 +210,10 @@ public final class ChatCommand extends CliCommand {
         }
     }
 
-    /** Whether the other side is a chat or a similar program. A seed has no rooms, so reaching it says nothing about ours. */
+    /**
+     * Returns whether the remote peer supports rooms. A seed does not, so reaching one does not imply a wrong room
+     * name.
+     */
     private static boolean hasRooms(Connection connection) {
         try {
             return connection
@@ -225,7 +234,7 @@ public final class ChatCommand extends CliCommand {
         }
     }
 
-    /** Until the person leaves. What is pasted may be a stranger's, and is no command. */
+    /** Reads from the line editor until the user quits. Pasted text is untrusted, so it is never run as a command. */
     private void edit(HostSession session, Conversation talk, LineEditor editor) {
         try (editor) {
             while (!talk.isOver()) {
@@ -235,12 +244,12 @@ public final class ChatCommand extends CliCommand {
                                 talk::quit);
             }
         } finally {
-            // The editor has had them.
+            // The editor has replaced the signal handlers, so install them again.
             shell().worlds().signalsTo(session.stop());
         }
     }
 
-    /** Until stdin ends. */
+    /** Reads lines until stdin ends. */
     private void read(HostSession session, Conversation talk) {
         Lines lines = new Lines(shell().in());
         while (!talk.isOver()) {
@@ -268,7 +277,7 @@ public final class ChatCommand extends CliCommand {
         return failed == 0 ? ExitCode.DONE : ExitCode.FAILED;
     }
 
-    /** No peer has confirmed the lines in time. That is a failure unless they are on disk. */
+    /** Reports that no peer confirmed the lines in time. That is a failure unless they are stored on disk. */
     private void reportUnconfirmed(HostSession session, OpenDocument document, Console console) {
         boolean mayHaveArrived = metOthers || document.peers() > 0;
         String within = room() + " within " + Durations.text(settings.timeout());
@@ -280,11 +289,11 @@ public final class ChatCommand extends CliCommand {
         String problem = mayHaveArrived
                 ? "delivery is not confirmed: no peer finished synchronizing the room " + within
                         + ". The lines may have arrived, so sending them again may repeat them; a large room needs a longer --timeout. "
-                : "nobody else came into the room " + within + ": what was said is lost. ";
+                : "nobody else came into the room " + within + ": the messages are lost. ";
         throw new CommandFailed(problem
                 + (settings.state() == null
-                        ? "With --state it is kept until somebody comes."
-                        : "It could not be kept in " + settings.state() + "."));
+                        ? "With --state they are stored until another peer joins."
+                        : "They could not be stored in " + settings.state() + "."));
     }
 
     private static Lines.@Nullable Line next(Lines lines) {

@@ -47,16 +47,16 @@ final class ChatFiles implements AutoCloseable {
     private static final String MAILBOX_PROTOCOL = "/starling/mailbox/1.0.0";
     private static final int RECEIVERS_MAX = 1_000;
     private static final int GIVEN_MAX = 100;
-    /** Nobody has to spell it. */
+    /** The code can be long, because it is never typed. */
     private static final int WORDS = 6;
 
     private static final Duration LOOK = Duration.ofSeconds(1);
 
     /**
-     * How files are given and taken.
+     * The settings for file transfers.
      *
-     * @param into the folder for what is taken
-     * @param patience how long whoever gives may take to answer
+     * @param into the folder for downloads
+     * @param patience the time to wait for the sender's response
      */
     record Settings(Optional<URI> server, Path into, Duration patience) {}
 
@@ -81,12 +81,15 @@ final class ChatFiles implements AutoCloseable {
         host = ProtocolHost.of(session.peer());
     }
 
-    /** Lets this peer carry files between the room's members, and reach senders through them. Called once, before any transfer. */
+    /**
+     * Lets this peer forward files between the room's members, and reach senders through them. Call it once, before any
+     * transfer.
+     */
     void forwardFor(ChatRoom room) {
         dialer = new MemberDialer(session.peer(), RoomTunnels.on(session.peer(), room::isMember));
     }
 
-    /** Empty for what is no address of a mailbox server. */
+    /** Parses a mailbox server's URL, or returns empty if it is invalid. */
     static Optional<URI> server(String url) {
         try {
             URI uri = URI.create(url);
@@ -98,20 +101,20 @@ final class ChatFiles implements AutoCloseable {
     }
 
     private static void meetAt(URI server, TransferOptions options) {
-        // Peers of a room reach each other without a stranger's relay.
+        // Members of a room reach each other without a third party's transit relay.
         options.server(server).relay(Optional.empty());
     }
 
-    // ---- giving
+    // ---- sending
 
     /**
-     * Gives a file or a folder to whoever asks, for as long as we are here.
+     * Offers a file or a folder to the room for as long as this peer runs.
      *
-     * @throws PeerException where it cannot be read
+     * @throws PeerException if it cannot be read
      */
     void give(Path path, ChatRoom room) {
         if (giving.size() >= GIVEN_MAX) {
-            throw new CommandFailed(GIVEN_MAX + " are given already; begin the chat anew to give more");
+            throw new CommandFailed(GIVEN_MAX + " files are already on offer; restart the chat to offer more");
         }
         FileDoor.Given given = shell.worlds().files().give(List.of(path));
         given.notes().forEach(console::note);
@@ -137,7 +140,8 @@ final class ChatFiles implements AutoCloseable {
                 sending.await();
             } catch (PeerException over) {
                 if (!closed) {
-                    console.note(name + " is given no more: " + over.getMessage() + "; /send gives it again");
+                    console.note(
+                            name + " is no longer offered: " + over.getMessage() + "; use /send to offer it again");
                 }
             }
         });
@@ -147,7 +151,7 @@ final class ChatFiles implements AutoCloseable {
         return name + (folder ? "/" : "") + " (" + ByteSize.text((double) bytes) + ")";
     }
 
-    /** Reached from where this peer is reached. */
+    /** Starts this peer's own mailbox server if necessary, and returns its URL. */
     private URI ownServer() {
         boolean here = session.peer().addresses().stream()
                 .allMatch(address ->
@@ -165,15 +169,15 @@ final class ChatFiles implements AutoCloseable {
         return !giving.isEmpty();
     }
 
-    // ---- taking
+    // ---- receiving
 
-    /** Somebody gives something; returns the number by which it is asked for. */
+    /** Registers an offer, and returns its number for {@code /get}. */
     int offered(Offer offer) {
         offers.add(offer);
         return offers.size();
     }
 
-    /** Begins to take what was offered, by its number; none is needed while there is one offer. */
+    /** Starts downloading the offer with this number, which may be empty if there is only one offer. */
     void take(String number) {
         int wanted = number.isEmpty() && offers.size() == 1
                 ? 1
@@ -181,19 +185,19 @@ final class ChatFiles implements AutoCloseable {
         if (wanted < 1 || wanted > offers.size()) {
             throw new CommandFailed(
                     offers.isEmpty()
-                            ? "nobody has given a file here"
+                            ? "no file has been offered in this room"
                             : "/get takes a number from 1 to " + offers.size() + ", not \"" + number + "\"");
         }
         Offer offer = offers.get(wanted - 1);
         URI server = server(offer.server())
                 .filter(any -> Code.isValid(offer.code()))
                 .orElseThrow(() -> new CommandFailed(
-                        "the code or the server of " + TerminalText.inline(offer.name()) + " is none"));
+                        "the offer of " + TerminalText.inline(offer.name()) + " has an invalid code or server"));
         if (offer.peer().isEmpty()) {
             refuseForeignLoopback(offer, server);
         }
         if (!underWay.add(offer)) {
-            console.note(TerminalText.inline(offer.name()) + " is on its way already");
+            console.note(TerminalText.inline(offer.name()) + " is already being downloaded");
             return;
         }
         Pending<Boolean> done = host.pending();
@@ -230,8 +234,8 @@ final class ChatFiles implements AutoCloseable {
 
     private void refuseForeignLoopback(Offer offer, URI server) {
         if (isForeignLoopback(server)) {
-            throw new CommandFailed(TerminalText.inline(offer.name() + " is given at " + server)
-                    + ", which is this machine, and nobody of the room is here; ask him to send it again");
+            throw new CommandFailed(TerminalText.inline(offer.name() + " is offered at " + server)
+                    + ", which is this machine, but no member of the room runs here; ask the sender to send it again");
         }
     }
 
@@ -264,7 +268,9 @@ final class ChatFiles implements AutoCloseable {
                 .isPresent();
     }
 
-    /** Somebody elsewhere does not send us to services of this machine. */
+    /**
+     * Returns whether a remote member's offer points to this machine's loopback, where it could reach local services.
+     */
     private boolean isForeignLoopback(URI server) {
         return isLoopback(server)
                 && (door == null || door.port() != server.getPort())
@@ -282,8 +288,8 @@ final class ChatFiles implements AutoCloseable {
             if (e.code() != PeerException.Code.TIMEOUT) {
                 throw e;
             }
-            throw new CommandFailed("who gives it has not answered at " + server + " within "
-                    + Durations.text(settings.patience) + "; ask him to send it again");
+            throw new CommandFailed("the sender did not respond at " + server + " within "
+                    + Durations.text(settings.patience) + "; ask the sender to send it again");
         }
         if (answer instanceof Offered.Files files) {
             return files;
@@ -295,14 +301,14 @@ final class ChatFiles implements AutoCloseable {
         String what = described(files.name(), files.folder(), files.bytes());
         if (!what.equals(agreed.name())) {
             getting.refuse("not what was said");
-            throw new CommandFailed("its code brings something else: " + what);
+            throw new CommandFailed("the sender offers something other than it announced: " + what);
         }
         FileDoor.Place named = shell.worlds().files().place(settings.into, files.name());
         FileDoor.Place to = named.exists() ? named.beside() : named;
         String size = ByteSize.text((double) files.bytes());
         if (to.store().free().orElse(Long.MAX_VALUE) < files.bytes()) {
             getting.refuse("not enough room");
-            throw new CommandFailed("there is no room for " + size + " at " + to.target());
+            throw new CommandFailed("not enough disk space for " + size + " at " + to.target());
         }
         console.note("getting " + TerminalText.inline(files.name()) + ", " + size);
         String where = getting.take(to.store());
@@ -315,7 +321,7 @@ final class ChatFiles implements AutoCloseable {
         return !taking.isEmpty();
     }
 
-    /** Waits for what is on its way; returns how many were not saved. */
+    /** Waits for the running downloads, and returns how many failed. */
     int awaitTaken() {
         int failed = 0;
         for (Pending<Boolean> done : taking) {

@@ -13,19 +13,22 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What was said in a room: a history in a shared document, so that whoever comes later has it, too, and what was written alone joins it. */
+/**
+ * The messages of a room, stored as a history in a shared document. Late joiners receive it, and messages written
+ * offline are merged into it.
+ */
 final class ChatRoom {
     /**
-     * Something that was said.
+     * A message.
      *
-     * @param at when, by the clock of whoever said it
+     * @param at the time by the author's clock
      */
     record Line(String from, String text, Instant at, Optional<Offer> offer) {}
 
     /**
-     * Files that somebody gives.
+     * An offer of files.
      *
-     * @param server the mailbox server where the code is known
+     * @param server the mailbox server for the code
      * @param peer the sender, if it runs that mailbox server and also serves it over libp2p
      */
     record Offer(String name, String code, String server, Optional<PeerId> peer) {}
@@ -39,9 +42,9 @@ final class ChatRoom {
     private volatile Set<PeerId> members = Set.of();
 
     /**
-     * Everything that is there already is unread.
+     * Joins the room, with all existing messages unread.
      *
-     * @param self shown to the others, who then forward this peer's {@link RoomTunnels tunnels}
+     * @param self shown to the other members, which then forward this peer's {@link RoomTunnels tunnels}
      */
     ChatRoom(OpenDocument document, String name, PeerId self) {
         this.name = name;
@@ -63,7 +66,7 @@ final class ChatRoom {
         return members.contains(peer);
     }
 
-    /** What others have said since the last time; what they have put there that is no line is passed over. */
+    /** Returns the other members' messages since the last call, skipping entries that are not messages. */
     List<Line> read() {
         return history.read().stream()
                 .filter(entry -> !entry.own() && entry.fields().get("text") instanceof String)
@@ -77,7 +80,7 @@ final class ChatRoom {
     }
 
     private static String name(@Nullable Object given) {
-        return given instanceof String text && !text.isBlank() ? text : "somebody";
+        return given instanceof String text && !text.isBlank() ? text : "anonymous";
     }
 
     private static Instant time(@Nullable Object at) {
@@ -102,7 +105,7 @@ final class ChatRoom {
         }
     }
 
-    /** The names of those in terminals and browsers, ours too. */
+    /** Returns the names of all members in terminals and browsers, including this one. */
     List<String> people() {
         return presence.everybody().values().stream()
                 .map(state -> name(state.get("user") instanceof Map<?, ?> user ? user.get("name") : null))

@@ -16,10 +16,10 @@ import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.TypeConversionException;
 
-/** A chat as its person has it: what is printed, and what becomes of a line. */
+/** The user's side of a chat: it prints messages, and handles typed lines and commands. */
 final class Conversation {
     static final String COMMANDS =
-            "/who is here, /send PATH gives files, /get NUMBER takes them, /quit, // begins a line with /";
+            "/who lists the members, /send PATH offers files, /get NUMBER downloads them, /quit exits, // sends a leading /";
 
     private static final int HISTORY_SHOWN = 50;
     private static final int NAME_CHARS_MAX = 64;
@@ -30,7 +30,7 @@ final class Conversation {
     private final String name;
     private final ChatRoom room;
     private final ChatFiles files;
-    /** Whether lines that begin with a slash are commands. What a program writes may have strangers' words in it. */
+    /** Whether lines that begin with a slash are commands. Piped input may contain untrusted text. */
     private final boolean commands;
 
     private boolean begun;
@@ -47,7 +47,7 @@ final class Conversation {
         this.commands = commands;
     }
 
-    /** Prints what is new, from any thread. Of what was said before people see the end. */
+    /** Prints the new messages. The first call shows only the end of the history, except in JSON mode. Thread-safe. */
     synchronized void print() {
         List<ChatRoom.Line> lines = room.read();
         int from = begun || console.json() ? 0 : Math.max(0, lines.size() - HISTORY_SHOWN);
@@ -61,7 +61,7 @@ final class Conversation {
     private void print(ChatRoom.Line line) {
         Optional<Integer> file = line.offer().map(files::offered);
         String text = commands && file.isPresent()
-                ? "gives " + line.offer().orElseThrow().name() + ": /get " + file.get()
+                ? "offers " + line.offer().orElseThrow().name() + ": /get " + file.get()
                 : line.text();
         String from = line.from().substring(0, Math.min(line.from().length(), NAME_CHARS_MAX));
         console.result(
@@ -78,7 +78,7 @@ final class Conversation {
                         + console.paint().strong(TerminalText.inline(from)) + "  " + TerminalText.inline(text));
     }
 
-    /** A line of stdin. */
+    /** Handles a line of input. */
     void typed(String line) {
         if (commands && line.startsWith("/") && !line.startsWith("//")) {
             String[] words = line.strip().split("\\s+", 2);
@@ -93,7 +93,7 @@ final class Conversation {
         }
     }
 
-    /** A line that is no command, whatever it begins with. */
+    /** Sends a line as a message, even if it begins with a slash. */
     void say(String line) {
         if (!line.isBlank()) {
             room.say(line, Optional.empty());
@@ -103,7 +103,7 @@ final class Conversation {
 
     void unreadable(String why) {
         failed++;
-        console.note("not said: " + why);
+        console.note("not sent: " + why);
     }
 
     void quit() {
@@ -124,18 +124,18 @@ final class Conversation {
             }
             case "/send" -> {
                 if (argument.isEmpty()) {
-                    throw new CommandFailed("what? Say a file or a folder: /send PATH");
+                    throw new CommandFailed("specify a file or a folder: /send PATH");
                 }
                 files.give(path(argument), room);
             }
             case "/get" -> files.take(argument);
             case "/quit", "/exit" -> quit();
             case "/help" -> console.note(COMMANDS);
-            default -> throw new CommandFailed("there is no " + command + ", and nothing was said: " + COMMANDS);
+            default -> throw new CommandFailed("unknown command " + command + ", so nothing was sent: " + COMMANDS);
         }
     }
 
-    /** As it stands; or as a terminal writes what is dragged into it, in quotes or with backslashes. */
+    /** Parses a path literally, or with the quotes or backslashes that a terminal adds to a dragged file. */
     private Path path(String typed) {
         GivenPath paths = new GivenPath(shell);
         Path plain = paths.convert(typed);
@@ -148,12 +148,12 @@ final class Conversation {
                         : typed.replaceAll("\\\\([^\\p{Alnum}])", "$1"));
     }
 
-    /** Lines that others are to get. */
+    /** Returns the number of lines that were sent. */
     long said() {
         return said;
     }
 
-    /** Lines and commands that came to nothing. */
+    /** Returns the number of lines and commands that failed. */
     int failed() {
         return failed;
     }

@@ -40,11 +40,11 @@ import picocli.CommandLine.Parameters;
 
 /** {@code starling cursors}. */
 @Command(
-        header = "Serve a page on which everybody sees the others' cursors.",
+        header = "Serve a shared web page with live cursors, text and drawing.",
         description = {
-            "Whoever opens the address points, writes, draws and chats with the others there; press / to speak at your cursor."
-                    + " 'starling chat ROOM' is in the same room. Needs no internet. Where several peers serve a"
-                    + " room (--mdns, --bootstrap), the browsers of one that is gone find the next. Stays until Ctrl-C.",
+            "Visitors of the page can point, write, draw and chat together; press / to type at your cursor."
+                    + " 'starling chat ROOM' joins the same room. No internet access is needed. If several peers serve a"
+                    + " room (--mdns, --bootstrap), browsers switch to another when theirs stops. Runs until Ctrl-C.",
             "",
             "Programs with Yjs find rooms at ws://HOST:PORT/ROOM (y-websocket) and signalling at ws://HOST:PORT (y-webrtc)."
                     + " With --json {\"event\":\"page\",\"room\",\"url\",\"port\",\"peer\"} and"
@@ -58,7 +58,7 @@ import picocli.CommandLine.Parameters;
 public final class CursorsCommand extends CliCommand {
     private static final int PORT = 8800;
     private static final int ROOM_CHARS_MAX = 200;
-    /** Of what the JVM may have: what browsers may fill. */
+    /** Browsers' data may fill the maximum heap divided by this number. */
     private static final int MEMORY_SHARE = 4;
 
     private static final long SAID_AGAIN_NS = 60_000_000_000L;
@@ -67,7 +67,7 @@ public final class CursorsCommand extends CliCommand {
             Pattern.compile("(?i)https?://(?:[a-z0-9.-]{1,114}|\\[[0-9a-f:.]{2,45}])(?::([1-9][0-9]{0,4}))?/?");
     private static final Pattern STRANGER = Pattern.compile("a page of (https?://[\\w.:\\[\\]-]+) wants.*");
 
-    /** Why browsers were refused lately, and since when that is collected. */
+    /** The messages that were printed recently, to suppress repetitions. */
     private final Set<String> said = new HashSet<>();
 
     private long saidFromNs = System.nanoTime();
@@ -79,37 +79,37 @@ public final class CursorsCommand extends CliCommand {
             names = "--port",
             paramLabel = "PORT",
             order = 1,
-            description = "Where the page is served; 0 for any port that is free. Default: 8800.")
+            description = "TCP port of the web page; 0 picks a free port. Default: 8800.")
     private int port = PORT;
 
     @Option(
             names = "--host",
             paramLabel = "ADDRESS",
             order = 2,
-            description = "Which address of this machine to serve at. Default: all; 127.0.0.1 is for nobody else.")
+            description =
+                    "Local IP address to serve the page on; 127.0.0.1 restricts it to this machine. Default: all addresses.")
     private String host = PageHost.EVERYWHERE;
 
     @Option(
             names = "--secret-file",
             paramLabel = "FILE",
             order = 3,
-            description =
-                    "The content of FILE is the room's secret, and part of the address that is printed. Default: the variable"
-                            + " STARLING_SECRET; without any, everybody comes in.")
+            description = "Read the room's secret from FILE; it becomes part of the printed URL. Default: the variable"
+                    + " STARLING_SECRET; without a secret, anyone can join.")
     private @Nullable Path secret;
 
     @Option(
             names = "--origin",
             paramLabel = "URL",
             order = 4,
-            description = "A site whose pages may have these cursors, too; may be repeated.")
+            description = "Allow pages of this other site (origin) to connect to the room; may be repeated.")
     private List<String> origins = new ArrayList<>();
 
     @Option(
             names = "--public-url",
             paramLabel = "URL",
             order = 4,
-            description = "Where browsers reach this peer behind a proxy, as https://example.org.")
+            description = "Public URL of the page if it is behind a proxy, such as https://example.org.")
     private @Nullable String publicUrl;
 
     @Mixin
@@ -133,7 +133,7 @@ public final class CursorsCommand extends CliCommand {
         String password = secret != null ? SecretFile.read(secret, this) : SecretFile.fromEnvironment(this);
         if (password.length() > BrowserRooms.PASSWORD_CHARS_MAX) {
             throw usage("the secret in " + (secret != null ? "--secret-file" : "STARLING_SECRET") + " has "
-                    + password.length() + " characters; browsers come in with at most "
+                    + password.length() + " characters; browsers can use at most "
                     + BrowserRooms.PASSWORD_CHARS_MAX);
         }
         try (HostSession session = HostSession.open(
@@ -164,28 +164,28 @@ public final class CursorsCommand extends CliCommand {
 
     private void check() {
         if (room.isBlank() || room.length() > ROOM_CHARS_MAX || room.startsWith("-/")) {
-            throw usage("a room's name has 1 to " + ROOM_CHARS_MAX + " characters, and does not begin with -/");
+            throw usage("a room's name must have 1 to " + ROOM_CHARS_MAX + " characters, and must not begin with -/");
         }
         if (port < 0 || port > 65_535) {
-            throw usage("--port is 0 to 65535, not " + port);
+            throw usage("--port must be from 0 to 65535, not " + port);
         }
         try {
             IpAddress.parse(host);
         } catch (IllegalArgumentException e) {
-            throw usage("--host is an IP address of this machine, not \"" + host + "\"");
+            throw usage("--host must be an IP address of this machine, not \"" + host + "\"");
         }
         if (publicUrl != null && !isSite(publicUrl)) {
-            throw usage("--public-url is like https://example.org, without a path; not \"" + publicUrl + "\"");
+            throw usage("--public-url must look like https://example.org, without a path; not \"" + publicUrl + "\"");
         }
         for (String origin : origins) {
             if (!origin.matches("\\*|https?://[^/]+")) {
-                throw usage(
-                        "--origin is like https://example.org, without a path, or * for all; not \"" + origin + "\"");
+                throw usage("--origin must look like https://example.org, without a path, or * for all; not \"" + origin
+                        + "\"");
             }
         }
     }
 
-    /** The room that 'starling chat' has by this name; a browser with a password of its own is in a room of its own. */
+    /** Opens the room that {@code starling chat} uses for this name. Each password selects a different room. */
     private static Optional<OpenDocument> open(Documents documents, String name, String given, String password) {
         return isLetIn(given, password)
                 ? Optional.of(documents.open(name, given.isEmpty() ? name : given))
@@ -201,11 +201,12 @@ public final class CursorsCommand extends CliCommand {
     private void refused(String why, Console console) {
         Matcher stranger = STRANGER.matcher(why);
         say(
-                "not let in: " + why + (stranger.matches() ? "; --origin " + stranger.group(1) + " allows it" : ""),
+                "refused a browser: " + why
+                        + (stranger.matches() ? "; --origin " + stranger.group(1) + " allows it" : ""),
                 console);
     }
 
-    /** Browsers try again and again; each reason is said once a minute. */
+    /** Prints each message at most once a minute, because browsers retry constantly. */
     private synchronized void say(String sentence, Console console) {
         if (System.nanoTime() - saidFromNs > SAID_AGAIN_NS) {
             saidFromNs = System.nanoTime();
@@ -221,7 +222,7 @@ public final class CursorsCommand extends CliCommand {
         return site.matches() && (site.group(1) == null || Integer.parseInt(site.group(1)) <= 65_535);
     }
 
-    /** As browsers say it: in lower case, without the usual port. */
+    /** Normalizes a URL as browsers send an origin: in lower case, without the default port. */
     private static String asOrigin(String url) {
         String lower = url.toLowerCase(Locale.ROOT);
         return lower.replaceFirst(lower.startsWith("https:") ? "(:443)?/?$" : "(:80)?/?$", "");
@@ -269,7 +270,7 @@ public final class CursorsCommand extends CliCommand {
         session.stop().await();
     }
 
-    /** One at a time; what people show otherwise is no news here. */
+    /** Prints the numbers of people and browsers if they have changed, ignoring other presence updates. */
     private void people(Presence presence, AtomicLong last, Console console) {
         int people = presence.everybody().size();
         int browsers = presence.browsers();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** The STUN and TURN servers that browsers are offered for WebRTC, where two of them reach each other by nothing else. */
+/** The STUN and TURN servers that browsers are offered for WebRTC. */
 public final class IceServers {
     private static final String STUN = "stun:";
     private static final String TURN = "turn:";
@@ -27,16 +27,17 @@ public final class IceServers {
             names = "--ice",
             paramLabel = "URL",
             order = 5,
-            description = "What programs with WebRTC are told to use, such as 'starling seed --turn': stun:HOST:PORT or"
-                    + " turn:NAME:PASSWORD@HOST:PORT; may be repeated. They find it at /-/ice.json.")
+            description =
+                    "STUN or TURN server (such as a 'starling seed --turn') to offer to WebRTC clients at /-/ice.json:"
+                            + " stun:HOST:PORT or turn:NAME:PASSWORD@HOST:PORT; may be repeated.")
     private List<String> servers = new ArrayList<>();
 
     @Option(
             names = "--turn-secret-file",
             paramLabel = "FILE",
             order = 6,
-            description =
-                    "The secret of the TURN server of --ice turn:HOST:PORT. Each gets credentials of his own with it, for a day.")
+            description = "File with the shared secret of the server in --ice turn:HOST:PORT. Each client"
+                    + " gets credentials that are valid for a day.")
     private @Nullable Path secretFile;
 
     private @Nullable String secret;
@@ -44,7 +45,7 @@ public final class IceServers {
     /** Filled in by picocli. */
     public IceServers() {}
 
-    /** Refuses what picocli cannot know to be wrong. */
+    /** Reads the secret and validates the servers. */
     public void check(CliCommand command) {
         secret = secretFile == null ? null : SecretFile.read(secretFile, command);
         boolean lent = false;
@@ -52,16 +53,16 @@ public final class IceServers {
             try {
                 lent |= fields(server, 0).containsKey("credential") && !server.contains("@");
             } catch (TypeConversionException | IllegalArgumentException wrong) {
-                throw command.usage("--ice is stun:HOST:PORT, turn:NAME:PASSWORD@HOST:PORT, or turn:HOST:PORT with"
+                throw command.usage("--ice must be stun:HOST:PORT, turn:NAME:PASSWORD@HOST:PORT, or turn:HOST:PORT with"
                         + " --turn-secret-file; not \"" + server + "\"");
             }
         }
         if (secret != null && !lent) {
-            throw command.usage("--turn-secret-file goes with --ice turn:HOST:PORT");
+            throw command.usage("--turn-secret-file requires --ice turn:HOST:PORT");
         }
     }
 
-    /** As {@code RTCPeerConnection} takes them. */
+    /** Returns the servers as the JSON that {@code RTCPeerConnection} accepts. */
     public String json() {
         long endS = System.currentTimeMillis() / 1000 + VALID_S;
         return Json.write(

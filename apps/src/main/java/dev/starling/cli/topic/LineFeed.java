@@ -21,16 +21,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The lines of an input as messages of a topic, none faster than the neighbours take them. */
+/** Publishes the lines of an input to a topic, no faster than the neighbours accept them. */
 final class LineFeed {
-    /** How long the others are waited for when one has answered. */
+    /** The time to wait for the other neighbours after the first has responded. */
     private static final Duration OTHERS_WITHIN = Duration.ofSeconds(1);
 
     private final HostSession session;
     private final Topic topic;
     private final Duration timeout;
     private final Consumer<String> notes;
-    /** Who took the last line that anybody took. */
+    /** The neighbours that accepted the last delivered line. */
     private final Set<PeerId> sentTo = new LinkedHashSet<>();
 
     private long lines;
@@ -38,7 +38,7 @@ final class LineFeed {
     private boolean alone;
     private @Nullable Stuck stuck;
 
-    /** A line that none of these neighbours took in time. */
+    /** A line that none of these neighbours accepted in time. */
     private record Stuck(Pending<Sent> line, List<PeerId> peers) {}
 
     LineFeed(HostSession session, Topic topic, Duration timeout, Consumer<String> notes) {
@@ -86,8 +86,8 @@ final class LineFeed {
                 left(sent.get());
             } else {
                 stuck = new Stuck(leaving, topic.peers());
-                notes.accept("nobody in the topic took a line " + TopicCommand.within(timeout)
-                        + "; further lines are lost until somebody does. Wait longer with --timeout");
+                notes.accept("no peer in the topic accepted a line " + TopicCommand.within(timeout)
+                        + "; further lines are lost until one does. Wait longer with --timeout");
             }
         } catch (PeerException e) {
             if (e.code() != PeerException.Code.TOO_LARGE) {
@@ -112,7 +112,7 @@ final class LineFeed {
         sentTo.addAll(sent.to());
     }
 
-    /** Whether only those are there who still have not taken an earlier line. */
+    /** Returns whether all current neighbours are still blocked on an earlier line. */
     private boolean isStuck() {
         Stuck last = stuck;
         if (last != null && last.line.isDone()) {
@@ -123,26 +123,26 @@ final class LineFeed {
         return last != null && last.peers.containsAll(topic.peers());
     }
 
-    /** Waits for the first; who has waited in vain once does not wait for every line. */
+    /** Waits for a first neighbour. After one timeout, later lines do not wait again. */
     private boolean somebodyIsThere() {
         Duration wait = alone ? Duration.ZERO : timeout;
         boolean there = session.await("peers", () -> topic.awaitPeers(1, wait));
         if (!there && !alone) {
-            notes.accept("nobody else is in the topic; what is published until somebody comes is lost");
+            notes.accept("nobody else is in the topic; messages are lost until another peer joins");
         }
         alone = !there;
         return there;
     }
 
-    /** Whether there was nothing to publish: then listening was all that was wanted. */
+    /** Returns whether the input was empty, in which case the user only wants to listen. */
     boolean isSilent() {
         return lines == 0;
     }
 
     /**
-     * Returns when a neighbour has all that was sent.
+     * Blocks until a neighbour has received all lines.
      *
-     * @throws CommandFailed when a line has reached nobody
+     * @throws CommandFailed if a line reached no peer
      */
     void finish() {
         if (isStuck()) {
@@ -161,11 +161,11 @@ final class LineFeed {
         boolean arrived = session.await("arrival", this::isAnswered);
         if (!arrived) {
             throw new CommandFailed(
-                    "none of those who were sent the messages answers, so they may not have arrived; publish again");
+                    "none of the peers that the messages were sent to responds, so they may not have arrived; publish again");
         }
     }
 
-    /** A ping goes the same way behind the messages: once it is answered they are there. */
+    /** Pings the neighbours. A ping follows the messages on the same connection, so its response confirms them. */
     private boolean isAnswered() {
         List<Connection> asked = session.peer().connections().stream()
                 .filter(connection -> sentTo.contains(connection.remote()))
@@ -179,7 +179,7 @@ final class LineFeed {
                     connection.ping(timeout);
                     first.complete(true);
                 } catch (PeerException gone) {
-                    // Another one may have them.
+                    // Another neighbour may have the messages.
                 }
                 if (open.decrementAndGet() == 0) {
                     first.complete(false);

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /** Connects to a member of a room for a file transfer: directly or through a relay if possible, and otherwise through other members. */
 final class MemberDialer {
-    /** How long dialing and hole punching may take before other members are asked to carry the file. */
+    /** The time allowed for dialing and hole punching before other members are asked to carry the file. */
     private static final Duration HEAD_START = Duration.ofSeconds(6);
 
     private static final Duration PAUSE = Duration.ofMillis(100);

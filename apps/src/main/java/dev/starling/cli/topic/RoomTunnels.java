@@ -49,7 +49,11 @@ final class RoomTunnels implements HostProtocol, Transport {
     private static final int BUFFER_BYTES = 64 << 10;
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
-    /** @param hops how many members may still forward it, the receiver included */
+    /**
+     * A request for a tunnel.
+     *
+     * @param hops the number of members that may still forward it, including the receiver
+     */
     private record Request(long id, int hops, PeerId target) {
         private static final int HEAD_BYTES = Long.BYTES + 2;
 
@@ -82,7 +86,7 @@ final class RoomTunnels implements HostProtocol, Transport {
     private final ProtocolHost host;
     private final Predicate<PeerId> isMember;
     private final AtomicLong numbers;
-    /** The attempts that are under way, by the {@code /memory} address under which the host dials them. */
+    /** The attempts in progress, by the {@code /memory} address under which the host dials them. */
     private final Map<Multiaddr, Attempt> attempts = new ConcurrentHashMap<>();
 
     private final SequencedSet<Long> seen = new LinkedHashSet<>();
@@ -94,7 +98,11 @@ final class RoomTunnels implements HostProtocol, Transport {
         numbers = new AtomicLong(host.home().epochMs());
     }
 
-    /** @param isMember called on any thread; must not block */
+    /**
+     * Installs the tunnel protocols on a peer.
+     *
+     * @param isMember called on any thread; must not block
+     */
     static RoomTunnels on(Peer peer, Predicate<PeerId> isMember) {
         RoomTunnels tunnels = new RoomTunnels(peer, isMember);
         tunnels.host.add(tunnels);
@@ -104,7 +112,7 @@ final class RoomTunnels implements HostProtocol, Transport {
 
     // ---- the dialing end
 
-    /** Whether any member but the target could carry a tunnel. */
+    /** Returns whether any member other than the target could carry a tunnel. */
     boolean hasHopsTo(PeerId target) {
         return hops().stream().anyMatch(hop -> !hop.remote().equals(target));
     }
@@ -151,7 +159,10 @@ final class RoomTunnels implements HostProtocol, Transport {
         }
     }
 
-    /** The connections with members that can carry a file. A tunnel is never one, so that no tunnel comes to run through itself. */
+    /**
+     * Returns the connections to members that can carry a file. Tunnels are excluded, so that no tunnel runs through
+     * itself.
+     */
     private List<HostConnection> hops() {
         return host.connections().stream()
                 .filter(one -> one.isOpen() && one.limit().isEmpty() && !dials(one.remoteAddress()))

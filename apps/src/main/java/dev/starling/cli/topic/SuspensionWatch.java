@@ -20,7 +20,11 @@ final class SuspensionWatch implements AutoCloseable {
     private final Pending<Boolean> closed;
     private long checkedMs;
 
-    /** @param epochMs the wall clock, because the monotonic clock stands still while a computer sleeps */
+    /**
+     * Starts watching.
+     *
+     * @param epochMs the wall clock, because the monotonic clock stops while a computer sleeps
+     */
     SuspensionWatch(World world, LongSupplier epochMs, Consumer<String> notes) {
         this.epochMs = epochMs;
         this.notes = notes;

@@ -38,8 +38,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         header = "Join a topic: print its messages, publish the lines of stdin.",
         description = {
-            "Speaks gossipsub, as other libp2p programs do. Stays until Ctrl-C; where lines were published, until stdin ends"
-                    + " and somebody has them. Ends with 1 if a line reached nobody.",
+            "Uses GossipSub, like other libp2p programs. Runs until Ctrl-C or, if it has published lines, until stdin ends"
+                    + " and a peer has received them. Exits with 1 if a line reached no peer.",
             "",
             "With --json {\"event\":\"joined\",\"topic\",\"peers\"}, again when the first peers come, and for each message"
                     + " {\"event\":\"message\",\"topic\",\"from\",\"text\",\"base64\",\"messageId\"}: from is null for an"
@@ -53,14 +53,14 @@ public final class TopicCommand extends CliCommand {
     private static final String HERE = "/ip4/127.0.0.1/tcp/0";
     private static final String EVERYWHERE = "/ip4/0.0.0.0/tcp/0";
     private static final int NAME_BYTES_MAX = 1024;
-    /** Others send more than our applications take unless they say so. */
+    /** Other implementations send larger messages than our applications accept by default. */
     private static final int MESSAGE_BYTES_MAX = 512 << 10;
 
     private static final Duration FOR_EVER = Duration.ofDays(3650);
-    /** Others answer within that when they are there. */
+    /** Peers that are present normally respond within this time. */
     private static final Duration FIRST_LOOK = Duration.ofSeconds(3);
 
-    @Parameters(arity = "0..1", paramLabel = "NAME", description = "The topic.")
+    @Parameters(arity = "0..1", paramLabel = "NAME", description = "The topic's name.")
     private @Nullable String name;
 
     @Option(
@@ -69,8 +69,8 @@ public final class TopicCommand extends CliCommand {
             converter = StreamAddress.class,
             order = 10,
             description =
-                    "A peer to begin with: one in the topic, or 'starling seed --relay' or 'starling host', where others are"
-                            + " found; may be repeated.")
+                    "Bootstrap peer: a member of the topic, or a 'starling seed --relay' or 'starling host' through which members"
+                            + " are found; may be repeated.")
     private List<Multiaddr> bootstrap = new ArrayList<>();
 
     @Option(
@@ -79,17 +79,20 @@ public final class TopicCommand extends CliCommand {
             converter = StreamAddress.class,
             order = 11,
             description =
-                    "Where others reach this peer; may be repeated. Default: any port, of this machine alone as long"
-                            + " as nobody elsewhere is named.")
+                    "Address to listen on; may be repeated. Default: a free port, on loopback only unless another option involves"
+                            + " other machines.")
     private List<Multiaddr> listen = new ArrayList<>();
 
-    @Option(names = "--mdns", order = 12, description = "Find peers of the local network, and let them find this one.")
+    @Option(
+            names = "--mdns",
+            order = 12,
+            description = "Discover peers on the local network by multicast DNS, and let them discover this one.")
     private boolean mdns;
 
     @Option(
             names = "--private",
             order = 13,
-            description = "Also connect to addresses that are not public when somebody on the internet tells of them.")
+            description = "Also dial private addresses that are learned from peers on the internet.")
     private boolean privateAddresses;
 
     @Mixin
@@ -136,20 +139,20 @@ public final class TopicCommand extends CliCommand {
         }
     }
 
-    /** Where those to begin with serve a Kademlia network, it knows who else is in the topic. */
+    /** Joins the bootstrap peers' DHT, if they have one, to discover the topic's other peers. */
     private Dht network(HostSession session) {
         boolean nearby = privateAddresses || bootstrap.stream().allMatch(TopicCommand::isHere);
-        // Whoever may be gone in a moment is no member to be asked.
+        // A short-lived peer should not be a DHT server.
         return Dht.on(session.peer(), (nearby ? DhtOptions.nearby() : DhtOptions.open()).mode(DhtOptions.Mode.CLIENT));
     }
 
     private String name() {
         String given = name;
         if (given == null) {
-            throw usage("which topic? Say its NAME");
+            throw usage("missing argument NAME: specify the topic's name");
         }
         if (given.isEmpty() || Bytes.utf8(given).length() > NAME_BYTES_MAX) {
-            throw usage("a topic's NAME has 1 to " + NAME_BYTES_MAX + " bytes");
+            throw usage("a topic's NAME must have 1 to " + NAME_BYTES_MAX + " bytes");
         }
         return given;
     }
@@ -164,7 +167,7 @@ public final class TopicCommand extends CliCommand {
         options.mdns(mdns).mdnsDials(mdns);
     }
 
-    /** The host dials it again and again by itself; a person wants to know that it is in vain. */
+    /** Reports an unreachable bootstrap peer, which the host itself would only retry silently. */
     private void tellIfUnreachable(HostSession session, Multiaddr address, Console console) {
         if (!address.has(MultiaddrProtocol.DNSADDR)) {
             session.world().spawn("bootstrap", () -> {
@@ -187,7 +190,7 @@ public final class TopicCommand extends CliCommand {
         boolean expected = !bootstrap.isEmpty();
         boolean there = session.await("peers", () -> topic.awaitPeers(1, expected ? FIRST_LOOK : Duration.ZERO));
         if (!expected) {
-            console.note("others join by  starling topic " + TerminalText.word(topic.name()) + " "
+            console.note("others can join with  starling topic " + TerminalText.word(topic.name()) + " "
                     + JoinAddresses.of(session.peer()).options());
         }
         joined(topic, console);
@@ -211,7 +214,7 @@ public final class TopicCommand extends CliCommand {
         } else {
             console.note(
                     switch (peers) {
-                        case 0 -> "nobody else is there yet; Ctrl-C ends it";
+                        case 0 -> "nobody else is there yet; press Ctrl-C to stop";
                         case 1 -> "1 peer is there";
                         default -> peers + " peers are there";
                     });
@@ -222,7 +225,7 @@ public final class TopicCommand extends CliCommand {
         console.result(() -> TopicLines.json(message), () -> TopicLines.line(message, console.paint()));
     }
 
-    /** On a thread beside the command's, which is to end when nobody reads. */
+    /** Prints from a background thread, and stops the command if the output is closed. */
     private static void print(HostSession session, Runnable printing) {
         try {
             printing.run();
@@ -231,7 +234,7 @@ public final class TopicCommand extends CliCommand {
         }
     }
 
-    /** For people. */
+    /** Formats a timeout for messages. */
     static String within(Duration time) {
         return "within " + Durations.text(time);
     }

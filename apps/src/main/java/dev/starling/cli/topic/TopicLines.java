@@ -13,16 +13,16 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/** Messages of a topic as they are printed. */
+/** Formats the messages of a topic. */
 final class TopicLines {
-    /** All ids of Ed25519 keys begin alike. */
+    /** The number of trailing characters shown, because all Ed25519 peer ids have the same prefix. */
     private static final int SENDER_CHARS = 8;
 
     private static final int BYTES_SHOWN = 32;
 
     private TopicLines() {}
 
-    /** For programs. */
+    /** Formats a message as JSON. */
     static JsonLine json(TopicMessage message) {
         JsonLine line = JsonLine.event("message").with("topic", message.topic());
         message.from().ifPresentOrElse(from -> line.with("from", from.toString()), () -> line.withNull("from"));
@@ -33,7 +33,7 @@ final class TopicLines {
                 .with("messageId", message.id().hex());
     }
 
-    /** For people: one line, safe for a terminal. */
+    /** Formats a message as one line that is safe for a terminal. */
     static String line(TopicMessage message, Paint paint) {
         String sender = message.from().map(from -> paint.strong(brief(from))).orElse(paint.faint("unsigned"));
         return sender + "  "
@@ -42,7 +42,7 @@ final class TopicLines {
                         .orElseGet(() -> paint.faint(binary(message.content())));
     }
 
-    /** The last characters of a peer's id. */
+    /** Returns the last characters of a peer id. */
     static String brief(PeerId peer) {
         String text = peer.toString();
         return text.substring(text.length() - SENDER_CHARS);
@@ -51,7 +51,7 @@ final class TopicLines {
     private static String binary(Bytes content) {
         int shown = Math.min(BYTES_SHOWN, content.length());
         String hex = HexFormat.of().formatHex(content.shared(), 0, shown);
-        return "(" + content.length() + " bytes that are no text: " + hex + (shown < content.length() ? "…" : "") + ")";
+        return "(" + content.length() + " bytes of binary data: " + hex + (shown < content.length() ? "…" : "") + ")";
     }
 
     private static Optional<String> utf8(Bytes bytes) {

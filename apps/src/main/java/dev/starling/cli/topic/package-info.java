@@ -1,4 +1,4 @@
-/** The command that takes part in a topic of gossipsub. */
+/** The commands that use GossipSub topics and shared rooms: {@code topic}, {@code chat} and {@code cursors}. */
 @NullMarked
 package dev.starling.cli.topic;
 

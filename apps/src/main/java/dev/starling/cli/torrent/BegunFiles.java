@@ -50,7 +50,11 @@ final class BegunFiles implements Store.Part {
 
     private final ScratchFile scratch = new ScratchFile();
 
-    /** @param paths of each entry of the listing, which includes links */
+    /**
+     * Wraps the existing files.
+     *
+     * @param paths the path of each entry of the listing, including links
+     */
     BegunFiles(Metainfo torrent, Path target, TorrentListing files, List<Path> paths) {
         this.torrent = torrent;
         this.target = target;
@@ -108,7 +112,7 @@ final class BegunFiles implements Store.Part {
         unproven.andNot(proven);
         if (foreign > 0 || valid.isEmpty()) {
             throw refusal(target + " exists, and " + (torrent.pieces() - valid.cardinality()) + " of "
-                    + torrent.pieces() + " pieces are other than the torrent says");
+                    + torrent.pieces() + " pieces do not match the torrent");
         }
     }
 

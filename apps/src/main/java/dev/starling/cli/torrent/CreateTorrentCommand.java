@@ -31,9 +31,9 @@ import picocli.CommandLine.Parameters;
 
 /** {@code starling torrent create}. */
 @Command(
-        header = "Make a torrent of a file or a folder.",
+        header = "Create a torrent from a file or a folder.",
         description = {
-            "Writes the torrent file beside the others here, and prints the magnet link.",
+            "Writes the torrent file to the current folder, and prints the magnet link.",
             "",
             "With --json {\"event\":\"created\",\"file\",\"name\",\"bytes\",\"pieces\",\"infoHash\",\"magnet\"}."
         },
@@ -45,21 +45,21 @@ public final class CreateTorrentCommand extends CliCommand {
     private static final int PIECE_BYTES_MIN = 16 << 10;
     private static final int PIECE_BYTES_MAX = 128 << 20;
 
-    @Parameters(arity = "0..1", paramLabel = "PATH", description = "The file or folder.")
+    @Parameters(arity = "0..1", paramLabel = "PATH", description = "The file or folder to create the torrent from.")
     private @Nullable Path path;
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FILE",
             order = 1,
-            description = "The torrent file. Default: the name with .torrent behind it, here.")
+            description = "Torrent file to write. Default: NAME.torrent in the current folder.")
     private @Nullable Path output;
 
     @Option(
             names = "--tracker",
             paramLabel = "URL",
             order = 2,
-            description = "Who tells peers of each other: http, https or udp; may be repeated, and all are asked.")
+            description = "Tracker URL (http, https or udp); may be repeated, and clients then use all of them.")
     private List<String> trackers = new ArrayList<>();
 
     @Option(
@@ -67,13 +67,14 @@ public final class CreateTorrentCommand extends CliCommand {
             paramLabel = "BYTES",
             order = 3,
             converter = ByteSize.class,
-            description = "The length of a piece: a power of two from 16KiB to 128MiB. Default: about 1500 pieces.")
+            description =
+                    "Piece size: a power of two from 16KiB to 128MiB. Default: the size that gives about 1500 pieces.")
     private @Nullable Long pieceBytes;
 
     @Option(
             names = "--trackers-only",
             order = 4,
-            description = "Peers may be learned from the trackers only: what others call a private torrent.")
+            description = "Create a private torrent, whose peers may be found only through its trackers.")
     private boolean secret;
 
     public CreateTorrentCommand(Shell shell) {
@@ -83,7 +84,7 @@ public final class CreateTorrentCommand extends CliCommand {
     @Override
     public int run(Console console) {
         if (path == null) {
-            throw usage("of what? Name a file or a folder");
+            throw usage("missing argument PATH: specify a file or a folder");
         }
         check();
         Progress progress = new Progress(shell(), true);
@@ -101,7 +102,7 @@ public final class CreateTorrentCommand extends CliCommand {
             given.notes().forEach(console::note);
             int empty = emptyFolders(given.contents().listing());
             if (empty > 0) {
-                console.note("a torrent has files alone; empty folders left out: " + empty);
+                console.note("a torrent can contain only files; empty folders left out: " + empty);
             }
             Path file = output == null ? Path.of(made.name() + ".torrent") : output;
             writeNew(file, made.encode());
@@ -112,7 +113,8 @@ public final class CreateTorrentCommand extends CliCommand {
                     () -> file + "\n" + made.magnet());
             return ExitCode.DONE;
         } catch (FileAlreadyExistsException e) {
-            throw new CommandFailed(e.getFile() + " exists, and is not replaced; name another with --output");
+            throw new CommandFailed(
+                    e.getFile() + " already exists and is not overwritten; choose another name with --output");
         } catch (IOException e) {
             throw new CommandFailed("cannot write the torrent file: " + Problems.text(e));
         } catch (PeerException | IllegalArgumentException e) {
@@ -136,11 +138,12 @@ public final class CreateTorrentCommand extends CliCommand {
     private void check() {
         if (pieceBytes != null
                 && (pieceBytes < PIECE_BYTES_MIN || pieceBytes > PIECE_BYTES_MAX || Long.bitCount(pieceBytes) != 1)) {
-            throw usage("--piece-size is a power of two from 16KiB to 128MiB, not " + pieceBytes);
+            throw usage("--piece-size must be a power of two from 16KiB to 128MiB, not " + pieceBytes);
         }
         for (String tracker : trackers) {
             if (!tracker.matches("(https?|udp)://[^/\\s]+\\S*") || !isAddress(tracker)) {
-                throw usage("--tracker is like udp://HOST:6969 or https://HOST/announce, not \"" + tracker + "\"");
+                throw usage(
+                        "--tracker must look like udp://HOST:6969 or https://HOST/announce, not \"" + tracker + "\"");
             }
         }
     }

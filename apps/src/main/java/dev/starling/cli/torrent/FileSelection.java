@@ -18,10 +18,14 @@ record FileSelection(List<Range> ranges) {
 
     private static final Pattern RANGE = Pattern.compile("([0-9]{1,9})(?:-([0-9]{1,9}))?");
 
-    /** Both ends are included. */
+    /** An inclusive range of file indexes. */
     record Range(int first, int last) {}
 
-    /** @throws IllegalArgumentException for a value that is not a list such as {@code 0,2,4-6} */
+    /**
+     * Parses the values of {@code so}.
+     *
+     * @throws IllegalArgumentException if a value is not a list such as {@code 0,2,4-6}
+     */
     static FileSelection parse(List<String> values) {
         List<Range> ranges = new ArrayList<>();
         for (String item : String.join(",", values).split(",", -1)) {

@@ -33,9 +33,9 @@ import picocli.CommandLine.Parameters;
 
 /** {@code starling torrent get}. */
 @Command(
-        header = "Fetch a torrent.",
+        header = "Download a torrent.",
         description = {
-            "Gives to others meanwhile, and checks each piece. Interrupted, the same command goes on.",
+            "Verifies each piece, and uploads to other peers meanwhile. Run the same command again to resume.",
             "",
             "With --json {\"event\":\"torrent\",\"name\",\"bytes\",\"files\",\"pieces\",\"infoHash\"}, then"
                     + " {\"event\":\"received\",\"path\",\"bytes\",\"kept\",\"keptBytes\",\"sent\",\"wasted\",\"sources\"}"
@@ -47,7 +47,7 @@ import picocli.CommandLine.Parameters;
             "  starling torrent get magnet:?xt=urn:btih:c12fe1c06bba254a9dc9f519b335aa7c1367a88a"
         })
 public final class GetTorrentCommand extends CliCommand {
-    static final String ELSEWHERE = "; what exists is not replaced: name another place with --output";
+    static final String ELSEWHERE = "; existing files are not overwritten: choose another path with --output";
 
     @Parameters(arity = "0..1", paramLabel = "TORRENT", description = "A torrent file, URL or magnet link.")
     private @Nullable String torrent;
@@ -56,10 +56,10 @@ public final class GetTorrentCommand extends CliCommand {
             names = {"-o", "--output"},
             paramLabel = "PATH",
             order = 1,
-            description = "The folder to save it in, or the name it gets. Default: here.")
+            description = "Target folder or name of the download. Default: the current folder.")
     private @Nullable String output;
 
-    @Option(names = "--seed", order = 2, description = "Go on giving it to others, until Ctrl-C.")
+    @Option(names = "--seed", order = 2, description = "Keep seeding after the download, until Ctrl-C.")
     private boolean seeds;
 
     @Mixin
@@ -73,7 +73,7 @@ public final class GetTorrentCommand extends CliCommand {
     public int run(Console console) {
         options.check(this);
         if (torrent == null) {
-            throw usage("which torrent? Name its file, its URL or a magnet link");
+            throw usage("missing argument TORRENT: specify a torrent file, a URL or a magnet link");
         }
         Destination destination = Destination.of(shell(), output, this::usage);
         TorrentFile wanted = TorrentFile.of(torrent, this);
@@ -101,22 +101,22 @@ public final class GetTorrentCommand extends CliCommand {
                 Path taken = there.get();
                 if (taken != null && kept < known.pieces()) {
                     throw new CommandFailed(taken + " exists, and " + (known.pieces() - kept) + " of " + known.pieces()
-                            + " pieces are other than the torrent says" + ELSEWHERE);
+                            + " pieces do not match the torrent" + ELSEWHERE);
                 }
                 if (kept > 0 && kept < known.pieces()) {
-                    console.note("goes on: " + 100L * kept / known.pieces() + " % are there already");
+                    console.note("resuming: " + 100L * kept / known.pieces() + " % is already downloaded");
                 }
                 String where = session.await("the torrent", fetched.complete());
                 Objects.requireNonNull(opened.get()).reportChanges(console::note);
                 received(client, fetched, bytes, kept, where, console);
             } catch (Stop.Stopped stopped) {
                 if (fetched.progress().have() > 0) {
-                    console.note("what has come is kept: the same command goes on");
+                    console.note("the downloaded part is kept: run the same command to resume");
                 }
                 throw stopped;
             }
             if (seeds) {
-                console.note("gives it to others; Ctrl-C ends it");
+                console.note("seeding; press Ctrl-C to stop");
                 session.await("others", fetched.over());
             }
             return ExitCode.DONE;
@@ -166,11 +166,16 @@ public final class GetTorrentCommand extends CliCommand {
                         client.sources(fetched)),
                 () -> "saved: " + TerminalText.inline(where));
         if (end.wrong() > 0) {
-            console.note(end.wrong() + (end.wrong() == 1 ? " piece" : " pieces") + " came wrong, and fetched again");
+            console.note(end.wrong() + (end.wrong() == 1 ? " piece" : " pieces")
+                    + " failed verification and had to be downloaded again");
         }
     }
 
-    /** @param there is set if the target exists and is only read */
+    /**
+     * Opens the store for the download.
+     *
+     * @param there set if the target exists and is only read
+     */
     private Store.Part place(
             Metainfo known, FileSelection selection, Destination destination, AtomicReference<@Nullable Path> there) {
         FileDoor door = shell().worlds().files();
@@ -194,7 +199,7 @@ public final class GetTorrentCommand extends CliCommand {
         if (free.isPresent() && free.getAsLong() < listing.bytes() && !to.begun()) {
             throw new PeerException(
                     PeerException.Code.STORAGE,
-                    to.target() + " needs " + ByteSize.text((double) listing.bytes()) + ", and "
+                    to.target() + " needs " + ByteSize.text((double) listing.bytes()) + ", but only "
                             + ByteSize.text((double) free.getAsLong()) + " are free there");
         }
         Store.Part part = to.store(files.links()).part(listing, known.pieceBytes());

@@ -26,9 +26,9 @@ import picocli.CommandLine.Parameters;
 
 /** {@code starling torrent seed}. */
 @Command(
-        header = "Give the files of a torrent to everybody who wants them.",
+        header = "Seed a torrent: upload its files to other peers.",
         description = {
-            "Looks whether the files are those of the torrent, and serves them until Ctrl-C.",
+            "Verifies the files against the torrent, and serves them until Ctrl-C.",
             "",
             "With --json {\"event\":\"seeding\",\"name\",\"bytes\",\"infoHash\",\"port\",\"magnet\"}, and at the end"
                     + " {\"event\":\"seeded\",\"sent\"}."
@@ -47,7 +47,8 @@ public final class SeedTorrentCommand extends CliCommand {
             names = "--files",
             paramLabel = "PATH",
             order = 1,
-            description = "The file or folder. Default: that of the torrent's name, here.")
+            description =
+                    "The file or folder with the torrent's data. Default: the torrent's name in the current folder.")
     private @Nullable Path files;
 
     @Mixin
@@ -61,11 +62,11 @@ public final class SeedTorrentCommand extends CliCommand {
     public int run(Console console) {
         options.check(this);
         if (file == null) {
-            throw usage("which torrent? Name its file");
+            throw usage("missing argument TORRENT: specify a torrent file");
         }
         if (TorrentFile.isLink(file.toString())) {
             throw usage(
-                    "a magnet link says nothing of the files; name the torrent file, or say: starling torrent get LINK"
+                    "a magnet link does not describe the files; specify the torrent file, or run: starling torrent get LINK"
                             + " --seed");
         }
         Metainfo torrent = TorrentFile.read(file);
@@ -77,10 +78,10 @@ public final class SeedTorrentCommand extends CliCommand {
             int right = session.await("the files", seeded.checked());
             if (right < torrent.pieces()) {
                 throw new CommandFailed(torrent.pieces() - right + " of " + torrent.pieces() + " pieces of " + given
-                        + " are other than the torrent says");
+                        + " do not match the torrent");
             }
             seeded.found(options.peers(this), true);
-            // Who begins to fetch as soon as we say that it is there should find us.
+            // Wait for the trackers, so that a peer that starts right after the next line finds this one.
             session.await("trackers", () -> seeded.known().await(TOLD));
             console.result(
                     () -> JsonLine.event("seeding")
@@ -89,7 +90,7 @@ public final class SeedTorrentCommand extends CliCommand {
                             .with("infoHash", torrent.infoHash().hex())
                             .with("port", session.client().listening().port())
                             .with("magnet", torrent.magnet().toString()),
-                    () -> "gives " + SwarmLine.text(torrent) + ", at port "
+                    () -> "seeding " + SwarmLine.text(torrent) + ", at port "
                             + session.client().listening().port() + "\n" + torrent.magnet());
             session.client()
                     .trackerProblems()
@@ -101,7 +102,7 @@ public final class SeedTorrentCommand extends CliCommand {
                 long sent = seeded.progress().state().sent();
                 console.result(
                         () -> JsonLine.event("seeded").with("sent", sent),
-                        () -> "given away: " + ByteSize.text((double) sent));
+                        () -> "uploaded: " + ByteSize.text((double) sent));
             }
             return ExitCode.DONE;
         } catch (PeerException e) {
@@ -109,7 +110,10 @@ public final class SeedTorrentCommand extends CliCommand {
         }
     }
 
-    /** The folder that {@code get --output} was given has them under the torrent's name. */
+    /**
+     * Returns the data's path, which may be inside the given folder under the torrent's name, as {@code get --output}
+     * saves it.
+     */
     private Path within(Path named, Metainfo torrent, Listing listing) {
         FileDoor door = shell().worlds().files();
         Path inside = byName(named, torrent);

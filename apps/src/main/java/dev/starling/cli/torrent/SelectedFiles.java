@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 final class SelectedFiles implements Store.Part {
     private final Store.Part selected;
     private final PieceMap map;
-    /** Where each entry begins in {@link #selected}; negative if it is not selected. */
+    /** The offset of each entry in {@link #selected}; negative if it is not selected. */
     private final long[] begins;
     /** The store numbers the wanted pieces consecutively; this holds their numbers in the torrent. */
     private final int[] pieces;

@@ -8,7 +8,7 @@ import dev.starling.programs.bittorrent.Torrent;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Progress;
 
-/** What is said of a torrent. */
+/** Formats a torrent's description and progress. */
 final class SwarmLine {
     private SwarmLine() {}
 
@@ -35,7 +35,7 @@ final class SwarmLine {
         int peers = now.state().peers();
         String way = peers == 0
                 ? "looking for peers"
-                : peers + (peers == 1 ? " peer" : " peers") + ", " + now.state().seeds() + " with everything";
+                : peers + (peers == 1 ? " peer" : " peers") + ", " + now.state().seeds() + " seeding";
         return new Progress(total, now.haveBytes(), 0, way, 1, 0);
     }
 }

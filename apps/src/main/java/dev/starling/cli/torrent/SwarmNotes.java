@@ -71,7 +71,7 @@ final class SwarmNotes implements AutoCloseable {
     private void reportFailures() {
         for (Endpoint one : torrent.progress().banned()) {
             if (banned.add(one)) {
-                say(one + " gave wrong pieces, and is not talked to any more");
+                say(one + " sent corrupt pieces and is banned");
             }
         }
         for (TorrentSource source : client.sources(torrent)) {
@@ -94,10 +94,8 @@ final class SwarmNotes implements AutoCloseable {
         }
         lastStall = sources;
         long seconds = idleTicks * TICK_MS / 1000;
-        say((now.state().peers() == 0
-                        ? "nobody who has it is found so far"
-                        : "no data has arrived for " + seconds + " s")
-                + "; looking further, until Ctrl-C");
+        say((now.state().peers() == 0 ? "no peers found so far" : "no data has arrived for " + seconds + " s")
+                + "; still searching, press Ctrl-C to stop");
         sources.forEach(source -> say(text(source)));
         if (console.json()) {
             console.result(() -> withSources(JsonLine.event("stalled").with("seconds", seconds), sources), () -> "");

@@ -6,11 +6,12 @@ import dev.starling.cli.frame.Shell;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/** {@code starling torrent}: what is done with torrents are commands of their own. */
+/** {@code starling torrent}, with the subcommands {@code create}, {@code get} and {@code seed}. */
 @Command(
-        header = "Fetch what everybody shares, or share it: BitTorrent.",
+        header = "Download, create or seed torrents (BitTorrent).",
         synopsisSubcommandLabel = "ACTION",
-        description = "A torrent file or a magnet link says what there is; those who fetch it give it to each other.",
+        description =
+                "A torrent file or a magnet link identifies the content, and downloaders also upload it to each other.",
         footer = {
             "  starling torrent get debian.iso.torrent",
             "  starling torrent create holiday/ --tracker udp://tracker.example.org:6969",
@@ -24,6 +25,6 @@ public final class TorrentCommand extends ActionsCommand {
                         new Commands.Entry("create", CreateTorrentCommand::new),
                         new Commands.Entry("get", GetTorrentCommand::new),
                         new Commands.Entry("seed", SeedTorrentCommand::new))),
-                "create, get or seed a torrent?");
+                "missing action: specify create, get or seed");
     }
 }

@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a user names: a torrent file, its URL, or a magnet link. */
+/** A torrent argument: a torrent file, its URL, or a magnet link. */
 sealed interface TorrentFile {
-    /** Torrents of a million pieces have twenty of them. */
+    /** The size limit of a torrent file. A million pieces take 20 MB. */
     int BYTES_MAX = 100 << 20;
 
-    /** Of a torrent, as people pass it on without the rest of the link. */
+    /** Matches a bare info hash. */
     Pattern HASH = Pattern.compile("(?i)(?:(?:urn:)?btih:)?([0-9a-f]{40}|[a-z2-7]{32})");
 
     record Whole(Metainfo torrent) implements TorrentFile {}

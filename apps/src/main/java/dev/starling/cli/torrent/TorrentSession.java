@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** One command's BitTorrent program, and waiting that Ctrl-C ends. */
+/** A command's BitTorrent client, with waits that Ctrl-C ends. */
 final class TorrentSession implements AutoCloseable {
     private static final Duration LONG = Duration.ofDays(3650);
 
@@ -59,7 +59,10 @@ final class TorrentSession implements AutoCloseable {
         }
     }
 
-    /** A name that is not found is no fault: there are others, and trackers. The network may not be up yet, so it is asked for again. */
+    /**
+     * Resolves a DHT bootstrap node and adds it. A failed lookup is retried silently, because the network may not be up
+     * yet and there are other sources of peers.
+     */
     private static void meet(Shell shell, World world, TorrentClient client, String node) {
         int colon = node.lastIndexOf(':');
         int port = Integer.parseInt(node.substring(colon + 1));
@@ -121,7 +124,7 @@ final class TorrentSession implements AutoCloseable {
         return stop;
     }
 
-    /** Waits as long as it takes. */
+    /** Waits for a result without a timeout. */
     <T> T await(String what, Pending<T> pending) {
         return await(what, () -> pending.await(LONG).orElseThrow());
     }

@@ -16,16 +16,20 @@ import picocli.CommandLine.Option;
 
 /** {@code starling tracker}. */
 @Command(
-        header = "Run a tracker: it tells the peers of a torrent of each other.",
+        header = "Run a BitTorrent tracker, through which peers find each other.",
         description = {
-            "Answers by HTTP at /announce and by datagrams, at one port, for any torrent. It keeps addresses only, and forgets who has"
-                    + " not asked for half an hour.",
+            "Serves any torrent over HTTP (at /announce) and UDP, on one port. It stores only addresses, and drops a peer"
+                    + " that has not announced for half an hour.",
             "",
             "With --json {\"event\":\"listening\",\"http\",\"udp\"}."
         },
         footer = {"  starling tracker", "  starling tracker --listen 192.0.2.7:6969 --json"})
 public final class TrackerCommand extends CliCommand {
-    @Option(names = "--listen", paramLabel = "HOST:PORT", order = 1, description = "Default: 0.0.0.0:6969.")
+    @Option(
+            names = "--listen",
+            paramLabel = "HOST:PORT",
+            order = 1,
+            description = "Address to listen on, for HTTP and UDP. Default: 0.0.0.0:6969.")
     private String listen = "0.0.0.0:6969";
 
     public TrackerCommand(Shell shell) {

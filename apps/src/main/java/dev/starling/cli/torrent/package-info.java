@@ -1,4 +1,4 @@
-/** Commands that make torrents, fetch them and give them to others. */
+/** The commands that create, download and seed torrents, and the tracker. */
 @NullMarked
 package dev.starling.cli.torrent;
 

@@ -58,7 +58,7 @@ class ComputeCommandTest {
         assertThat(folder.resolve("out/more/thousand")).hasContent("168");
         assertThat(first.lines())
                 .contains(
-                        "{\"event\":\"failed-unit\",\"unit\":\"more/word\",\"reason\":\"the program ended with 2: a number is wanted\"}")
+                        "{\"event\":\"failed-unit\",\"unit\":\"more/word\",\"reason\":\"the program exited with code 2: a number is wanted\"}")
                 .endsWith("{\"event\":\"summary\",\"units\":3,\"done\":2,\"failed\":1,\"computations\":3}");
         Files.writeString(inputs.resolve("word"), "100");
         Result second = compute(folder.resolve("in"));
@@ -66,7 +66,7 @@ class ComputeCommandTest {
                 .containsExactly("{\"event\":\"summary\",\"units\":3,\"done\":3,\"failed\":0,\"computations\":1}");
         Result other = compute(folder.resolve("in"), "--fuel", "5");
         assertThat(other.exitCode()).isEqualTo(1);
-        assertThat(other.err()).contains("another program, or with other limits");
+        assertThat(other.err()).contains("another program, or of a run with higher limits");
     }
 
     @Test
@@ -102,7 +102,7 @@ class ComputeCommandTest {
         assertThat(first.err()).contains("starling volunteer --bootstrap /ip4/127.0.0.1/tcp/");
         assertThat(first.lines())
                 .contains(
-                        "{\"event\":\"failed-unit\",\"unit\":\"word\",\"reason\":\"the program ended with 2: a number is wanted\"}")
+                        "{\"event\":\"failed-unit\",\"unit\":\"word\",\"reason\":\"the program exited with code 2: a number is wanted\"}")
                 .endsWith("{\"event\":\"summary\",\"units\":2,\"done\":1,\"failed\":1,\"computations\":2}");
         Files.writeString(inputs.resolve("word"), "100");
         assertThat(Cli.run(arguments).lines())
@@ -116,7 +116,7 @@ class ComputeCommandTest {
         Result refused = Cli.run(
                 "compute", text.toString(), "--inputs", folder.toString(), "--out", folder.toString(), "--local");
         assertThat(refused.exitCode()).isEqualTo(1);
-        assertThat(refused.err()).contains("primes.c is not run: it is no WebAssembly module");
+        assertThat(refused.err()).contains("cannot run ", "primes.c: it is no WebAssembly module");
     }
 
     @Test
@@ -210,7 +210,7 @@ class ComputeCommandTest {
         LocalTime now = LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.MINUTES);
         String later = now.plusHours(3) + "-" + now.plusHours(4);
         Cli.Running volunteer = new Cli().start("volunteer", "--hours", later, "--bootstrap", at);
-        volunteer.until("waits: ");
+        volunteer.until("paused: ");
         String lines =
                 Files.writeString(folder.resolve("numbers.jsonl"), "10\n").toString();
         String out = folder.resolve("out").toString();

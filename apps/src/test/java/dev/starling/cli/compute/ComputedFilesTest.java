@@ -84,7 +84,7 @@ class ComputedFilesTest {
         Result refused = compute(inputs, other);
         assertThat(refused.exitCode()).isEqualTo(1);
         assertThat(refused.err())
-                .contains("files that are no results of this program")
+                .contains("files that are not results of this program")
                 .contains("a.jsonl");
         assertThat(input).hasContent("10");
         assertThat(other.resolve("a.jsonl")).hasContent("mine");
@@ -100,7 +100,7 @@ class ComputedFilesTest {
         for (int i = 0; i < 2; i++) {
             Result result = compute(inputs, inputs.resolve("results"));
             assertThat(result.out()).contains("1 of 1 done");
-            assertThat(result.err()).contains("1 input; left out, as hidden or no files: .DS_Store, .git");
+            assertThat(result.err()).contains("1 input; skipped hidden or special files: .DS_Store, .git");
         }
         assertThat(compute(Files.createDirectories(folder.resolve("none")), folder.resolve("out"))
                         .err())

@@ -57,7 +57,7 @@ class OwnersUseTest {
     void it_waits_on_battery_and_outside_of_the_hours() {
         Played computer = new Played();
         OwnersUse use = new OwnersUse(computer, new Hours(LocalTime.of(22, 0), LocalTime.of(7, 0)));
-        assertThat(use.objection()).isEqualTo("it is not 22:00-07:00");
+        assertThat(use.objection()).isEqualTo("the time is outside 22:00-07:00");
         computer.time = LocalTime.of(6, 59);
         assertThat(use.objection()).isEmpty();
         computer.battery = true;

@@ -118,7 +118,7 @@ class FindCommandsTest {
         };
         Result nobody = here.call(provide);
         assertThat(nobody.exitCode()).isEqualTo(ExitCode.FAILED);
-        assertThat(nobody.err()).contains("nobody would be there", "--announce");
+        assertThat(nobody.err()).contains("a peer that has exited", "--announce");
         assertThat(run("find", other).exitCode()).isEqualTo(ExitCode.FAILED);
 
         Running host = new Cli()
@@ -127,7 +127,7 @@ class FindCommandsTest {
         Map<String, Object> listening = Json.object(host.firstLine());
         Result result = new Cli().variable("XDG_RUNTIME_DIR", folder.toString()).call(provide);
         assertThat(result.exitCode()).as(result.err()).isZero();
-        assertThat(result.out()).contains("keep in mind", other).doesNotContain("Ctrl-C");
+        assertThat(result.out()).contains("provider record stored on", other).doesNotContain("Ctrl-C");
         assertThat(Json.object(run("find", other, "--json").lines().getFirst()))
                 .containsEntry("peerId", listening.get("peerId"))
                 .containsEntry("addresses", listening.get("addrs"));
@@ -208,19 +208,19 @@ class FindCommandsTest {
 
     @Test
     void a_line_that_cannot_be_meant_ends_with_two_and_says_what_would_be_right() {
-        refused("whom to ask first", "find", NOBODY);
+        refused("missing option --bootstrap", "find", NOBODY);
         refused("--private", "find", NOBODY, "--bootstrap", address(0));
-        refused("what to find", "find", "--bootstrap", address(0), "--private");
+        refused("missing argument: specify a peer id", "find", "--bootstrap", address(0), "--private");
         refused("neither a peer id", "find", "nonsense");
         refused("leave out \"/readme.txt\"", "find", "ipfs://" + CONTENT + "/readme.txt");
-        refused("no CID", "provide", NOBODY + "x");
-        refused("what to provide", "provide");
+        refused("not a valid CID", "provide", NOBODY + "x");
+        refused("missing argument CID", "provide");
         refused("publish or resolve", "name");
         refused("no action \"rsolve\"", "name", "rsolve");
-        refused("which name", "name", "resolve");
-        refused("no name", "name", "resolve", "x");
+        refused("missing argument NAME", "name", "resolve");
+        refused("not a valid IPNS name", "name", "resolve", "x");
         refused("a path", "name", "publish", "hello world");
-        refused("--count is at least 1", "find", CONTENT, "-n", "0");
+        refused("--count must be at least 1", "find", CONTENT, "-n", "0");
     }
 
     private static void refused(String reason, String... arguments) {

@@ -141,7 +141,7 @@ public class GroupOfProcessesTest {
     @Test
     void the_help_warns_of_secrets_in_arguments_and_names_the_other_ways() {
         assertThat(Cli.run("help", "publish").out().replaceAll("\\s+", " "))
-                .contains("can see it in the list of processes")
+                .contains("can see it in the process list")
                 .contains("--secret-file and the variable STARLING_SECRET");
     }
 

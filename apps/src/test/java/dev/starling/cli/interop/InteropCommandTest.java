@@ -101,7 +101,7 @@ class InteropCommandTest {
         for (String role : List.of("bootstrap", "provider")) {
             variables.put("ROLE", role);
             Running other = with(variables).start("interop", "kad-dht");
-            other.until(role.equals("bootstrap") ? "listens at" : "know of it: 1");
+            other.until(role.equals("bootstrap") ? "listens at" : "store the provider record: 1");
             others.add(other);
         }
         variables.put("ROLE", "querier");
@@ -261,13 +261,13 @@ class InteropCommandTest {
         redis.put("a5b50d5e_listener_multiaddr", "nonsense\u001b[2J");
         Result nonsense = with(variables(true, "tcp", "noise")).call("interop", "perf");
         assertThat(nonsense.exitCode()).isEqualTo(ExitCode.FAILED);
-        assertThat(nonsense.err()).contains("what the listener left in Redis is of no use", "nonsense");
+        assertThat(nonsense.err()).contains("the listener's address in Redis is invalid", "nonsense");
         harmless(nonsense);
         redis.impatient();
         Result nobody =
                 with(variables(true, "tcp", "noise", "TEST_KEY", "other")).call("interop");
         assertThat(nobody.exitCode()).isEqualTo(ExitCode.FAILED);
-        assertThat(nobody.err()).contains("other_listener_multiaddr", redis.address(), "does the listener run?");
+        assertThat(nobody.err()).contains("other_listener_multiaddr", redis.address(), "is the listener running?");
         redis.put("listenerAddr", "a string where a list is wanted");
         Result refused = with(Map.of(
                         "is_dialer",

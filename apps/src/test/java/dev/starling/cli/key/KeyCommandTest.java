@@ -86,7 +86,7 @@ class KeyCommandTest {
                         "peer id     " + PEER_ID,
                         "as a CID    " + CID,
                         "SRP id      " + SRP_ID,
-                        "public key  08011220" + VECTOR.substring(72) + "  (Ed25519, libp2p's message)");
+                        "public key  08011220" + VECTOR.substring(72) + "  (Ed25519, libp2p protobuf)");
         assertThat(json.out() + text.out()).doesNotContain(SEED);
     }
 

@@ -55,7 +55,7 @@ class NetcheckCommandTest {
                 .containsEntry("kind", "unknown");
         Result deaf =
                 new Cli().in(SimulatedWorld.seeded(1).nextNat(NatKind.PRC)).call("netcheck", "--router");
-        assertThat(deaf.out()).contains("port mapping       none", "Only the router was asked");
+        assertThat(deaf.out()).contains("port mapping       none", "Only the router was tested");
     }
 
     @Test
@@ -82,8 +82,8 @@ class NetcheckCommandTest {
         Result text = Cli.run("netcheck", "--reflector", (String) where.getFirst());
         assertThat(text.lines())
                 .startsWith(
-                        "No NAT on the way to the reflectors (open)",
-                        "They are in the same network: ask some on the internet, too.")
+                        "No NAT on the path to the reflectors (open)",
+                        "They are in the same network as this machine; also query reflectors on the internet.")
                 .contains("seen from outside  127.0.0.1");
         assertThat(seed.stop().exitCode()).isEqualTo(130);
     }
@@ -93,7 +93,7 @@ class NetcheckCommandTest {
         Result result = Cli.run("netcheck");
         assertThat(result.exitCode()).isEqualTo(ExitCode.USAGE);
         assertThat(result.out()).isEmpty();
-        assertThat(result.err()).contains("--reflector HOST:PORT", "runs no public reflectors", "--stun");
+        assertThat(result.err()).contains("--reflector HOST:PORT", "runs no public ones", "--stun");
     }
 
     @Test

@@ -82,10 +82,10 @@ class TurnCommandsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "--turn-user, ann:x, go with --turn",
-        "--turn-address, 192.0.2.7, go with --turn",
+        "--turn-user, ann:x, require --turn",
+        "--turn-address, 192.0.2.7, require --turn",
         "--turn --turn-user, ann, a name and a password",
-        "--turn --turn-address, here, is an address"
+        "--turn --turn-address, here, must be an IP address"
     })
     void what_cannot_be_meant_is_refused(String options, String value, String why) throws Exception {
         String[] given = (options + " " + value).split(" ");

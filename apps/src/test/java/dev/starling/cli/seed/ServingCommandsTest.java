@@ -32,7 +32,7 @@ class ServingCommandsTest {
         serving.firstLine();
         serving.breaks();
         Result result = serving.end();
-        assertThat(result.err()).contains("start it anew");
+        assertThat(result.err()).contains("please restart it");
         assertThat(result.exitCode()).isEqualTo(1);
     }
 }

@@ -111,7 +111,8 @@ class SendCommandsTest {
         Result got = new Cli().call(command("get", code, "--output", target.toString()));
         Path beside = folder.resolve("taken (2).txt");
         assertThat(got.exitCode()).isEqualTo(1);
-        assertThat(got.err()).contains("taken.txt exists", "--output '" + beside + "'", "The code still serves");
+        assertThat(got.err())
+                .contains("taken.txt already exists", "--output '" + beside + "'", "The code is still valid");
         assertThat(new Cli()
                         .call(command("get", code, "--output", beside.toString()))
                         .exitCode())

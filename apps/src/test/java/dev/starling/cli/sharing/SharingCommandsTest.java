@@ -96,13 +96,13 @@ class SharingCommandsTest {
         assertThat(typed.out()).contains("1  Für Elise.ogg", "anna", "saved: ");
         assertThat(typed.err())
                 .contains(
-                        "nothing but its length was checked",
+                        "only the file's length was checked",
                         "the server 127.0.0.1",
                         "not \"7\"",
                         "no command \"whistle\"");
         Result taken = Cli.run("napster", "--server", at, "--nick", "anna", "--search", "elise");
         assertThat(taken.exitCode()).isEqualTo(1);
-        assertThat(taken.err()).contains("does not let us in", "that nick is already logged in");
+        assertThat(taken.err()).contains("refused the login", "that nick is already logged in");
         owner.stop();
         server.stop();
     }
@@ -141,7 +141,7 @@ class SharingCommandsTest {
         Result nothing =
                 Cli.run("gnutella", "--connect", address(alone), "--listen", "127.0.0.1:0", "--search", "elise");
         assertThat(nothing.exitCode()).isEqualTo(1);
-        assertThat(nothing.err()).contains("nobody has answered with \"elise\"");
+        assertThat(nothing.err()).contains("no results for \"elise\"");
         alone.stop();
     }
 }

@@ -31,7 +31,7 @@ class LabMemberTest {
         Result together = Cli.run((command + " --json --cluster " + address).split(" "));
         assertThat(together.exitCode()).as(together.err()).isEqualTo(alone.exitCode());
         assertThat(together.out()).isEqualTo(alone.out());
-        assertThat(together.err()).contains("2 members lend 3 threads").doesNotContain("gone");
+        assertThat(together.err()).contains("2 members offer 3 threads").doesNotContain("gone");
     }
 
     @Test

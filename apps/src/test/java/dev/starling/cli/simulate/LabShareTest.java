@@ -106,7 +106,7 @@ class LabShareTest {
         pods(2, GOSSIP);
         Files.move(shares.resolve("pod-0"), shares.resolve("earlier"));
         pods(2, GOSSIP + " --fanout 2");
-        assertThat(gather().err()).contains("these are of different Jobs");
+        assertThat(gather().err()).contains("the logs are from different Jobs");
     }
 
     @Test

@@ -57,7 +57,12 @@ class SimulateCommandTest {
                 .contains("Usage: starling simulate " + name + " [OPTIONS]", "Examples:", "Options:")
                 .anyMatch(line -> line.startsWith("  starling simulate " + name + " "));
         assertThat(help.out()).doesNotContain("${");
-        assertThat(run("help simulate " + name)).isEqualTo(help);
+        Result full = run("help simulate " + name);
+        if (full.lines().size() <= SCREEN_LINES) {
+            assertThat(full).isEqualTo(help);
+        } else {
+            assertThat(help.lines().getLast()).endsWith("starling help simulate " + name);
+        }
         assertThat(run("simulate --help " + name)).isEqualTo(help);
         assertThat(run("--help simulate " + name)).isEqualTo(help);
     }
@@ -132,11 +137,11 @@ class SimulateCommandTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            gossip --nat-hard 0.3 | --nat-hard is no option of gossip; srp takes it
-            --nat-hard 0.3 gossip | --nat-hard is no option of gossip; srp takes it
-            gossip --ttl=3 | --ttl is no option of gossip; flood, gnutella and walks take it
-            hosts --security tls --cost | --cost is no option of hosts; gossip, rumor,
-            gossip --version 0.6 | --gnutella is no option of gossip; gnutella takes it
+            gossip --nat-hard 0.3 | --nat-hard is not an option of gossip; srp takes it
+            --nat-hard 0.3 gossip | --nat-hard is not an option of gossip; srp takes it
+            gossip --ttl=3 | --ttl is not an option of gossip; flood, gnutella and walks take it
+            hosts --security tls --cost | --cost is not an option of hosts; gossip, rumor,
+            gossip --version 0.6 | --gnutella is not an option of gossip; gnutella takes it
             tree --loss 0.1 | srp, gossip, rumor, flood, anti-entropy, bimodal, membership, snapshots and documents take it
             gossip --mod push | did you mean --mode?
             gosip | there is no simulation "gosip"; did you mean gossip?

@@ -99,7 +99,7 @@ class SimulateOverlaysTest {
             --rounds 0 | rounds go from 1
             --contacts 5000 | contacts are from 0
             --loss 2 | a share lies between 0 and 1
-            --ttl 3 | --ttl is no option of membership
+            --ttl 3 | --ttl is not an option of membership
             """)
     void a_knob_that_means_nothing_is_refused_with_the_reason(String options, String reason) {
         Result result = Cli.run(("simulate membership " + options).split(" "));

@@ -96,7 +96,7 @@ class ScenarioCommandsTest {
         assertThat(new Cli().call("testbed", "run", recording.toString()).err())
                 .contains("it is a recording; starling testbed replay makes its run again");
         assertThat(new Cli().call("testbed", "replay", scenario.toString()).err())
-                .contains("s.yaml is no recording; starling testbed run plays scenarios");
+                .contains("s.yaml is not a recording; starling testbed run plays scenarios");
     }
 
     @Test
@@ -185,9 +185,9 @@ class ScenarioCommandsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "run,,2,which scenario?",
-        "replay,,2,which recording?",
-        "dance,,2,there is no \"dance\"",
+        "run,,2,run needs a scenario",
+        "replay,,2,replay needs a file",
+        "dance,,2,there is no action \"dance\"",
         "run,nosuch.yaml,1,no such file",
         "run,nosuch,1,there is no scenario and no file",
         "replay,nosuch.jsonl,1,no such file"
@@ -202,7 +202,7 @@ class ScenarioCommandsTest {
     void options_that_the_file_decides_are_refused() {
         Result result = new Cli().call("testbed", "run", "ring", "--peers", "3");
         assertThat(result.exitCode()).isEqualTo(2);
-        assertThat(result.err()).contains("--peers does not go with run");
+        assertThat(result.err()).contains("--peers cannot be combined with run");
     }
 
     @ParameterizedTest
@@ -223,7 +223,7 @@ class ScenarioCommandsTest {
         String[] words = ("testbed " + line).strip().split("\\s+");
         Result result = new Cli().call(words);
         assertThat(result.exitCode()).isEqualTo(2);
-        assertThat(result.err()).contains(" does not go with");
+        assertThat(result.err()).containsAnyOf(" cannot be combined with ", "--page requires snapshot or trace");
     }
 
     @Test

@@ -79,7 +79,8 @@ class ChatCommandTest {
         String at = ann.notes().replaceAll("(?s).*--bootstrap (\\S+).*", "$1");
         Result eve = new Cli().reads("hi\n").call("chat", "den", "--bootstrap", at, "--timeout", "500ms");
         assertThat(eve.exitCode()).isEqualTo(1);
-        assertThat(eve.err()).containsAnyOf("check the room's name and its secret", "nobody is reached yet");
+        assertThat(eve.err())
+                .containsAnyOf("check the room's name and its secret", "no bootstrap peer has responded yet");
         Result ben = new Cli().reads("hi\n").call("chat", "den", "--bootstrap", at, "--secret-file", secret.toString());
         assertThat(ben.exitCode()).as(ben.err()).isZero();
         ann.stop();
@@ -108,7 +109,7 @@ class ChatCommandTest {
                         "50s",
                         "--into",
                         into.toString());
-        ben.until("gives given/ (5 B): /get 1");
+        ben.until("offers given/ (5 B): /get 1");
         try (RealWorld world = RealWorld.open()) {
             OpenDocument document = Documents.on(
                             world.peer(options -> options.srp(false).bootstrap(at)))
@@ -120,14 +121,15 @@ class ChatCommandTest {
                     "look",
                     Optional.of(new ChatRoom.Offer("photo.jpg (5 B)", real.code(), real.server(), real.peer())));
             assertThat(document.share(Duration.ofSeconds(30))).isTrue();
-            ben.until("gives photo.jpg (5 B): /get 2");
+            ben.until("offers photo.jpg (5 B): /get 2");
         }
         typing.write("/get\n/get 2\n/get 1\n".getBytes(StandardCharsets.UTF_8));
         typing.close();
         Result got = ben.end();
         assertThat(got.err())
                 .contains("/get takes a number from 1 to 2")
-                .contains("photo.jpg (5 B) was not saved: its code brings something else: given/ (5 B)");
+                .contains(
+                        "photo.jpg (5 B) was not saved: the sender offers something other than it announced: given/ (5 B)");
         try (Stream<Path> saved = Files.list(into)) {
             assertThat(saved).containsExactly(into.resolve("given"));
         }
@@ -163,7 +165,7 @@ class ChatCommandTest {
                         "50s",
                         "--into",
                         into.toString());
-        ben.until("gives the recipe.txt (5 B): /get 1");
+        ben.until("offers the recipe.txt (5 B): /get 1");
         typing.write("/get 1\n/get 2\n".getBytes(StandardCharsets.UTF_8));
         typing.close();
         Result got = ben.end();
@@ -188,7 +190,7 @@ class ChatCommandTest {
         Result broken = new Cli()
                 .reads(new ByteArrayInputStream(new byte[] {'a', -1, '\n'}))
                 .call("chat", "attic");
-        assertThat(broken.err()).contains("not said: a line is not text in UTF-8");
+        assertThat(broken.err()).contains("not sent: a line is not text in UTF-8");
         assertThat(broken.exitCode()).isEqualTo(1);
     }
 
@@ -216,7 +218,7 @@ class ChatCommandTest {
             assertThat(ben.exitCode()).isEqualTo(1);
             assertThat(ben.err())
                     .contains("fetching the history", "not confirmed")
-                    .doesNotContain("is lost", "check the");
+                    .doesNotContain("are lost", "check the");
         }
     }
 }

@@ -150,7 +150,7 @@ class TopicCommandTest {
     void the_name_is_asked_for() {
         Result result = Cli.run("topic");
         assertThat(result.exitCode()).isEqualTo(2);
-        assertThat(result.err()).contains("which topic? Say its NAME");
+        assertThat(result.err()).contains("missing argument NAME: specify the topic's name");
         assertThat(Cli.run("topic", "").exitCode()).isEqualTo(2);
         assertThat(Cli.run("topic", "x", "--bootstrap", "nowhere").exitCode()).isEqualTo(2);
     }

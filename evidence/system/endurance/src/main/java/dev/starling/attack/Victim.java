@@ -61,7 +61,7 @@ final class Victim implements AutoCloseable {
                     if (end.find()) {
                         ends.merge(end.group(1) + " " + end.group(2) + " " + end.group(3), 1L, Long::sum);
                     }
-                    if (line.contains("Exception") || line.contains("defect")) {
+                    if (line.contains("Exception") || line.contains("defect") || line.contains("bug in Starling")) {
                         strange.add(line);
                     }
                 }

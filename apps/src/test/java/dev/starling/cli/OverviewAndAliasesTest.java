@@ -1,0 +1,74 @@
+package dev.starling.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.starling.cli.Cli.Result;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The top-level help, the aliases of commands and options, and the error for an invalid argument. */
+class OverviewAndAliasesTest {
+    @Test
+    void the_overview_opens_with_examples_for_send_get_chat_and_ping() {
+        List<String> lines = Cli.run("--help").lines();
+        int first = lines.indexOf("Examples:") + 1;
+        assertThat(lines.subList(first, first + 4))
+                .map(line -> line.strip().split(" ")[1])
+                .containsExactly("send", "get", "chat", "ping");
+        assertThat(first).isLessThan(lines.indexOf("Send and share files:"));
+    }
+
+    @Test
+    void the_overview_lists_each_command_under_the_heading_of_its_task() {
+        List<String> lines = Cli.run("--help").lines();
+        for (CommandTable.Group group : CommandTable.GROUPS) {
+            assertThat(lines).contains(group.heading() + ":");
+            int line = lines.indexOf(group.heading() + ":");
+            for (var entry : group.entries()) {
+                assertThat(lines.get(++line)).matches("  " + entry.name() + "  +\\S.*\\.");
+            }
+        }
+    }
+
+    @Test
+    void the_overview_wraps_on_a_narrow_terminal() {
+        assertThat(new Cli().variable("COLUMNS", "60").call("--help").lines())
+                .filteredOn(line -> !line.startsWith("  starling "))
+                .allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(60));
+    }
+
+    @Test
+    void receive_is_an_alias_of_get() {
+        assertThat(Cli.run("receive", "--help")).isEqualTo(Cli.run("get", "--help"));
+        assertThat(Cli.run("help", "receive")).isEqualTo(Cli.run("help", "get"));
+        assertThat(Cli.run("receive").err()).startsWith("starling get: missing argument CODE");
+        assertThat(Cli.run("recieve").err()).contains("did you mean receive?");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"publish", "subscribe"})
+    void group_is_an_alias_of_cluster_where_it_names_a_group(String command) {
+        Result result = Cli.run(command, "--group", "team");
+        assertThat(result.err()).contains("missing option --bootstrap");
+        assertThat(result).isEqualTo(Cli.run(command, "--cluster", "team"));
+    }
+
+    @Test
+    void group_is_unknown_where_cluster_names_machines() {
+        assertThat(Cli.run("lab", "list", "--group", "team").err()).contains("Unknown option: '--group'");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ping, PEER", "provide, CID", "find, PEER|CID|NAME", "key, ACTION", "completion, SHELL"})
+    void an_invalid_argument_is_named_as_in_the_help(String command, String label) {
+        Result result = Cli.run(command, "nonsense");
+        EveryCommandTest.refused(result);
+        assertThat(result.err())
+                .startsWith("starling " + command + ": invalid " + label + ": ")
+                .contains("nonsense")
+                .doesNotContain("positional", "index");
+    }
+}
