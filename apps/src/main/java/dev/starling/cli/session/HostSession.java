@@ -30,7 +30,7 @@ public final class HostSession implements AutoCloseable {
     private static final List<String> LATE = List.of("in time", "too long", " yet");
 
     /** Phrases in an error message that already give a remedy. */
-    private static final List<String> ADVISED = List.of("--bootstrap", "peers to begin with");
+    private static final List<String> ADVISED = List.of("--bootstrap", "bootstrap peer");
 
     /** An attempt that fails sooner was refused, and with less time left no new attempt is made. */
     private static final Duration ATTEMPT_MIN = Duration.ofSeconds(5);
@@ -181,7 +181,7 @@ public final class HostSession implements AutoCloseable {
         if (LATE.stream().anyMatch(reason::contains)) {
             return "; wait longer than " + Durations.text(limit) + " with --timeout";
         }
-        return reason.contains("refused: nobody") ? "; check the address, and that the host runs" : "";
+        return reason.contains("refused: nothing") ? "; check the address, and that the host runs" : "";
     }
 
     /**
