@@ -1,4 +1,4 @@
-/** Other people's programs, run so that they can do no harm and give the same result everywhere. */
+/** A deterministic WebAssembly sandbox for untrusted programs. */
 module dev.starling.compute {
     requires static transitive org.jspecify;
     requires com.dylibso.chicory.compiler;

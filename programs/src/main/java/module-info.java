@@ -1,5 +1,8 @@
-/** What one builds on a peer and runs in either world. */
-@SuppressWarnings("module") // the testbed comes after this module
+/**
+ * Complete programs that run on the real network or in the simulator: BitTorrent, distributed jobs, Gnutella and
+ * Napster.
+ */
+@SuppressWarnings("module") // The targets of the qualified exports are compiled later.
 module dev.starling.programs {
     requires static transitive org.jspecify;
     requires transitive dev.starling.compute;

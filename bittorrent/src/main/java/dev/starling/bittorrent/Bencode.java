@@ -7,7 +7,10 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Writes values (BEP 3). Each method gives the bytes of one, of which lists and tables are made. */
+/**
+ * The bencode encoder (BEP 3). Each method returns one encoded value, and lists and dictionaries are built from encoded
+ * values.
+ */
 public final class Bencode {
     private Bencode() {}
 
@@ -31,7 +34,7 @@ public final class Bencode {
         return bytes(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A list of values. */
+    /** Encodes a list of encoded values. */
     public static byte[] list(Collection<byte[]> values) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         all.write('l');
@@ -40,7 +43,7 @@ public final class Bencode {
         return all.toByteArray();
     }
 
-    /** A table of values; its keys are ASCII, and come into their order. */
+    /** Encodes a dictionary of encoded values. The keys must be ASCII, and are sorted. */
     public static byte[] table(Map<String, byte[]> values) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         all.write('d');

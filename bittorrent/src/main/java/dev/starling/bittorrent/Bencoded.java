@@ -14,15 +14,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value as it was read: a number, bytes, a list or a table (BEP 3). A table's keys may stand in any order, as in files of careless programs; of two that are alike
- * the first counts. What is asked for and is not there, or of another kind, is absent.
+ * A decoded bencode value: an integer, a byte string, a list or a dictionary (BEP 3). Unsorted keys are accepted,
+ * because some programs write them, and the first of two equal keys wins. An accessor returns an empty result if the
+ * value is missing or has another type.
  */
 public final class Bencoded {
     private final Outline outline;
     private final byte[] source;
     private final int from;
     private final int to;
-    /** Where the values of a list begin, or the keys of a table; found when one is first asked for. */
+    /** The offsets of a list's items or a dictionary's keys, computed on first use. */
     private volatile int @Nullable [] parts;
 
     private Bencoded(Outline outline, int from) {
@@ -33,33 +34,33 @@ public final class Bencoded {
     }
 
     /**
-     * Reads a value, with nothing behind it but ends of lines, which some editors leave.
+     * Decodes a value. Only line breaks, which some editors append, may follow it.
      *
-     * @param source not changed afterwards
-     * @param valuesMax more than so many are refused, since a list or a table takes eight bytes of memory, however short it is
-     * @throws IllegalArgumentException for anything else, with the place
+     * @param source the encoded value, which must not be modified afterwards
+     * @param valuesMax the limit on nested values, since each list or dictionary takes eight bytes of memory
+     * @throws IllegalArgumentException with the offset, if the input is invalid
      */
     public static Bencoded read(byte[] source, int valuesMax) {
         Bencoded value = first(source, valuesMax);
         for (int at = value.to; at < source.length; at++) {
             if (source[at] != '\n' && source[at] != '\r') {
-                throw new IllegalArgumentException("more behind its end, at byte " + at);
+                throw new IllegalArgumentException("unexpected data after the value, at byte " + at);
             }
         }
         return value;
     }
 
-    /** Reads the value that the source begins with; {@link #end} says where it ends. */
+    /** Decodes the first value of the source. {@link #end} returns where it ends. */
     public static Bencoded first(byte[] source, int valuesMax) {
         return new Bencoded(Outline.of(source, valuesMax), 0);
     }
 
-    /** Where what is behind it begins. */
+    /** Returns the offset after this value. */
     public int end() {
         return to;
     }
 
-    /** The bytes of the source that say this. */
+    /** Returns the encoded form of this value. */
     public Bytes raw() {
         return Bytes.of(source, from, to - from);
     }
@@ -68,7 +69,7 @@ public final class Bencoded {
         return source[from] == 'i' ? Optional.of(outline.numberAt(from)) : Optional.empty();
     }
 
-    /** The bytes of a string. */
+    /** Returns the bytes of a string. */
     public Optional<Bytes> bytes() {
         return isBytes() ? Optional.of(Bytes.of(source, content(), to - content())) : Optional.empty();
     }
@@ -77,12 +78,12 @@ public final class Bencoded {
         return source[from] <= '9';
     }
 
-    /** Where the bytes of a string begin. */
+    /** Returns the offset of a string's content. */
     private int content() {
         return outline.contentOf(from);
     }
 
-    /** A string as text: UTF-8 or, where it is not that, the Western letters that old programs wrote. */
+    /** Decodes a string as UTF-8 or, if that fails, as ISO 8859-1, which old programs wrote. */
     public Optional<String> text() {
         return text(StandardCharsets.ISO_8859_1);
     }
@@ -108,7 +109,7 @@ public final class Bencoded {
         }
     }
 
-    /** The values of a list, each made when it is asked for; none for anything else. */
+    /** Returns a lazy view of a list's items, or an empty list for other types. */
     public List<Bencoded> items() {
         if (source[from] != 'l') {
             return List.of();
@@ -127,12 +128,15 @@ public final class Bencoded {
         };
     }
 
-    /** How many keys a table has, also those that stand twice; 0 for anything else. */
+    /** Returns the number of keys in a dictionary, including duplicates, or 0 for other types. */
     public int keys() {
         return isTable() ? parts().length : 0;
     }
 
-    /** The values of a table, in the order of the source; none for anything else. Takes memory for each of its {@link #keys}. */
+    /**
+     * Returns a dictionary's entries in source order, or an empty map for other types. It allocates for each of the
+     * {@link #keys}.
+     */
     public Map<String, Bencoded> table() {
         Map<String, Bencoded> table = new LinkedHashMap<>();
         for (int i = 0; i < keys(); i++) {
@@ -149,7 +153,7 @@ public final class Bencoded {
         return source[from] == 'd';
     }
 
-    /** A value of a table. Goes through all keys: who asks for many takes the {@link #table}. */
+    /** Looks up a key by linear search. For many lookups, use {@link #table}. */
     public Optional<Bencoded> get(String key) {
         byte[] wanted = key.getBytes(StandardCharsets.ISO_8859_1);
         for (int i = 0; i < keys(); i++) {

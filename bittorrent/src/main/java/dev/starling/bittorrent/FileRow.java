@@ -5,13 +5,13 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Where a torrent's files lie in its row of bytes, so that a piece is found without going through all of them.
+ * The offsets of a torrent's files in its concatenated content, for finding a piece's file by binary search.
  *
- * @param borders 0, then the end of each file that is not empty
- * @param contentBytes of all files that are no padding
+ * @param borders 0, followed by the end offset of each non-empty file
+ * @param contentBytes the total size without padding files
  */
 public record FileRow(List<Long> borders, long contentBytes) {
-    /** Keeps a copy. */
+    /** Copies the list. */
     public FileRow {
         borders = List.copyOf(borders);
     }
@@ -32,12 +32,12 @@ public record FileRow(List<Long> borders, long contentBytes) {
         return borders.getLast();
     }
 
-    /** The end of the file that has this byte. */
+    /** Returns the end offset of the file that contains a position. */
     long endAt(long position) {
         return borders.get(borderBehind(position));
     }
 
-    /** The length of the file that has this byte. */
+    /** Returns the length of the file that contains a position. */
     long lengthAt(long position) {
         int behind = borderBehind(position);
         return borders.get(behind) - borders.get(behind - 1);

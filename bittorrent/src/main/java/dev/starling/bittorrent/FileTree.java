@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The files of a torrent of version 2 (BEP 52), each of which begins with a piece of its own. */
+/** Parses the file tree of a version 2 torrent (BEP 52), in which each file starts at a piece boundary. */
 final class FileTree {
     private static final int FILES_MAX = 1_000_000;
     private static final long BYTES_MAX = 1L << 60;
-    // A folder's name, and the hashes of equal files, are written once and take memory for each file.
+    // A folder's name and the hashes of equal files are encoded once, but take memory for each file.
     private static final int PIECES_MAX = 1 << 21;
     private static final int LETTERS_MAX = 32 << 20;
-    /** A file takes two: its own, and the empty one below. */
+    /** The limit on dictionary keys. A file has two: its name, and the empty key below it. */
     private static final int NAMES_MAX = 1_000_000;
 
     /** Piece layers that belong to no file are ignored, as libtorrent ignores them. The limit bounds their memory. */
@@ -27,14 +27,14 @@ final class FileTree {
 
     private final List<Metainfo.File> files = new ArrayList<>();
     private final List<Metainfo.Attributes> attributes = new ArrayList<>();
-    /** Of those that have something in them. */
+    /** The Merkle roots of the non-empty files. */
     private final List<Root> roots = new ArrayList<>();
 
     private long at;
     private long letters;
     private long names;
 
-    /** What a file's pieces are checked against. */
+    /** A file's size and Merkle root. */
     private record Root(long bytes, Bytes hash) {}
 
     private FileTree(long pieceBytes) {
@@ -74,11 +74,11 @@ final class FileTree {
     }
 
     /**
-     * The hashes of all pieces, one behind the other.
+     * Returns the concatenated hashes of all pieces.
      *
-     * @param layers those of files that are longer than a piece, which stand beside the part that peers give to each other
-     * @return nothing where some are missing
-     * @throws IllegalArgumentException for hashes of other files
+     * @param layers the piece layers of the files that are longer than a piece, which are outside the info dictionary
+     * @return no bytes if a layer is missing
+     * @throws IllegalArgumentException if a layer does not match its root
      */
     Bytes hashes(Bencoded layers) {
         if (layers.keys() > roots.size() + UNKNOWN_LAYERS_MAX) {
@@ -113,7 +113,7 @@ final class FileTree {
         return Bytes.wrap(all.toByteArray());
     }
 
-    /** Keys are bytes; names are in UTF-8. */
+    /** Decodes a dictionary key, which holds one character per byte, as UTF-8. */
     static String text(String key) {
         return new String(key.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     }
@@ -160,7 +160,7 @@ final class FileTree {
         at += length;
     }
 
-    /** The next file begins with a piece; the last one is filled up as well. */
+    /** Adds padding up to the next piece boundary. The last file is padded too. */
     private void pad() {
         long gap = Math.ceilDiv(at, pieceBytes) * pieceBytes - at;
         if (gap > 0) {

@@ -13,12 +13,12 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * An address that stands for a torrent (BEP 9).
+ * A magnet link (BEP 9).
  *
- * @param infoHash what the swarm is known by
- * @param name for people, until the torrent itself says it; may be empty
- * @param trackers who may know peers
- * @param peers who may have it
+ * @param infoHash the info-hash
+ * @param name the display name, or the empty string
+ * @param trackers the tracker URLs
+ * @param peers the addresses of peers that may have the torrent
  */
 public record Magnet(Bytes infoHash, String name, List<String> trackers, List<Endpoint> peers) {
     public static final String SCHEME = "magnet:?";
@@ -29,16 +29,16 @@ public record Magnet(Bytes infoHash, String name, List<String> trackers, List<En
     /** An ampersand, also as HTML and JSON escape it. */
     private static final Pattern SEPARATOR = Pattern.compile("(?i)(?:&|\\\\u0026)(?:amp;|#0*38;|#x0*26;)*+");
 
-    /** Keeps copies. */
+    /** Copies the lists. */
     public Magnet {
         trackers = List.copyOf(trackers);
         peers = List.copyOf(peers);
     }
 
     /**
-     * Parses a link as people paste it: also in quotes, in capitals, or with its ampersands escaped as in the source of a web page.
+     * Parses a pasted link. It may be quoted, in upper case, or have HTML-escaped ampersands.
      *
-     * @throws IllegalArgumentException for what is none, with the reason for people
+     * @throws IllegalArgumentException with a human-readable reason, if it is not a valid link
      */
     public static Magnet parse(String pasted) {
         String text = Texts.pasted(pasted);
@@ -53,15 +53,15 @@ public record Magnet(Bytes infoHash, String name, List<String> trackers, List<En
             int equals = part.indexOf('=');
             String key = equals < 0 ? part : part.substring(0, equals);
             String value = decoded(part.substring(equals + 1));
-            // Several of one kind may be numbered: tr.1, tr.2.
+            // Repeated parameters may be numbered: tr.1, tr.2.
             switch (key.toLowerCase(Locale.ROOT).replaceFirst("\\.[0-9]+$", "")) {
-                // A hybrid torrent has both; the first version's is what most peers know.
+                // A hybrid torrent has both hashes. Most peers know the version 1 hash.
                 case "xt" -> hash = hash.isEmpty() || startsWith(value, FIRST) ? hash(value, hash) : hash;
                 case "dn" -> name = value;
                 case "tr" -> trackers.add(withLowerCaseScheme(value));
                 case "x.pe" -> addAddress(value, peers);
                 default -> {
-                    // Addresses in other networks, or where it can be had by other means.
+                    // Other parameters refer to other networks or sources.
                 }
             }
         }
@@ -92,17 +92,17 @@ public record Magnet(Bytes infoHash, String name, List<String> trackers, List<En
         return url.substring(0, end).toLowerCase(Locale.ROOT) + url.substring(end);
     }
 
-    /** Web pages leave a percent sign in a name as it is. */
+    /** Decodes a value. Web pages often leave a percent sign in a name unescaped. */
     private static String decoded(String text) {
         return URLDecoder.decode(text.replaceAll("%(?![0-9A-Fa-f]{2})", "%25"), StandardCharsets.UTF_8);
     }
 
-    /** It may be a host's name, which is not looked up: others are found without it. */
+    /** Adds a peer's address. A host name is ignored, because peers can be found without it. */
     private static void addAddress(String text, List<Endpoint> to) {
         try {
             to.add(Endpoint.parse(text));
         } catch (IllegalArgumentException name) {
-            // Only a hint.
+            // The parameter is only a hint.
         }
     }
 

@@ -12,23 +12,24 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What a torrent file says (BEP 3, 12, 19, 27, 47, 52): which files there are, and how their pieces are told from wrong ones. The contents of all files, one behind
- * the other, are one row of bytes.
+ * The content of a torrent file (BEP 3, 12, 19, 27, 47, 52): its files and piece hashes. Pieces cover the concatenation
+ * of all files.
  *
- * <p>The name and the paths are those of the torrent, as web seeds need them, less empty elements, {@code .} and {@code ..}. They may still
- * occur twice or be invalid on a file system; {@code dev.starling.net.files.DownloadFolder} maps them to local names.
+ * <p>The name and the paths are those of the torrent, as web seeds need them, without empty elements, {@code .} and
+ * {@code ..}. They may still occur twice or be invalid on a file system; {@code dev.starling.net.files.DownloadFolder}
+ * maps them to local names.
  *
- * @param name of the file, or of the folder that all files are in; may contain {@code /}
- * @param folder whether there is one
- * @param pieceBytes the length of each piece but the last
- * @param hashes 20 bytes for each piece, or 32 in a torrent of version 2 alone; none where only peers know them
- * @param files in their order
- * @param row where they lie
- * @param secret whether peers are to be learned from its trackers only
- * @param infoHash what the swarm is known by
- * @param info the part that the hash is of, as it was written
- * @param trackers those of the first list are asked before those of the next
- * @param webSeeds addresses that have the files, too
+ * @param name the name of the single file or of the top folder; it may contain {@code /}
+ * @param folder whether this is a multi-file torrent
+ * @param pieceBytes the length of each piece except the last
+ * @param hashes 20 bytes per piece, or 32 in a v2-only torrent; empty if the piece layers are missing
+ * @param files the files in order
+ * @param row the offsets of the files
+ * @param secret whether the torrent is private (BEP 27), so that only its trackers may supply peers
+ * @param infoHash the info-hash
+ * @param info the encoded info dictionary
+ * @param trackers the tracker tiers, in order of preference
+ * @param webSeeds the URLs of the web seeds
  */
 public record Metainfo(
         String name,
@@ -42,7 +43,7 @@ public record Metainfo(
         Bytes info,
         List<List<String>> trackers,
         List<String> webSeeds) {
-    /** The length of an info-hash and of a piece's. */
+    /** The length of an info-hash and of a version 1 piece hash. */
     public static final int HASH_BYTES = 20;
 
     private static final int VALUES_MAX = 3_000_000;
@@ -54,25 +55,26 @@ public record Metainfo(
     private static final long BYTES_MAX = 1L << 60;
 
     /**
-     * One of the files.
+     * A file of the torrent.
      *
-     * @param path below the folder, with {@code /} between names; the torrent's name where there is no folder
-     * @param padding zeros that only keep the next file at the beginning of a piece: no file
+     * @param path the path within the top folder, separated by {@code /}; the torrent's name in a single-file torrent
+     * @param padding whether it is a padding file, which aligns the next file to a piece and is not stored
      */
     public record File(String path, long bytes, boolean padding) {}
 
     /**
-     * What a torrent says about a file besides its path and length.
+     * The attributes of a file besides its path and length.
      *
      * @param originalPath the path as it was written, if {@link File#path} differs from it
-     * @param folder whether the entry stands for an empty folder, which some programs write as a path with an empty last element
+     * @param folder whether the entry stands for an empty folder, which some programs write as a path with an empty
+     *     last element
      * @param executable the attribute {@code x} of BEP 47
      * @param link the unchecked target, if the entry is a symbolic link (BEP 47)
      */
     public record Attributes(
             Optional<String> originalPath, boolean folder, boolean executable, Optional<String> link) {}
 
-    /** Keeps copies. */
+    /** Copies the lists. */
     public Metainfo {
         files = List.copyOf(files);
         trackers = trackers.stream().map(List::copyOf).toList();
@@ -80,20 +82,20 @@ public record Metainfo(
     }
 
     /**
-     * Reads a torrent file. Bytes after its end are ignored.
+     * Parses a torrent file. Trailing bytes are ignored.
      *
-     * @throws IllegalArgumentException for what is none, or a hostile one, with the reason for people
+     * @throws IllegalArgumentException with a human-readable reason, if it is invalid or exceeds a limit
      */
     public static Metainfo read(byte[] file) {
         Bencoded all;
         try {
             all = Bencoded.first(file, VALUES_MAX);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("this is no torrent file: " + e.getMessage(), e);
+            throw new IllegalArgumentException("this is not a torrent file: " + e.getMessage(), e);
         }
         Bencoded info = all.get("info")
                 .filter(Bencoded::isTable)
-                .orElseThrow(() -> new IllegalArgumentException("this is no torrent file: it has no \"info\""));
+                .orElseThrow(() -> new IllegalArgumentException("this is not a torrent file: it has no \"info\""));
         List<List<String>> trackers = new ArrayList<>();
         for (Bencoded tier : all.items("announce-list")) {
             List<String> some = texts(tier);
@@ -124,7 +126,7 @@ public record Metainfo(
                 .toList();
     }
 
-    /** Reads the part that peers give to each other; the caller has compared its hash. */
+    /** Parses an info dictionary that peers have sent. The caller has verified its hash. */
     public static Metainfo ofInfo(Bytes info, List<List<String>> trackers) {
         return of(Bencoded.read(info.shared(), VALUES_MAX), NOTHING, StandardCharsets.ISO_8859_1, trackers, List.of());
     }
@@ -243,12 +245,12 @@ public record Metainfo(
                 .toList();
     }
 
-    /** Whether its pieces are known by version 2 alone, where each ends with its file and padding is never sent. */
+    /** Tests for a v2-only torrent, in which a piece ends with its file and padding is never sent. */
     private boolean isSecond() {
         return hashes.length() != (long) HASH_BYTES * pieces();
     }
 
-    /** Of all that peers give. */
+    /** Returns the number of bytes that peers transfer. */
     public long bytes() {
         return isSecond() ? row.contentBytes() : row.bytes();
     }
@@ -257,18 +259,18 @@ public record Metainfo(
         return (int) Math.ceilDiv(row.bytes(), pieceBytes);
     }
 
-    /** The length of one piece. */
+    /** Returns the length of a piece. */
     public int bytesOf(int piece) {
         long begin = (long) piece * pieceBytes;
         return (int) Math.min(pieceBytes, (isSecond() ? row.endAt(begin) : row.bytes()) - begin);
     }
 
-    /** The length of the last piece with padding. */
+    /** Returns the length of the last piece, including padding. */
     public int lastBytes() {
         return (int) (row.bytes() - (pieces() - 1L) * pieceBytes);
     }
 
-    /** The lengths of pieces that are shorter than others. */
+    /** Returns the lengths of the pieces that are shorter than {@link #pieceBytes}, by index. */
     public Map<Integer, Integer> shorter() {
         Map<Integer, Integer> shorter = new HashMap<>();
         boolean each = isSecond();
@@ -289,29 +291,29 @@ public record Metainfo(
         }
     }
 
-    /** What a piece's bytes are given to, to see whether it {@link #isPiece}. */
+    /** Returns a new hasher for a piece, whose result {@link #isPiece} verifies. */
     public PieceHash hashOf(int piece) {
         return isSecond() ? PieceHash.second(row.lengthAt((long) piece * pieceBytes), pieceBytes) : PieceHash.first();
     }
 
-    /** Whether its pieces can be told from wrong ones by this program. */
+    /** Tests whether the piece hashes are known, which a download requires. */
     public boolean canBeFetched() {
         return !hashes.isEmpty();
     }
 
-    /** Whether a piece has the right hash. */
+    /** Tests whether a hash is the expected one for a piece. */
     public boolean isPiece(int piece, byte[] hash) {
         return hashes.length() >= (piece + 1) * hash.length
                 && Bytes.wrap(hash).equals(hashes.slice(piece * hash.length, (piece + 1) * hash.length));
     }
 
-    /** The address by which others join without the file. */
+    /** Returns the magnet link of this torrent. */
     public Magnet magnet() {
         return new Magnet(
                 infoHash, name, trackers.stream().flatMap(List::stream).toList(), List.of());
     }
 
-    /** A torrent file. */
+    /** Encodes the torrent file. */
     public byte[] encode() {
         Map<String, byte[]> all = new TreeMap<>();
         all.put("info", info.shared());

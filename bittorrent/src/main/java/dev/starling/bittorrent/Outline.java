@@ -3,17 +3,17 @@ package dev.starling.bittorrent;
 import java.util.Arrays;
 
 /**
- * Bytes that were found to begin with a value of BEP 3, and where its lists and tables end. Nothing else is kept, so that
- * millions of tiny values cost a stranger almost as much as us.
+ * Validates bencoded data (BEP 3) and indexes where its lists and dictionaries end. It stores nothing else, so millions
+ * of tiny values take little more memory than their encoding.
  */
 final class Outline {
-    /** Deeper than anything that is in use. */
+    /** The nesting limit, which is far above real use. */
     private static final int DEPTH_MAX = 64;
 
     private static final int DIGITS_MAX = 19;
 
     private final byte[] source;
-    /** Of lists and tables, by where they begin. Empty in the first pass, which counts them. */
+    /** The start offsets of all lists and dictionaries, ascending. It is empty in the first pass, which counts them. */
     private final int[] begins;
 
     private final int[] ends;
@@ -28,7 +28,11 @@ final class Outline {
         check(0, 0);
     }
 
-    /** @throws IllegalArgumentException for what is no value, or has more than so many in it, with the place */
+    /**
+     * Validates and indexes the first value.
+     *
+     * @throws IllegalArgumentException with the offset, if it is invalid or contains too many values
+     */
     static Outline of(byte[] source, int valuesMax) {
         return new Outline(source, valuesMax, new Outline(source, valuesMax, 0).nested);
     }
@@ -37,7 +41,7 @@ final class Outline {
         return source;
     }
 
-    /** Where what is behind a value begins. */
+    /** Returns the offset after a value. */
     int endOf(int from) {
         return switch (source[from]) {
             case 'i' -> behind('e', from);
@@ -50,12 +54,12 @@ final class Outline {
         return digits(from + 1, 'e', true);
     }
 
-    /** Where the bytes of a string begin. */
+    /** Returns the offset of a string's content. */
     int contentOf(int from) {
         return behind(':', from);
     }
 
-    /** Where the values of a list begin, or the keys of a table. */
+    /** Returns the offsets of a list's items or a dictionary's keys. */
     int[] partsOf(int from) {
         int count = 0;
         for (int at = from + 1; source[at] != 'e'; at = nextPart(from, at)) {
@@ -72,7 +76,7 @@ final class Outline {
         return source[whole] == 'd' ? endOf(endOf(part)) : endOf(part);
     }
 
-    /** Goes through a value, and tells where it ends. */
+    /** Validates a value and returns the offset after it. */
     private int check(int from, int depth) {
         if (depth > DEPTH_MAX) {
             throw wrong("more than " + DEPTH_MAX + " levels", from);
@@ -120,7 +124,7 @@ final class Outline {
         return at + 1;
     }
 
-    /** A number in its only form: without zeros before it, and never −0. */
+    /** Parses a number in canonical form: without leading zeros, and not −0. */
     private long digits(int from, char end, boolean signed) {
         int at = from;
         boolean negative = signed && at(at) == '-';

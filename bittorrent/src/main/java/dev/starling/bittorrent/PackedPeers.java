@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** Addresses in six bytes each, or eighteen for IPv6 (BEP 23, 7). */
+/** The compact peer format: six bytes per IPv4 address and eighteen per IPv6 address (BEP 23, BEP 7). */
 public final class PackedPeers {
     private static final int IPV4_BYTES = 4;
     private static final int IPV6_BYTES = 16;
@@ -16,7 +16,7 @@ public final class PackedPeers {
 
     private PackedPeers() {}
 
-    /** Those of one kind. */
+    /** Encodes the peers of one address family. */
     public static Bytes pack(Collection<Endpoint> peers, boolean v4) {
         ByteBuffer all = ByteBuffer.allocate(peers.size() * (IPV6_BYTES + PORT_BYTES));
         for (Endpoint peer : peers) {
@@ -27,7 +27,7 @@ public final class PackedPeers {
         return Bytes.of(all.array(), 0, all.position());
     }
 
-    /** At most so many; what is left over at the end is no address. */
+    /** Decodes up to {@code max} peers, ignoring an incomplete entry at the end. */
     public static List<Endpoint> unpack(Bytes packed, boolean v4, int max) {
         List<Endpoint> peers = new ArrayList<>();
         ByteBuffer all = ByteBuffer.wrap(packed.shared());

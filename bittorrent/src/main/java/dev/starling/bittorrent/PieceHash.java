@@ -6,15 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The hash by which a piece is told from a wrong one, made as its bytes come: SHA-1 of all of it or, in a torrent of version 2, the root of a tree over blocks of 16 KiB
- * (BEP 52).
+ * Hashes a piece incrementally: with SHA-1 or, in a version 2 torrent, as the Merkle root of its 16 KiB blocks (BEP
+ * 52).
  */
 public final class PieceHash {
     private static final int BLOCK_BYTES = 16 << 10;
     private static final int SECOND_BYTES = 32;
 
     private final Hashes.Running hash;
-    /** How many blocks the tree has room for; 0 where there is none. */
+    /** The number of leaves of the tree, or 0 for SHA-1. */
     private final int width;
 
     private final List<Bytes> blocks = new ArrayList<>();
@@ -30,9 +30,9 @@ public final class PieceHash {
     }
 
     /**
-     * Of a piece of version 2.
+     * Returns a version 2 hasher.
      *
-     * @param fileBytes a file that is shorter than a piece has a smaller tree
+     * @param fileBytes the file's size; a file that is shorter than a piece has a smaller tree
      */
     static PieceHash second(long fileBytes, int pieceBytes) {
         int blocks = (int) Math.ceilDiv(Math.min(fileBytes, pieceBytes), BLOCK_BYTES);
@@ -43,7 +43,7 @@ public final class PieceHash {
         return atLeast <= 1 ? 1 : Integer.highestOneBit(atLeast - 1) << 1;
     }
 
-    /** The bytes that follow. */
+    /** Adds the next bytes. */
     public void update(byte[] input, int offset, int length) {
         if (width == 0) {
             hash.update(input, offset, length);
@@ -67,7 +67,7 @@ public final class PieceHash {
         filled = 0;
     }
 
-    /** The hash of all of it. Once. */
+    /** Returns the hash. It may be called once. */
     public Bytes end() {
         if (width == 0) {
             return hash.end();
@@ -79,10 +79,10 @@ public final class PieceHash {
     }
 
     /**
-     * The root above some hashes.
+     * Computes a Merkle root.
      *
-     * @param width how many places there are: a power of two
-     * @param filler stands where there are no more
+     * @param width the number of leaves, a power of two
+     * @param filler the hash of the missing leaves
      */
     static Bytes root(List<Bytes> hashes, int width, Bytes filler) {
         List<Bytes> level = new ArrayList<>(hashes);
@@ -105,7 +105,7 @@ public final class PieceHash {
         return Bytes.wrap(Hashes.sha256(left.shared(), right.shared()));
     }
 
-    /** What stands for a piece that is not there, above the last pieces of a file. */
+    /** Returns the hash of an absent piece, which pads a file's piece layer. */
     static Bytes nothing(int pieceBytes) {
         return root(List.of(), pieceBytes / BLOCK_BYTES, Bytes.wrap(new byte[SECOND_BYTES]));
     }

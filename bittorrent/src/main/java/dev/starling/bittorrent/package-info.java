@@ -1,13 +1,14 @@
 /**
- * BitTorrent: a torrent file or magnet link says what there is, and those who fetch it give it to each other.
+ * BitTorrent metainfo: torrent files, magnet links, bencoding and piece hashes. To download or seed, use
+ * {@code dev.starling.programs.bittorrent}.
  *
  * <pre>
- *  Metainfo, Magnet ──►  tracker.Announcer, dht ──►  addresses
+ *  Metainfo, Magnet ──►  trackers, Mainline DHT ──►  peer addresses
  *                                                       │
  *  swarm.TorrentMachine  ◄── wire: handshake, messages ──► peers
- *        │  which piece from whom, who may ask
+ *        │  piece selection, choking
  *        ▼
- *  blocks to write, pieces to check, blocks to serve
+ *  blocks to write, pieces to verify, blocks to upload
  * </pre>
  */
 @NullMarked

@@ -3,7 +3,7 @@ package dev.starling.compute;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Numbers and names out of a module's bytes; never beyond their end, whatever a length says. */
+/** A bounds-checked reader for the numbers and names in a WebAssembly module. */
 final class ByteInput {
     private static final int NAME_BYTES_MAX = 1_024;
 
@@ -40,7 +40,7 @@ final class ByteInput {
         return bytes[at++] & 0xff;
     }
 
-    /** A number of up to 32 bits, without sign. */
+    /** Reads an unsigned LEB128 number of up to 32 bits. */
     long u32() {
         long value = 0;
         for (int shift = 0; shift < 35; shift += 7) {
@@ -56,7 +56,10 @@ final class ByteInput {
         throw new ProgramRefused("a number in it has more than 32 bits");
     }
 
-    /** The same where more than that are refused, with what it is a number of. */
+    /**
+     * Reads a count and rejects the module if it exceeds the limit. {@code what} names the counted items in the
+     * message.
+     */
     int count(int most, String what) {
         long value = u32();
         if (value > most) {
@@ -65,7 +68,7 @@ final class ByteInput {
         return (int) value;
     }
 
-    /** Passes over a number with a sign. */
+    /** Skips a signed LEB128 number. */
     void signed(int bytesMax) {
         for (int i = 0; i < bytesMax; i++) {
             if (u8() < 0x80) {
@@ -82,7 +85,7 @@ final class ByteInput {
         at += (int) length;
     }
 
-    /** A part with a length before it. */
+    /** Reads a length-prefixed section and returns a reader for it. */
     ByteInput part() {
         long length = u32();
         int from = at;

@@ -4,9 +4,9 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A module's bytes as they are written. */
+/** A growable buffer for writing a WebAssembly module. */
 final class ByteOutput {
-    /** A number that is set later has room for 35 bits. */
+    /** The size of a placeholder, which holds a padded LEB128 number of 35 bits. */
     private static final int LATER_BYTES = 5;
 
     private byte[] bytes = new byte[256];
@@ -63,7 +63,7 @@ final class ByteOutput {
         return u32(name.length).all(name);
     }
 
-    /** Room for a number that {@link #set} writes; returns where. */
+    /** Reserves a placeholder for {@link #set} and returns its offset. */
     int later() {
         int place = length;
         all(new byte[LATER_BYTES]);

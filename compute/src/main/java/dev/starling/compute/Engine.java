@@ -13,7 +13,7 @@ import dev.starling.compute.Outcome.Kind;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
 
-/** One program, compiled once, run for one input after another: each time as if for the first time. */
+/** Compiles a program once and runs it on successive inputs, each in a fresh instance. */
 final class Engine {
     private final WasmModule module;
     private final Function<Instance, Machine> compiled;
@@ -23,18 +23,18 @@ final class Engine {
     /**
      * Compiles a program.
      *
-     * @param passed what the gate has let through
-     * @throws ChicoryException where it makes no sense
+     * @param passed the validated and instrumented module
+     * @throws ChicoryException if it is invalid
      */
     Engine(byte[] passed) {
         module = Parser.parse(passed);
         compiled = MachineFactoryCompiler.builder(module)
-                // For a function that is too long for Java: Go has such ones, which fill tables once.
+                // This handles functions that exceed the JVM's method size, such as the table initializers of Go.
                 .withInterpreterFallback(InterpreterFallback.SILENT)
                 .compile();
         fuel = global(Gate.FUEL);
         depth = global(Gate.DEPTH);
-        // Data that lies outside its memory or table shows only here.
+        // Only instantiation detects a segment outside its memory or table.
         instance(new SystemCalls(new byte[0], 0, fuel));
     }
 
@@ -74,9 +74,8 @@ final class Engine {
             kind = Kind.TOO_LONG;
         } catch (ChicoryException | ArithmeticException | StackOverflowError fault) {
             if (fault instanceof StackOverflowError || fault.getCause() instanceof StackOverflowError) {
-                // How deep that is depends on the machine: no result, and nothing to compare.
-                return new Outcome(
-                        Kind.GONE, -1, 0, new byte[0], "its calls within calls need more than the stack has");
+                // The stack limit depends on the machine, so this outcome is not a comparable result.
+                return new Outcome(Kind.GONE, -1, 0, new byte[0], "its nested calls overflowed the stack");
             }
             kind = Kind.FAULT;
             why = String.valueOf(fault.getMessage());

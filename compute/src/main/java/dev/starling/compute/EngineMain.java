@@ -13,21 +13,21 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * The process of a program. Its input is the program and then one run after another; see {@code Worker}, which is at the other end. When that end is gone it
- * ends at once, also in the middle of a run: nobody wants what would come of it.
+ * The main class of the child process that runs a program. It reads the module and then successive inputs from its
+ * {@code Worker}. It halts as soon as its standard input closes, even during a run.
  */
 public final class EngineMain {
-    /** What the gate lets through needs less, whatever the JVM makes of it. */
+    /** A stack size that suffices for the validator's call depth limit, however the JVM compiles the program. */
     private static final long STACK_BYTES = 64L << 20;
 
     private record Run(byte[] input, long fuel, int outputMax) {}
 
     private EngineMain() {}
 
-    /** Runs until the other side has gone. */
+    /** Serves runs until the parent closes standard input. */
     public static void main(String[] arguments) throws InterruptedException {
         PrintStream answers = System.out;
-        // Nothing that a library says gets between the answers.
+        // Libraries must not print into the response stream.
         System.setOut(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
         BlockingQueue<Run> runs = new LinkedBlockingQueue<>();
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(System.in))) {
@@ -59,12 +59,12 @@ public final class EngineMain {
                 answer(engine.run(next.input, next.fuel, next.outputMax), out);
             }
         } catch (IOException | InterruptedException gone) {
-            // Nobody waits for it.
+            // The parent has gone.
         }
     }
 
     private static String brief(String text) {
-        return text.isEmpty() ? "it makes no sense" : text.substring(0, Math.min(text.length(), 1_000));
+        return text.isEmpty() ? "it is invalid" : text.substring(0, Math.min(text.length(), 1_000));
     }
 
     private static void answer(Outcome outcome, DataOutputStream out) throws IOException {

@@ -36,8 +36,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One function, written again with three things in it: fuel, which each call and each round of a loop takes by the number of instructions there; a
- * limit for calls within calls; and one form of NaN.
+ * Instruments one function. Each call and each loop iteration consumes fuel for its instructions, the call depth is
+ * limited, and NaNs are canonicalized.
  */
 final class FunctionBody {
     private static final int LOCALS_MAX = 1_000;
@@ -48,25 +48,25 @@ final class FunctionBody {
     private static final int F32 = 0x7d;
     private static final int V128 = 0x7b;
     private static final int F64 = 0x7c;
-    /** A page more is a page to clean, and at times all to copy. */
+    /** The fuel for memory.grow, which clears a page and sometimes copies the whole memory. */
     private static final int GROWING = 20_000;
-    /** So many bytes are filled or copied in the time of one instruction: 2^3. */
+    /** A bulk operation costs one unit of fuel per 2^3 bytes. */
     private static final int BULK_SHIFT = 3;
 
     private static final byte[] NAN_32 = {0, 0, (byte) 0xc0, 0x7f};
     private static final byte[] NAN_64 = {0, 0, 0, 0, 0, 0, (byte) 0xf8, 0x7f};
 
     /**
-     * Where the counters are, and what the function has.
+     * The context of a function.
      *
-     * @param fuel the global that holds it
-     * @param depth the global that holds how many more calls may be within each other
-     * @param parameters of the function
-     * @param blockType what a block is marked with that has the function's results
+     * @param fuel the index of the fuel global
+     * @param depth the index of the global with the remaining call depth
+     * @param parameters the number of parameters
+     * @param blockType the block type for the function's results
      */
     record Frame(int fuel, int depth, int parameters, long blockType) {}
 
-    /** A block that is open; its place for the cost where it is a loop, else −1. */
+    /** An open block. For a loop, {@code cost} is the offset of its fuel placeholder; otherwise it is −1. */
     private record Open(int cost, int counted) {}
 
     private final ByteInput in;
@@ -75,7 +75,7 @@ final class FunctionBody {
     private final boolean calls;
     private final ArrayDeque<Open> open = new ArrayDeque<>();
     private int scratch;
-    /** Instructions since the innermost loop began, without those of loops within it. */
+    /** The instructions in the innermost loop so far, excluding nested loops. */
     private int counted;
 
     private FunctionBody(ByteInput in, Frame frame, boolean calls) {
@@ -84,7 +84,7 @@ final class FunctionBody {
         this.calls = calls;
     }
 
-    /** Checks a function and writes it again. */
+    /** Validates and instruments a function. */
     static byte[] rewritten(byte[] module, ByteInput body, Frame frame) {
         int from = body.at();
         int to = from + body.left();
@@ -94,7 +94,7 @@ final class FunctionBody {
         if (!calls) {
             return first.out.toArray();
         }
-        // What calls others is written once more, now that this is known.
+        // A function that makes calls is rewritten a second time, with depth accounting.
         FunctionBody second = new FunctionBody(new ByteInput(module, from, to), frame, true);
         second.locals();
         second.code();
@@ -127,7 +127,7 @@ final class FunctionBody {
         out.all(1, I32, 1, I64, 1, F32, 1, F64);
     }
 
-    /** Whether it calls other functions. */
+    /** Rewrites the code, and returns whether it calls other functions. */
     private boolean code() {
         boolean found = false;
         int whole = charge();
@@ -193,7 +193,7 @@ final class FunctionBody {
             case ELSE -> out.u8(ELSE);
             case RETURN -> {
                 if (calls) {
-                    // To the end of the block that stands around all, behind which the calls are counted.
+                    // A return becomes a branch to the outer block, after which the depth is restored.
                     out.u8(BR).u32(open.size());
                 } else {
                     out.u8(RETURN);
@@ -207,7 +207,7 @@ final class FunctionBody {
             }
             default -> {
                 if (opcode >= LOCAL_GET && opcode <= GLOBAL_SET) {
-                    // Right behind its own come those that count what it takes.
+                    // The instrumentation's variables follow the program's own, and must be inaccessible to it.
                     if (in.u32() >= (opcode < GLOBAL_GET ? scratch : frame.fuel)) {
                         throw new ProgramRefused("it uses a variable that it does not have");
                     }
@@ -229,7 +229,7 @@ final class FunctionBody {
         out.all(in.copy(from, in.at()));
     }
 
-    /** Takes fuel; how much is set when it is known. Returns where. */
+    /** Emits a fuel charge with a placeholder for the amount, and returns the placeholder's offset. */
     private int charge() {
         out.u8(GLOBAL_GET).u32(frame.fuel).u8(I64_CONST);
         int place = out.later();
@@ -238,13 +238,13 @@ final class FunctionBody {
         return place;
     }
 
-    /** What is on the stack is the fuel that is left. */
+    /** Emits code that stores the remaining fuel from the stack and traps if it is negative. */
     private void orStop() {
         out.u8(LOCAL_TEE).u32(scratch + 1L).u8(GLOBAL_SET).u32(frame.fuel);
         out.u8(LOCAL_GET).u32(scratch + 1L).all(I64_CONST, 0, I64_LT_S, IF, NOTHING, UNREACHABLE, END);
     }
 
-    /** Takes fuel for as much as the number on top of the stack says. */
+    /** Emits a fuel charge for the element count on top of the stack. */
     private void bulk() {
         out.u8(LOCAL_TEE).u32(scratch);
         out.u8(GLOBAL_GET).u32(frame.fuel);
@@ -252,7 +252,7 @@ final class FunctionBody {
         orStop();
     }
 
-    /** A NaN on the stack becomes the one that all machines agree on. */
+    /** Emits code that replaces a NaN on the stack with the canonical one. */
     private void oneNan(int local, int constant, byte[] nan, int equal) {
         out.u8(LOCAL_TEE).u32(scratch + (long) local).u8(constant).all(nan);
         out.u8(LOCAL_GET).u32(scratch + (long) local);

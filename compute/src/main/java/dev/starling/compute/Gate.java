@@ -5,25 +5,26 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at each byte of a program before anything else does. What is too large, or could give other results on another machine, is refused; what passes
- * counts its steps and calls, and knows one NaN. See {@link FunctionBody}.
+ * Validates and instruments a WebAssembly module before the runtime sees it. It rejects modules that are too large or
+ * use nondeterministic features, and adds fuel metering, a call depth limit and NaN canonicalization (see
+ * {@link FunctionBody}).
  */
 final class Gate {
-    /** The largest program, without what is for debuggers. */
+    /** The size limit of a module without its custom sections. */
     private static final int BYTES_MAX = 16 << 20;
 
     private static final int FILE_BYTES_MAX = 256 << 20;
 
-    /** How many calls may be within each other. */
+    /** The call depth limit. */
     static final int DEPTH_MAX = 10_000;
 
-    /** How a program that passed shows its fuel. */
+    /** The export name of the fuel global. */
     static final String FUEL = "starling.fuel";
 
-    /** How it shows how many more calls may be within each other. */
+    /** The export name of the global with the remaining call depth. */
     static final String DEPTH = "starling.depth";
 
-    /** What programs may import, as WASI calls it. */
+    /** The only module from which a program may import. */
     static final String SYSTEM = "wasi_snapshot_preview1";
 
     private static final long MAGIC = 0x0061_736d_0100_0000L;
@@ -34,7 +35,7 @@ final class Gate {
     private static final int TYPES_MAX = 10_000;
     private static final int FUNCTIONS_MAX = 20_000;
     private static final int GLOBALS_MAX = 10_000;
-    /** As in browsers; the linker of Go makes up to so many. */
+    /** The limit of browsers. Go's linker emits up to this many segments. */
     private static final int SEGMENTS_MAX = 100_000;
 
     private static final int ENTRIES_MAX = 100_000;
@@ -76,9 +77,9 @@ final class Gate {
     }
 
     /**
-     * The program as it may run.
+     * Returns the instrumented module.
      *
-     * @param pagesMax of 64 KiB each, which it may have as memory
+     * @param pagesMax the memory limit in pages of 64 KiB
      * @throws ProgramRefused with the reason
      */
     static byte[] pass(byte[] module, int pagesMax) {
@@ -101,7 +102,7 @@ final class Gate {
         }
         if (magic != MAGIC) {
             throw new ProgramRefused(
-                    "it is no WebAssembly module: build it for wasm32-wasip1 (wasm32-wasi in older compilers)");
+                    "it is not a WebAssembly module: build it for wasm32-wasip1 (wasm32-wasi in older compilers)");
         }
         long size = 0;
         while (all.more()) {
@@ -140,7 +141,7 @@ final class Gate {
         elements();
         parts[CODE] = code();
         data();
-        // Last, since functions of several results have added some.
+        // The types come last, because functions with several results have added some.
         parts[TYPE] = withMoreTypes();
         ByteOutput out = new ByteOutput().all(0, 'a', 's', 'm', 1, 0, 0, 0);
         for (int id : ORDER) {
@@ -156,12 +157,12 @@ final class Gate {
         return out.toArray();
     }
 
-    /** A part as it came. */
+    /** Returns a section unchanged. */
     private byte[] module(ByteInput section) {
         return section.copy(section.at(), section.at() + section.left());
     }
 
-    /** A part to be read from its beginning; an empty one where there is none. */
+    /** Returns a reader at the start of a section, or of an empty vector if it is absent. */
     private ByteInput read(int id) {
         ByteInput section = sections[id];
         return section == null
@@ -257,7 +258,7 @@ final class Gate {
         return out.toArray();
     }
 
-    /** Never more than so many, also later. */
+    /** Rewrites the limits of a table or memory so that it cannot grow beyond the maximum. */
     private static void limits(ByteInput in, ByteOutput out, int most, String what) {
         int flags = in.u8();
         if (flags > 1) {
@@ -286,7 +287,7 @@ final class Gate {
         return out.toArray();
     }
 
-    /** With two more: the fuel, which is set before it runs, and the calls. */
+    /** Returns the global section with two additions: the fuel, which is set before each run, and the call depth. */
     private byte[] globals() {
         ByteInput in = read(GLOBAL);
         globals = in.count(GLOBALS_MAX, "global variables");
@@ -306,7 +307,7 @@ final class Gate {
                 .toArray();
     }
 
-    /** A value that is known before the program runs. */
+    /** Skips a constant expression. */
     private static void expression(ByteInput in) {
         for (int opcode = in.u8(); opcode != Instructions.END; opcode = in.u8()) {
             Instructions.operands(opcode, in);
@@ -388,7 +389,7 @@ final class Gate {
         return out.toArray();
     }
 
-    /** What marks a block with such results: nothing, one value, or a type that is added for it. */
+    /** Returns the block type for a list of results: empty, one value type, or a newly added function type. */
     private long blockType(byte[] results) {
         if (results.length == 0) {
             return NOTHING;

@@ -1,6 +1,6 @@
 package dev.starling.compute;
 
-/** What stands behind the opcode of each instruction that programs may have. */
+/** The opcodes that programs may use, and the decoding of their immediate operands. */
 final class Instructions {
     static final int UNREACHABLE = 0x00;
     static final int BLOCK = 0x02;
@@ -37,7 +37,7 @@ final class Instructions {
     static final int F64_PROMOTE = 0xbb;
     static final int MORE = 0xfc;
 
-    /** Behind {@link #MORE}: what works on as many elements as the number on top of the stack says. */
+    /** The sub-opcode of memory.init after the prefix {@link #MORE}. */
     static final int MEMORY_INIT = 8;
 
     private static final int TARGETS_MAX = 10_000;
@@ -46,7 +46,7 @@ final class Instructions {
 
     private Instructions() {}
 
-    /** Whether the result of a float operation may be a NaN whose bits differ from machine to machine. */
+    /** Tests whether a float operation may produce a NaN whose bits differ between machines. */
     static boolean makesNan32(int opcode) {
         return (opcode >= 0x8d && opcode <= 0x97) || opcode == F32_DEMOTE;
     }
@@ -55,7 +55,7 @@ final class Instructions {
         return (opcode >= 0x9b && opcode <= 0xa5) || opcode == F64_PROMOTE;
     }
 
-    /** Passes over what stands behind an opcode; not for blocks and what follows {@link #MORE}. */
+    /** Skips an instruction's operands. It does not handle blocks or instructions with the prefix {@link #MORE}. */
     static void operands(int opcode, ByteInput in) {
         switch (opcode) {
             case BR, BR_IF, CALL, LOCAL_GET, 0x21, LOCAL_TEE, GLOBAL_GET, GLOBAL_SET, 0x25, 0x26, 0xd2 -> in.u32();
@@ -78,7 +78,7 @@ final class Instructions {
             case 0xd0 -> in.u8();
             default -> {
                 if (opcode >= 0x28 && opcode <= 0x3e) {
-                    // Where in the memory: alignment and offset.
+                    // A memory access has an alignment and an offset.
                     if (in.u32() > 4) {
                         throw new ProgramRefused("it uses more than one memory, or 64-bit addresses");
                     }
@@ -117,9 +117,9 @@ final class Instructions {
     }
 
     /**
-     * Passes over what follows {@link #MORE}.
+     * Skips an instruction after the prefix {@link #MORE}.
      *
-     * @return the instruction's number
+     * @return its sub-opcode
      */
     static int more(ByteInput in) {
         int number = in.count(Integer.MAX_VALUE, "as an instruction");
@@ -144,7 +144,7 @@ final class Instructions {
         return number;
     }
 
-    /** Whether it works on a row of elements, whose number is on top of the stack. */
+    /** Tests for a bulk operation, whose element count is on top of the stack. */
     static boolean isBulk(int number) {
         return number == MEMORY_INIT || number == 10 || number == 11 || number == 12 || number == 14 || number == 17;
     }

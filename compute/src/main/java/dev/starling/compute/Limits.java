@@ -3,21 +3,21 @@ package dev.starling.compute;
 import java.time.Duration;
 
 /**
- * What a run may take.
+ * The resource limits of one run.
  *
- * @param fuel steps
- * @param memoryBytes of the program, in whole pages of 64 KiB
- * @param outputBytes that it may write
- * @param time until it is killed; not the same on every machine
+ * @param fuel the number of instructions
+ * @param memoryBytes the program's memory, in whole pages of 64 KiB
+ * @param outputBytes the size of its output
+ * @param time the wall-clock time after which it is killed; unlike the others, this limit is not deterministic
  */
 public record Limits(long fuel, long memoryBytes, int outputBytes, Duration time) {
-    /** For programs of one's own: some minutes, 64 MiB. */
+    /** The defaults for one's own programs: fuel for several minutes, and 64 MiB of memory. */
     public static final Limits DEFAULT = new Limits(1_000_000_000_000L, 64L << 20, 16 << 20, Duration.ofMinutes(30));
 
     private static final long PAGE = 64L << 10;
     private static final long MEMORY_MAX = 2L << 30;
 
-    /** Checks them. */
+    /** Validates the limits. */
     public Limits {
         if (fuel < 1 || memoryBytes < PAGE || memoryBytes >= MEMORY_MAX || outputBytes < 0 || !time.isPositive()) {
             throw new IllegalArgumentException(

@@ -13,8 +13,11 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/** A program's memory as one array, which the compiler can look through. The array may be longer than the memory. */
-@SuppressWarnings("removal") // What is for threads has to be there, until it is gone.
+/**
+ * A program's linear memory in a single array, which the JIT compiler optimizes well. The array may be longer than the
+ * memory.
+ */
+@SuppressWarnings("removal") // The interface still requires its deprecated methods for threads.
 final class OneMemory implements Memory {
     private static final VarHandle INT = view(int[].class);
     private static final VarHandle LONG = view(long[].class);
@@ -50,7 +53,7 @@ final class OneMemory implements Memory {
         }
     }
 
-    /** An address that does not reach past the end; the array itself refuses a negative one. */
+    /** Checks the upper bound of an access. The array itself rejects a negative address. */
     private int inside(int at, int length) {
         if (at > size - length) {
             throw outside();
@@ -71,7 +74,7 @@ final class OneMemory implements Memory {
         }
         size = (before + pages) * PAGE_SIZE;
         if (size > bytes.length) {
-            // C and Rust ask for one page after another: copying all each time would take minutes.
+            // C and Rust grow memory one page at a time, so the capacity doubles to avoid quadratic copying.
             bytes = Arrays.copyOf(bytes, Math.clamp(2L * bytes.length, size, last * PAGE_SIZE));
         }
         return before;

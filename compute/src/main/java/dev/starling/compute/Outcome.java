@@ -1,40 +1,40 @@
 package dev.starling.compute;
 
 /**
- * What a run came to. All but the last three kinds are the same on every machine.
+ * The outcome of a run. All kinds except the last three are deterministic.
  *
  * @param code the program's exit code
- * @param fuel steps that it took
- * @param output what it wrote
- * @param said what it wrote to its error stream, or why there is no result, for people
+ * @param fuel the fuel consumed
+ * @param output the standard output
+ * @param said the standard error, or a human-readable reason why there is no result
  */
 public record Outcome(Kind kind, int code, long fuel, byte[] output, String said) {
-    /** How a run ended. */
+    /** The ways in which a run can end. */
     public enum Kind {
-        /** By itself; with another exit code than 0 it has failed. */
+        /** The program exited. A non-zero exit code indicates failure. */
         ENDED,
-        /** By a fault: a division by zero, memory that it does not have. */
+        /** The program trapped, for example on a division by zero or an out-of-bounds access. */
         FAULT,
-        /** It took more steps than it had. */
+        /** The program ran out of fuel. */
         OUT_OF_FUEL,
-        /** More calls were within each other than are allowed. */
+        /** The program exceeded the call depth limit. */
         TOO_DEEP,
-        /** It wrote more than it may. */
+        /** The program exceeded the output limit. */
         TOO_LONG,
-        /** It took too long here. */
+        /** The program exceeded the time limit on this machine. */
         LATE,
-        /** Its process had too little memory here, or was killed. */
+        /** The process ran out of memory or was killed. */
         GONE,
-        /** It cannot be run here at all. */
+        /** The program cannot run on this machine. */
         REFUSED
     }
 
-    /** Whether there is a result. */
+    /** Tests whether the program succeeded. */
     public boolean isDone() {
         return kind == Kind.ENDED && code == 0;
     }
 
-    /** Whether another try on another machine could end otherwise. */
+    /** Tests whether a retry on another machine could have a different outcome. */
     public boolean isOfThisMachine() {
         return kind == Kind.LATE || kind == Kind.GONE || kind == Kind.REFUSED;
     }

@@ -4,12 +4,14 @@ import com.dylibso.chicory.runtime.Memory;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** The time of one run. It passes only where the program sleeps, and then at once, so it is the same on every machine. */
+/**
+ * The virtual clock of one run. It advances only when the program sleeps, and without delay, so it is deterministic.
+ */
 final class ProgramClock {
-    /** 2000-01-01. */
+    /** The start time, the first of January 2000. */
     private static final long START_NS = 946_684_800_000_000_000L;
 
-    // WASI's subscription, and where its fields are. It begins with eight bytes that its event repeats.
+    // The layout of a WASI subscription. Its first eight bytes are user data, which the event repeats.
     private static final int SUBSCRIPTION_BYTES = 48;
     private static final int TYPE_AT = 8;
     private static final int FILE_AT = 16;
@@ -29,7 +31,10 @@ final class ProgramClock {
         return nowNs;
     }
 
-    /** WASI's {@code poll_oneoff}: goes on to the first of these subscriptions, and returns how many events it has written. */
+    /**
+     * Implements WASI's {@code poll_oneoff}: advances to the earliest subscription, and returns the number of events
+     * written.
+     */
     int poll(Memory memory, int from, int to, int count) {
         ByteBuffer wanted = ByteBuffer.wrap(memory.readBytes(from, count * SUBSCRIPTION_BYTES))
                 .order(ByteOrder.LITTLE_ENDIAN);
@@ -55,7 +60,7 @@ final class ProgramClock {
         return events;
     }
 
-    /** Input and output are always ready. */
+    /** Returns a subscription's due time. Input and output are always ready. */
     private long dueNs(ByteBuffer wanted, int at) {
         if (wanted.get(at + TYPE_AT) != CLOCK) {
             return nowNs;

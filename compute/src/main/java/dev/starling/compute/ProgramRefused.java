@@ -1,6 +1,6 @@
 package dev.starling.compute;
 
-/** A program that is not run, and why: for people, as a part of a sentence about it. */
+/** Thrown when a program is rejected. The message is a human-readable clause about the program. */
 public final class ProgramRefused extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -17,11 +17,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a program can ask of the system, which is the same on each machine: an input, an output, a clock that only sleeping moves, random numbers that follow from the
- * input. All else is answered with "not supported".
+ * The deterministic subset of WASI: standard input and output, a virtual clock, and random numbers that are derived
+ * from the input. All other calls return "not supported".
  */
 final class SystemCalls {
-    /** Thrown out of a program that ends itself. */
+    /** Unwinds a program that calls proc_exit. */
     static final class Exit extends RuntimeException {
         private static final long serialVersionUID = 1L;
         final int code;
@@ -32,7 +32,7 @@ final class SystemCalls {
         }
     }
 
-    /** Thrown out of one that says too much. */
+    /** Unwinds a program that exceeds the output limit. */
     static final class TooLong extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -64,16 +64,16 @@ final class SystemCalls {
     private final ProgramClock clock = new ProgramClock();
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
-    /** From which random numbers follow. */
+    /** The seed of the random numbers. */
     private byte @Nullable [] seed;
 
     private int read;
     private long drawn;
 
     /**
-     * For one run.
+     * Creates the state for one run.
      *
-     * @param fuel the global variable that holds it
+     * @param fuel the index of the fuel global
      */
     SystemCalls(byte[] input, int outputMax, int fuel) {
         this.input = input;
@@ -85,7 +85,7 @@ final class SystemCalls {
         return output.toByteArray();
     }
 
-    /** The last that it said to people: why a program gave up stands at the end. */
+    /** Returns the tail of standard error, where a failing program gives its reason. */
     byte[] errors() {
         byte[] all = errors.toByteArray();
         return all.length <= ERRORS_MAX ? all : Arrays.copyOfRange(all, all.length - ERRORS_MAX, all.length);
@@ -101,7 +101,7 @@ final class SystemCalls {
         }
     }
 
-    /** All that the program imports. */
+    /** Returns the host functions for the program's imports. */
     List<ImportFunction> functions(WasmModule module) {
         List<ImportFunction> functions = new ArrayList<>();
         for (int i = 0; i < module.importSection().importCount(); i++) {
@@ -123,7 +123,7 @@ final class SystemCalls {
         return type.returns().isEmpty() ? new long[0] : new long[] {answer};
     }
 
-    /** What is left shows at the next step of the program. */
+    /** Consumes fuel. Exhaustion is detected at the program's next check. */
     private void take(Instance instance, long amount) {
         instance.global(fuel).setValue(instance.global(fuel).getValue() - amount);
     }
@@ -184,7 +184,10 @@ final class SystemCalls {
         return DONE;
     }
 
-    /** Describes a file of unknown type, as pipes are: programs would take a device for a terminal, and write prompts and colours. */
+    /**
+     * Describes a file of unknown type, like a pipe. Programs would take a character device for a terminal and write
+     * prompts and colours.
+     */
     private static int pipe(Memory memory, int file, int to, int bytes) {
         if (!isOpen(file)) {
             return BAD_FILE;
@@ -197,7 +200,7 @@ final class SystemCalls {
         if (pipe(memory, file, to, FDSTAT_BYTES) != DONE) {
             return BAD_FILE;
         }
-        // Reading for the input, writing for the others.
+        // Standard input has the right to read, and the others have the right to write.
         memory.writeLong(to + Long.BYTES, file == STDIN ? 1L << 1 : 1L << 6);
         return DONE;
     }

@@ -15,20 +15,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a program for one input after another, in a process of its own: a JVM with a small heap, without this process's files, variables and memory. Whatever
- * happens there, the process can be killed, and the next run has a new one. For one thread, but for {@link #close}.
+ * Runs a program on successive inputs in a child JVM with a small heap, an empty environment and no access to this
+ * process's memory. The child can always be killed, and the next run starts a new one. Only {@link #close} is
+ * thread-safe.
  */
 public final class Worker implements AutoCloseable {
-    /** What the JVM needs beside the program's memory. */
+    /** The heap that the child needs besides the program's memory. */
     private static final long HEAP_BYTES = 96L << 20;
 
-    /** Chicory keeps some 30 bytes for each byte of a program, and needs more while it compiles. */
+    /** Chicory retains about 30 bytes per byte of a module, and needs more while compiling. */
     private static final long HEAP_FOR_EACH_BYTE = 64;
 
     private static final long CODE_HEAP_MAX = 1L << 30;
 
     private static final long YOUNG_BYTES = 32L << 20;
-    /** What passes the gate is ready much sooner, also on a slow and busy computer. */
+    /** The compilation timeout. A valid module compiles much faster, even on a slow and busy machine. */
     private static final Duration READY = Duration.ofMinutes(5);
 
     private static final int REFUSAL_MAX = 3_000;
@@ -39,7 +40,7 @@ public final class Worker implements AutoCloseable {
     private final Duration ready;
     private String refusal = "";
 
-    /** Guards what follows. */
+    /** Guards the fields below. */
     private final Object lock = new Object();
 
     private @Nullable Running running;
@@ -47,7 +48,7 @@ public final class Worker implements AutoCloseable {
 
     private record Running(Process process, DataInputStream from, DataOutputStream to) {}
 
-    /** Ends a process when its time is over. */
+    /** Kills a process after a timeout. */
     private static final class Watch implements AutoCloseable {
         private final CompletableFuture<Boolean> inTime = new CompletableFuture<>();
         private volatile boolean late;
@@ -73,26 +74,26 @@ public final class Worker implements AutoCloseable {
     }
 
     /**
-     * Looks at a program; nothing of it has run yet.
+     * Validates a program without running it.
      *
-     * @param module WebAssembly for {@code wasm32-wasi}, with a main function
+     * @param module a WebAssembly module for {@code wasm32-wasi} with a main function
      * @throws ProgramRefused with the reason
      */
     public static Worker of(byte[] module, Limits limits) {
         return of(module, limits, READY);
     }
 
-    /** The same for one that has to be compiled in so short a time. */
+    /** Validates a program and sets its compilation timeout. */
     static Worker of(byte[] module, Limits limits, Duration ready) {
         return new Worker(Gate.pass(module, limits.pages()), limits, ready);
     }
 
-    /** Another one for the same program. */
+    /** Returns another worker for the same program. */
     public Worker another() {
         return new Worker(program, limits, ready);
     }
 
-    /** Runs the program once; waits for it. */
+    /** Runs the program once and blocks until it ends. */
     public Outcome run(byte[] input) {
         if (!refusal.isEmpty()) {
             return none(Kind.REFUSED, refusal);
@@ -121,7 +122,7 @@ public final class Worker implements AutoCloseable {
             }
             return run(child, input);
         } catch (IOException noProcess) {
-            return none(Kind.GONE, "no process can be begun: " + noProcess.getMessage());
+            return none(Kind.GONE, "cannot start a process: " + noProcess.getMessage());
         }
     }
 
@@ -165,7 +166,7 @@ public final class Worker implements AutoCloseable {
         return none(kind, why);
     }
 
-    /** Why a process has ended by itself. */
+    /** Returns the reason why a child has exited. */
     private static String reason(Running child) {
         int exit = -1;
         try {
@@ -173,7 +174,7 @@ public final class Worker implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        // What the JVM ends with when its memory is not enough.
+        // Exit code 3 comes from -XX:+ExitOnOutOfMemoryError.
         return exit == 3 ? "its process had too little memory" : "its process was killed";
     }
 
@@ -181,7 +182,7 @@ public final class Worker implements AutoCloseable {
         return new Outcome(kind, -1, 0, new byte[0], why);
     }
 
-    /** A new process; null where there is to be none any more. */
+    /** Starts a child. Returns null if this worker is closed. */
     private @Nullable Running begun() throws IOException {
         synchronized (lock) {
             if (closed) {
@@ -196,7 +197,7 @@ public final class Worker implements AutoCloseable {
         }
     }
 
-    /** Has the program compiled; why that cannot be done, or empty. */
+    /** Sends the module to the child. Returns the reason why it cannot be compiled, or the empty string. */
     private String prepared(Running child) throws IOException {
         child.to.writeInt(program.length);
         child.to.write(program);
@@ -206,27 +207,27 @@ public final class Worker implements AutoCloseable {
     }
 
     private Process start() throws IOException {
-        // A memory that grows is there twice for a moment, a result up to four times.
+        // A growing memory briefly exists twice, and the output up to four times.
         long heap = HEAP_BYTES + 2 * limits.memoryBytes() + 4L * limits.outputBytes();
         heap += Math.min(CODE_HEAP_MAX, HEAP_FOR_EACH_BYTE * program.length);
-        // Whoever sits at the computer comes first.
+        // Interactive use of the machine has priority.
         List<String> command = new ArrayList<>(List.of("nice", "-n", "10"));
         command.addAll(List.of(
                 System.getProperty("java.home") + "/bin/java",
                 "-Xmx" + (heap >> 20) + "m",
                 "-XX:+UseSerialGC",
-                // All else is for the memory, which is one array.
+                // The rest of the heap is for the linear memory, which is one array.
                 "-XX:MaxNewSize=" + (YOUNG_BYTES >> 20) + "m",
                 "-XX:MaxMetaspaceSize=128m",
                 "-XX:ReservedCodeCacheSize=64m",
                 "-XX:+ExitOnOutOfMemoryError",
-                // Its last words are no answer.
+                // The JVM's own messages must not enter the response stream.
                 "-XX:+DisplayVMOutputToStderr",
-                // Nor are its warnings, which go to stdout by another way.
+                // Its warnings would also go to stdout.
                 "-Xlog:disable",
-                // A JVM that is killed would leave a file behind.
+                // A killed JVM would leave its perf data file behind.
                 "-XX:-UsePerfData",
-                // Programs have long functions, which would never be compiled.
+                // Programs have long functions, which the JIT would otherwise never compile.
                 "-XX:-DontCompileHugeMethods"));
         String modules = System.getProperty("jdk.module.path", "");
         String classes = System.getProperty("java.class.path", "");
@@ -252,7 +253,7 @@ public final class Worker implements AutoCloseable {
         return builder.start();
     }
 
-    /** Ends the process, whatever it does, from any thread; there is no other one. */
+    /** Kills the child and prevents new ones. Any thread may call this. */
     @Override
     public void close() {
         synchronized (lock) {

@@ -1,10 +1,11 @@
 /**
- * Runs other people's programs, WebAssembly with WASI, so that the same input gives the same bytes on every machine, and nothing else of the machine is in their reach.
+ * Runs untrusted WebAssembly programs with WASI. The same input yields the same output on every machine, and a program
+ * has no access to the host.
  *
  * <pre>
- * program ──► Gate: refused, or written again with fuel ──► Worker ──► a JVM of its own, which can be killed
- *                                                             ▲ input                    │
- *                                                             └── output, fuel, or why ◄─┘
+ * program ──► ModuleValidator: rejects it, or adds fuel metering ──► Worker ──► a child JVM, which can be killed
+ *                                                                      ▲ input                  │
+ *                                                                      └── output or failure ◄──┘
  * </pre>
  */
 @NullMarked

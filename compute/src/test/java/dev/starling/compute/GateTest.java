@@ -45,13 +45,13 @@ class GateTest {
     static Stream<Arguments> refused() {
         byte[] whole = Modules.program(NOP);
         return Stream.of(
-                arguments("no module", bytes('M', 'Z', 0, 0, 0, 0, 0, 0), "no WebAssembly module"),
+                arguments("no module", bytes('M', 'Z', 0, 0, 0, 0, 0, 0), "not a WebAssembly module"),
                 arguments("a component", bytes(0, 'a', 's', 'm', 0x0d, 0, 1, 0), "component"),
                 arguments(
                         "more initial memory than allowed",
                         with().memory(joined(bytes(1, 0), number(32_000))).toBytes(),
                         "--memory 2000MiB"),
-                arguments("nothing", bytes(), "no WebAssembly module"),
+                arguments("nothing", bytes(), "not a WebAssembly module"),
                 arguments("cut off", Arrays.copyOf(whole, whole.length - 4), "cut off"),
                 arguments(
                         "data of 2 GB in 26 bytes",

@@ -10,40 +10,40 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A plain byte stream with another host, and what is being talked on it: a handshake first, messages afterwards. Sends from
- * any thread; everything else happens on the link's loop.
+ * A plain byte stream with a replaceable protocol handler, such as a handshake followed by messages. Any thread may
+ * send; everything else runs on the link's loop.
  */
 public final class ByteLink implements LinkHandler {
-    /** What is talked. */
+    /** The handler of one protocol phase. */
     public interface Talk {
-        /** The link is this talk's from now on. */
+        /** Called when this handler takes over the link. */
         default void begin(ByteLink link) {}
 
         /**
-         * Takes as much as it can of the bytes at hand; what is left comes again, with more behind it.
+         * Consumes as many bytes as possible. The rest is offered again when more arrive.
          *
-         * @throws IllegalArgumentException for what no honest peer sends: the link is given up
+         * @throws IllegalArgumentException for a protocol violation, which aborts the link
          */
         void received(ByteLink link, ByteBuffer data);
 
-        /** Most of what was sent has left: there is room for more. */
+        /** Called when the send queue has drained enough for more data. */
         default void room(ByteLink link) {}
 
-        /** The other side sends nothing more. */
+        /** Called when the remote peer has finished sending. */
         default void ended(ByteLink link) {
             link.abort();
         }
 
-        /** The link is gone. */
+        /** Called when the link has closed. */
         void closed(ByteLink link);
     }
 
-    /** The longest message that may be incomplete: Gnutella's have up to 64 KiB and a header. */
+    /** The limit on an incomplete message. Gnutella's have up to 64 KiB and a header. */
     private static final int LEFT_MAX = 65 << 10;
-    /** Who reads so slowly that this much waits for it is no neighbour. */
+    /** The limit on unsent bytes. A peer that reads more slowly is disconnected. */
     private static final long UNSENT_MAX = 1 << 20;
 
-    /** Who sends much sends on when no more than this waits. */
+    /** The low-water mark at which a bulk sender continues. */
     public static final int ROOM = 256 << 10;
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
@@ -61,7 +61,7 @@ public final class ByteLink implements LinkHandler {
         this.talk = talk;
     }
 
-    /** Begins a talk on a link that has just come to be. */
+    /** Attaches a handler to a new link. */
     public static ByteLink begin(Link link, Talk talk) {
         ByteLink made = new ByteLink(link, talk);
         talk.begin(made);
@@ -76,7 +76,10 @@ public final class ByteLink implements LinkHandler {
         return link;
     }
 
-    /** Gives the link up unless another talk begins, or it {@link #stays}, before this has passed. Called on the link's loop. */
+    /**
+     * Aborts the link after a timeout, unless the handler is replaced or {@link #stays} is called first. Called on the
+     * link's loop.
+     */
     public void within(Duration patience) {
         stays();
         LinkLoop.Timer waiting = loop().timer(this::abort);
@@ -84,7 +87,7 @@ public final class ByteLink implements LinkHandler {
         expiry = waiting;
     }
 
-    /** It is not given up for being silent, as {@link #within} had it. Called on the link's loop. */
+    /** Cancels the timeout of {@link #within}. Called on the link's loop. */
     public void stays() {
         LinkLoop.Timer waiting = expiry;
         if (waiting != null) {
@@ -93,7 +96,7 @@ public final class ByteLink implements LinkHandler {
         }
     }
 
-    /** Goes on with another talk; what has not been taken yet is for that one. */
+    /** Replaces the handler. The new one receives the unconsumed bytes. */
     public void become(Talk next) {
         stays();
         talk = next;
@@ -101,12 +104,12 @@ public final class ByteLink implements LinkHandler {
         next.begin(this);
     }
 
-    /** How many bytes have not left yet. */
+    /** Returns the number of unsent bytes. */
     public long unsent() {
         return unsent.get();
     }
 
-    /** Sends bytes, which the caller does not change afterwards; from any thread. */
+    /** Sends bytes, which the caller must not modify afterwards. Thread-safe. */
     public void send(byte[] bytes) {
         if (unsent.addAndGet(bytes.length) > UNSENT_MAX) {
             abort();
@@ -118,7 +121,7 @@ public final class ByteLink implements LinkHandler {
         });
     }
 
-    /** After what was sent, the other side sees the end. */
+    /** Ends the output after the bytes that have been sent. */
     public void finish() {
         link.loop().execute(link::finish);
     }
@@ -158,7 +161,7 @@ public final class ByteLink implements LinkHandler {
         } else {
             left = ByteBuffer.allocate(rest.remaining()).put(rest).flip();
         }
-        // The lent buffer counts as taken, whatever a talk has left of it.
+        // The caller's buffer is now fully consumed, whatever the handler has left.
     }
 
     @Override

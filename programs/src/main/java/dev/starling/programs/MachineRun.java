@@ -12,11 +12,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One overlay machine in a world. Inputs come from any thread; they are handled one at a time and in order by whoever came
- * first, who performs the outputs as well. Ticks are handed in by a handler that sleeps until the machine's deadline.
+ * Runs one state machine in a world. Any thread may submit inputs. The first submitter handles them in order and
+ * performs the outputs. A separate task sleeps until the machine's deadline and submits the ticks.
  */
 public final class MachineRun<I, O> implements AutoCloseable {
-    /** More inputs than that wait only where a peer is flooded: further ones are dropped. */
+    /** The capacity of the inbox, which only a flood reaches. Further inputs are dropped. */
     private static final int INBOX_MAX = 50_000;
 
     private static final Duration LONG = Duration.ofHours(1);
@@ -30,16 +30,16 @@ public final class MachineRun<I, O> implements AutoCloseable {
     private boolean running;
     private boolean closed;
     private long dueNs;
-    /** Until when the handler of ticks sleeps, and what wakes it earlier. */
+    /** The time until which the tick task sleeps. */
     private long wakeNs = Env.NEVER;
 
     private @Nullable Pending<Boolean> wake;
 
     /**
-     * A machine that runs from {@link #start} on.
+     * Creates a runner, which produces ticks after {@link #start}.
      *
-     * @param tick what tells it that its deadline has come
-     * @param performed takes its outputs after each input; must not block
+     * @param tick the input that signals the machine's deadline
+     * @param performed receives the outputs after each input; it must not block
      */
     public MachineRun(
             World world, Machine<I, O> machine, I tick, RandomGenerator random, Consumer<? super O> performed) {
@@ -56,17 +56,17 @@ public final class MachineRun<I, O> implements AutoCloseable {
         return this;
     }
 
-    /** Handles an input, now or as soon as those before it are done. Never blocks. */
+    /** Handles an input now, or queues it behind earlier ones. It never blocks. */
     public void give(I input) {
         give(input, INBOX_MAX);
     }
 
-    /** The same, and never dropped: for who holds its sources back by {@link #waiting}. */
+    /** Submits an input that is never dropped. The caller must apply backpressure by means of {@link #waiting}. */
     public void giveSurely(I input) {
         give(input, Integer.MAX_VALUE);
     }
 
-    /** How many inputs wait for those before them. */
+    /** Returns the number of queued inputs. */
     public int waiting() {
         synchronized (inbox) {
             return inbox.size();
@@ -98,7 +98,7 @@ public final class MachineRun<I, O> implements AutoCloseable {
             whole = true;
         } finally {
             if (!whole) {
-                // A broken invariant: nothing that this machine says can be trusted.
+                // The machine has thrown, so its state cannot be trusted.
                 close();
             }
         }
@@ -122,7 +122,7 @@ public final class MachineRun<I, O> implements AutoCloseable {
     }
 
     private void ticks() {
-        // An interrupt means that the world is closed, where waiting ends at once.
+        // An interrupt means that the world is closed, after which every wait returns at once.
         while (!Thread.currentThread().isInterrupted()) {
             Pending<Boolean> woken = world.pending();
             long nowNs = world.elapsed().toNanos();
@@ -158,7 +158,7 @@ public final class MachineRun<I, O> implements AutoCloseable {
         }
     }
 
-    /** What the machine may know while it handles one input. */
+    /** The machine's environment during one input. */
     private final class Now implements Env<O> {
         private final RandomGenerator random;
         private final ArrayDeque<O> outputs = new ArrayDeque<>();

@@ -12,9 +12,9 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A dial by TCP with a limit of its own: to a router that drops what comes, the kernel would go on for two minutes. */
+/** A TCP dial with its own timeout. If a NAT drops the SYN, the kernel would otherwise retry for two minutes. */
 public final class TimelyDial {
-    /** Four attempts of the kernel's. */
+    /** The timeout, which allows four SYNs. */
     private static final Duration WITHIN = Duration.ofSeconds(8);
 
     private final AtomicBoolean settled = new AtomicBoolean();
@@ -26,13 +26,13 @@ public final class TimelyDial {
         this.failure = failure;
     }
 
-    /** One of the two is called, once. */
+    /** Dials an endpoint. Exactly one of the callbacks is called. */
     public static void begin(LinkDriver links, Endpoint to, LinkAcceptor connected, Dialing.Failure failure) {
         TimelyDial dial = new TimelyDial(connected, failure);
         dial.limit(links, to, links.dial(Multiaddr.of(to, "tcp"), dial::linked, dial::failed));
     }
 
-    /** The same from one address of this machine, unless that stands for all. */
+    /** Dials from a given local address, or from any if it is the wildcard. */
     public static void begin(
             LinkDriver links, IpAddress from, Endpoint to, LinkAcceptor connected, Dialing.Failure failure) {
         if (from.isAny()) {

@@ -2,9 +2,9 @@ package dev.starling.programs;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** What the peers of a job have said to each other so far. Counted from any thread. */
+/** Counts the protocol traffic of a group of peers. Thread-safe. */
 public final class Traffic {
-    /** A moment's numbers. */
+    /** A snapshot of the counters. */
     public record Count(long messages, long bytes, long duplicates) {
         public Count minus(Count before) {
             return new Count(messages - before.messages, bytes - before.bytes, duplicates - before.duplicates);
@@ -15,20 +15,20 @@ public final class Traffic {
     private final LongAdder bytes = new LongAdder();
     private final LongAdder duplicates = new LongAdder();
 
-    /** A message of the protocol has been handed to its link, with so many bytes as the protocol frames it. */
+    /** Counts a sent message with its framed length. */
     public void sent(int length) {
         messages.increment();
         bytes.add(length);
     }
 
-    /** What somebody else has counted. */
+    /** Adds another counter's snapshot. */
     public void add(Count more) {
         messages.add(more.messages);
         bytes.add(more.bytes);
         duplicates.add(more.duplicates);
     }
 
-    /** What had come before came again, or (negative) turned out to be new. */
+    /** Counts duplicates. A negative number corrects an earlier count. */
     public void again(int times) {
         duplicates.add(times);
     }

@@ -1,17 +1,17 @@
 /**
- * Programs on peers: what one builds on a world and runs in either. Each is a package of its own; here is what they share.
+ * Shared support for the programs, each of which has its own package and runs in either world.
  *
  * <pre>
- *   spread    HyParView below, gossip or Plumtree over its links
- *                 MachineRun ─ SpreadMachine ─ SpreadCodec ─ frames.StreamLinks ─ libp2p streams of a Peer
+ *   spread    HyParView, with gossip or Plumtree over its links
+ *                 MachineRunner ─ SpreadMachine ─ SpreadCodec ─ frames.StreamLinks ─ libp2p streams of a Peer
  *
- *   gnutella  a Servent each:        MachineRun ─ GnutellaMachine ─ GnutellaCodec ─ ServentLink ─┐
- *   napster   server and clients:    MachineRun ─ NapsterClient   ─ NapsterCodec  ─ NapsterTalk ─┤
- *   transfer  files between both:    DownloadMachine, UploadMachine  ─ HTTP heads  ─ ByteLink ───┴─ World.links()
+ *   gnutella  one Servent per peer:  MachineRunner ─ GnutellaMachine ─ GnutellaCodec ─┐
+ *   napster   server and clients:    MachineRunner ─ NapsterClient   ─ NapsterCodec  ─┤
+ *   transfer  file transfer of both: DownloadMachine, UploadMachine  ─ HTTP heads  ───┴─ ByteLink ─ World.links()
  * </pre>
  *
- * <p>Gnutella and Napster run on plain byte streams with the bytes that their programs sent. HyParView, gossip and Plumtree,
- * which no specification gives a wire format, run as protobuf frames on libp2p streams (docs/protocol/spread.md).
+ * <p>Gnutella and Napster use their original wire formats on plain TCP. HyParView, gossip and Plumtree have no
+ * specified wire format and use protobuf frames on libp2p streams (docs/protocol/spread.md).
  */
 @NullMarked
 package dev.starling.programs;

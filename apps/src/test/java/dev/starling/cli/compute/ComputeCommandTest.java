@@ -116,7 +116,7 @@ class ComputeCommandTest {
         Result refused = Cli.run(
                 "compute", text.toString(), "--inputs", folder.toString(), "--out", folder.toString(), "--local");
         assertThat(refused.exitCode()).isEqualTo(1);
-        assertThat(refused.err()).contains("primes.c is not run: it is no WebAssembly module");
+        assertThat(refused.err()).contains("primes.c is not run: it is not a WebAssembly module");
     }
 
     @Test

@@ -66,7 +66,7 @@ class SharingCommandsTest {
         Result again = Cli.run(search);
         assertThat(again.lines().getLast()).as("nothing is replaced").contains("Für Elise (2).ogg");
         Result ended = owner.stop();
-        assertThat(ended.err()).contains("empty.ogg is empty", "somebody has fetched Für Elise.ogg");
+        assertThat(ended.err()).contains("empty.ogg is empty", "a peer has downloaded Für Elise.ogg");
         assertThat(ended.exitCode()).isEqualTo(130);
     }
 

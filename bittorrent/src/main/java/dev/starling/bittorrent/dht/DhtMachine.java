@@ -9,7 +9,7 @@ import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import java.util.List;
 
-/** One node of the table: see the package. */
+/** The state machine of a Mainline DHT node. */
 public final class DhtMachine implements Machine<DatagramInput<DhtWish>, DatagramOutput<DhtNews>> {
     private static final int VALUES_MAX = 1_000;
 
@@ -19,11 +19,11 @@ public final class DhtMachine implements Machine<DatagramInput<DhtWish>, Datagra
     private final DhtNetwork networkV6;
 
     /**
-     * Knows nobody yet.
+     * Creates a node with empty routing tables.
      *
-     * @param id 20 bytes, by chance, until others say where we are
-     * @param secret nobody else knows it
-     * @param privateAddresses whether nodes and peers that others tell of may be in private networks, or on this machine
+     * @param id a random id of 20 bytes, used until the external address is known (BEP 42)
+     * @param secret the key for announce tokens
+     * @param privateAddresses whether to accept private and loopback addresses from other nodes
      */
     public DhtMachine(Bytes id, Bytes secret, boolean privateAddresses) {
         table = new DhtTable(id);
@@ -33,7 +33,7 @@ public final class DhtMachine implements Machine<DatagramInput<DhtWish>, Datagra
                 new DhtNetwork(false, tableV6, new Visitors(false, table, tableV6, secret.toArray()), privateAddresses);
     }
 
-    /** How many nodes are known that answer. */
+    /** Returns the number of nodes in the routing tables. */
     public int size() {
         return table.size() + tableV6.size();
     }
@@ -55,7 +55,7 @@ public final class DhtMachine implements Machine<DatagramInput<DhtWish>, Datagra
                     Bencoded message = Bencoded.read(in.data(), VALUES_MAX);
                     meet((v4 ? network : networkV6).received(in, message, env), env);
                 } catch (IllegalArgumentException nonsense) {
-                    // Anybody can send anything to a port.
+                    // Malformed datagrams are ignored.
                 }
             }
             case DatagramInput.Tick<DhtWish> in -> {

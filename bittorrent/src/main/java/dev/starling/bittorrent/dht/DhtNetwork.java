@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Our place in one of the two networks: that of IPv4, or that of IPv6 (BEP 32). */
+/** This node's part in the IPv4 or the IPv6 DHT (BEP 32). */
 final class DhtNetwork {
     private static final long SECOND = 1_000_000_000L;
     private static final long PATIENCE_NS = 3 * SECOND;
@@ -42,11 +42,11 @@ final class DhtNetwork {
     private final Map<Bytes, Question> questions = new LinkedHashMap<>();
     private final List<Lookup> lookups = new ArrayList<>();
     private final Map<Bytes, Integer> sought = new HashMap<>();
-    /** Swarms that were looked for while nobody was known. */
+    /** The info-hashes whose lookup got no response. They are retried when a node responds. */
     private final Set<Bytes> waiting = new HashSet<>();
 
     private final Set<Endpoint> first = new LinkedHashSet<>();
-    /** Whether the other network is to be told of as well, since hardly anybody is known there. */
+    /** Whether to request nodes of the other address family too, because its table is almost empty. */
     boolean helping;
 
     boolean onlyReads;
@@ -63,7 +63,7 @@ final class DhtNetwork {
         this.privateAddresses = privateAddresses;
     }
 
-    /** Whether we take part, and know hardly anybody. */
+    /** Tests whether this network is in use and its routing table is almost empty. */
     boolean isLonely() {
         return againNs != Env.NEVER && table.size() < DhtTable.BUCKET_NODES;
     }
@@ -76,7 +76,7 @@ final class DhtNetwork {
         return next;
     }
 
-    /** Gets to know nodes, some of which it comes back to when it knows nobody any more. */
+    /** Contacts bootstrap nodes, and remembers some of them for when the table becomes empty. */
     void meet(List<Endpoint> nodes, Env<? super DatagramOutput<DhtNews>> env) {
         for (Endpoint at : nodes) {
             if (first.size() < FIRST_MAX) {
@@ -131,9 +131,9 @@ final class DhtNetwork {
         env.out(new DatagramOutput.Notify<>(new DhtNews.Over(lookup.target, lookup.answers(), holders.size())));
     }
 
-    /** Asks for what is close to the lookup's target, or to ourselves. */
+    /** Queries a node for the lookup's target, or for the local id if there is no lookup. */
     private void ask(@Nullable Lookup lookup, DhtNode node, Env<? super DatagramOutput<DhtNews>> env) {
-        // A lookup has few under way, and would wait for ever for one that is forgotten.
+        // A lookup is exempt from the limit: it has few queries in flight, and would wait forever for a dropped one.
         if (lookup == null && questions.size() >= QUESTIONS_MAX) {
             return;
         }
@@ -148,7 +148,7 @@ final class DhtNetwork {
     }
 
     private Bytes send(Endpoint to, String method, Map<String, byte[]> said, Env<? super DatagramOutput<DhtNews>> env) {
-        // By chance, so that nobody else answers in its place.
+        // The transaction id is random, so that responses cannot be forged.
         Bytes transaction = Bytes.of(
                 (byte) number++,
                 (byte) env.random().nextInt(),
@@ -176,19 +176,19 @@ final class DhtNetwork {
     }
 
     /**
-     * Somebody of this network asks or answers.
+     * Handles a query or a response.
      *
-     * @return nodes of the other network that he has told of
+     * @return the nodes of the other address family that it contained
      */
     List<Endpoint> received(
             DatagramInput.Received<DhtWish> in, Bencoded message, Env<? super DatagramOutput<DhtNews>> env) {
-        // Somebody is here, whoever has found whom.
+        // Any message shows that this network is in use.
         againNs = Math.min(againNs, env.nowNs() + AGAIN_NS);
         if (message.text("y", "").equals("q")) {
             if (onlyReads) {
                 return List.of();
             }
-            // Who only reads answers nobody, and has no place in a table (BEP 43).
+            // A read-only node does not respond to queries, so it is not added to the table (BEP 43).
             int greeting = message.number("ro", 0) == 1
                     ? 0
                     : greet(message.get("a").orElse(message).bytes("id"), in, env);
@@ -214,7 +214,7 @@ final class DhtNetwork {
                 : List.of();
     }
 
-    /** Our id follows from our address, which only others know (BEP 42). */
+    /** Records an observed address. The node id is derived from the external address (BEP 42). */
     private void seen(IpAddress by, Bytes packed, Env<? super DatagramOutput<DhtNews>> env) {
         for (Endpoint at : PackedPeers.unpack(packed, v4, 1)) {
             ownId.seen(by, at.ip()).filter(ip -> !OwnId.fits(table.own(), ip)).ifPresent(ip -> {
@@ -252,13 +252,13 @@ final class DhtNetwork {
         if (id.equals(question.node().id())) {
             lookup.answered(question.node(), said.bytes("token"), closer);
         } else {
-            // Somebody has told of him by a name that is closer to the target than his own.
+            // The node was advertised under a false id that is closer to the target.
             lookup.add(closer);
             lookup.failed(question.node());
         }
         List<Endpoint> peers = new ArrayList<>();
         for (Bencoded value : said.items("values")) {
-            // Of either kind (BEP 32).
+            // A value may be of either address family (BEP 32).
             value.bytes().ifPresent(packed -> peers.addAll(PackedPeers.unpack(packed, packed.length() < V6_BYTES, 1)));
         }
         peers.removeIf(peer -> !isUsual(peer));
@@ -270,9 +270,9 @@ final class DhtNetwork {
     }
 
     /**
-     * Who asks may be worth knowing, once it has shown that its address is its own.
+     * Pings the sender of a query if the table has room for it, which validates its address.
      *
-     * @return how many bytes it was sent
+     * @return the number of bytes sent
      */
     private int greet(Bytes id, DatagramInput.Received<DhtWish> in, Env<? super DatagramOutput<DhtNews>> env) {
         boolean known = id.length() != DhtNode.ID_BYTES

@@ -4,16 +4,16 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import java.util.List;
 
-/** What a {@link DhtMachine} tells. */
+/** An event from a {@link DhtMachine}. */
 public sealed interface DhtNews {
-    /** Somebody knows peers of a swarm. */
+    /** A node has returned peers of a swarm. */
     record Found(Bytes infoHash, List<Endpoint> peers) implements DhtNews {}
 
     /**
-     * A search is over.
+     * A lookup has completed.
      *
-     * @param asked how many nodes have answered
-     * @param told how many know of us now
+     * @param asked the number of nodes that responded
+     * @param told the number of nodes to which this peer was announced
      */
     record Over(Bytes infoHash, int asked, int told) implements DhtNews {}
 }

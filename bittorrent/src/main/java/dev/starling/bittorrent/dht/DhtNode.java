@@ -8,19 +8,19 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Somebody who takes part: an id of 20 bytes, and where. */
+/** A DHT node: its 20-byte id and its address. */
 record DhtNode(Bytes id, Endpoint at) {
     static final int ID_BYTES = 20;
 
     private static final int PACKED_BYTES = 26;
     private static final int PACKED_V6_BYTES = 38;
 
-    /** The length of one among others of its kind. */
+    /** Returns the size of a node in the compact format. */
     static int packedBytes(boolean v4) {
         return v4 ? PACKED_BYTES : PACKED_V6_BYTES;
     }
 
-    /** The nearest to an id first. */
+    /** Returns a comparator by XOR distance to a target. */
     static Comparator<DhtNode> near(Bytes target) {
         return Comparator.comparing(node -> distance(node.id, target));
     }
@@ -33,7 +33,7 @@ record DhtNode(Bytes id, Endpoint at) {
         return Bytes.wrap(distance);
     }
 
-    /** How many bits two ids have in common at the beginning. */
+    /** Returns the length of the common prefix of two ids, in bits. */
     static int common(Bytes one, Bytes other) {
         for (int i = 0; i < ID_BYTES; i++) {
             int difference = (one.at(i) ^ other.at(i)) & 0xff;
@@ -58,7 +58,7 @@ record DhtNode(Bytes id, Endpoint at) {
             IpAddress ip =
                     IpAddress.of(packed.slice(at + ID_BYTES, at + length - 2).toArray());
             int port = ((packed.at(at + length - 2) & 0xff) << 8) | (packed.at(at + length - 1) & 0xff);
-            // IPv4 in the dress of IPv6 belongs into the other table.
+            // An IPv4-mapped address does not belong in the IPv6 table.
             if (ip.v4() == v4) {
                 nodes.add(new DhtNode(packed.slice(at, at + ID_BYTES), new Endpoint(ip, port)));
             }

@@ -6,13 +6,13 @@ import dev.starling.core.IpAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The nodes that are known: 8 for each number of bits that their ids have in common with ours, so many near ones and some far away. */
+/** The routing table. It has a bucket of 8 nodes for each length of the prefix shared with the local id. */
 final class DhtTable {
     static final int BUCKET_NODES = 8;
     private static final long GOOD_NS = 15L * 60 * 1_000_000_000L;
     private static final int FAILURES_MAX = 2;
 
-    /** A node, and what it has done. */
+    /** A node with its liveness state. */
     static final class Known {
         final DhtNode node;
         long heardNs;
@@ -34,12 +34,12 @@ final class DhtTable {
         }
     }
 
-    /** What we are called. */
+    /** Returns the local id. */
     Bytes own() {
         return own;
     }
 
-    /** We have another id from now on: the nodes stay, in other places. */
+    /** Changes the local id and redistributes the nodes. */
     void rename(Bytes id) {
         List<Known> all = buckets.stream().flatMap(List::stream).toList();
         own = id;
@@ -52,7 +52,7 @@ final class DhtTable {
         }
     }
 
-    /** Takes in one that has answered us. */
+    /** Adds or refreshes a node that has responded. */
     void answered(DhtNode node, long nowNs) {
         if (node.id().equals(own)) {
             return;
@@ -65,7 +65,7 @@ final class DhtTable {
                 return;
             }
         }
-        // One place for each address, so that nobody fills it with ids of his own.
+        // A bucket holds one node per IP address, which limits Sybil attacks.
         if (bucket.stream().anyMatch(one -> isSame(one.node.at().ip(), node.at().ip()))) {
             return;
         }
@@ -73,7 +73,7 @@ final class DhtTable {
             bucket.removeIf(one -> one.failures > 0 || nowNs - one.heardNs > 2 * GOOD_NS);
         }
         if (bucket.size() >= BUCKET_NODES && isBound(node)) {
-            // Who could choose his id makes room for who could not.
+            // A node whose id matches its address (BEP 42) replaces one whose id does not.
             bucket.stream().filter(one -> !isBound(one.node)).findFirst().ifPresent(bucket::remove);
         }
         if (bucket.size() < BUCKET_NODES) {
@@ -89,7 +89,7 @@ final class DhtTable {
         return one.equals(other) && !one.isLoopback();
     }
 
-    /** Whether this one would be taken in. */
+    /** Tests whether a node would be added. */
     boolean hasRoom(DhtNode node) {
         List<Known> bucket = buckets.get(DhtNode.common(own, node.id()));
         return !node.id().equals(own)
@@ -107,7 +107,7 @@ final class DhtTable {
         }
     }
 
-    /** Whether it has answered from this address. */
+    /** Tests whether a node has responded from this address. */
     boolean isProven(Bytes id, Endpoint at) {
         return id.length() == DhtNode.ID_BYTES
                 && buckets.get(DhtNode.common(own, id)).stream()
@@ -125,7 +125,7 @@ final class DhtTable {
                 .toList();
     }
 
-    /** Those that have not been heard of lately. */
+    /** Returns the questionable nodes, which have not responded recently. */
     List<DhtNode> doubtful(long nowNs) {
         return buckets.stream()
                 .flatMap(List::stream)

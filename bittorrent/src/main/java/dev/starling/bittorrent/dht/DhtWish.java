@@ -4,21 +4,21 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import java.util.List;
 
-/** What is wanted of a {@link DhtMachine}. */
+/** A command for a {@link DhtMachine}. */
 public sealed interface DhtWish {
-    /** Addresses of nodes to begin with, or that a peer has told of. */
+    /** Adds bootstrap nodes, or nodes that a peer has advertised. */
     record Meet(List<Endpoint> nodes) implements DhtWish {}
 
     /**
-     * Looks for the peers of a swarm, now and every few minutes.
+     * Looks up the peers of a swarm, now and every few minutes.
      *
-     * @param port where we are reached ourselves, which others are told; 0 to look only
+     * @param port the local port to announce, or 0 for no announcement
      */
     record Seek(Bytes infoHash, int port) implements DhtWish {}
 
-    /** Answers nobody from now on, and says so in its questions (BEP 43). */
+    /** Makes this a read-only node, which does not respond to queries (BEP 43). */
     record OnlyRead() implements DhtWish {}
 
-    /** Looks no more. */
+    /** Stops the periodic lookup. */
     record Forget(Bytes infoHash) implements DhtWish {}
 }

@@ -11,13 +11,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** A search for the nodes that are closest to an id: asks some at a time, until the eight closest that answer have been asked. */
+/**
+ * An iterative lookup of the nodes closest to an id. It queries a few at a time, until the eight closest responsive
+ * nodes have been queried.
+ */
 final class Lookup {
     private static final int AT_ONCE = 4;
     private static final int KNOWN_MAX = 200;
 
     final Bytes target;
-    /** Whether it is for a swarm, or only for company. */
+    /** Whether it looks for a swarm's peers, as opposed to refreshing the routing table. */
     final boolean peers;
 
     private final TreeSet<DhtNode> known;
@@ -35,7 +38,10 @@ final class Lookup {
         known.addAll(first);
     }
 
-    /** One for each address, so that nobody fills the search with ids of his own, or makes us knock at somebody's every port. */
+    /**
+     * Adds candidates, at most one per IP address. This limits Sybil attacks and prevents using the lookup as a port
+     * scanner.
+     */
     void add(List<DhtNode> nodes) {
         for (DhtNode node : nodes) {
             IpAddress ip = node.at().ip();
@@ -49,12 +55,12 @@ final class Lookup {
         }
     }
 
-    /** One who has IPv6 has a whole /64. */
+    /** Returns the key for that limit. An IPv6 host controls its whole /64. */
     private static IpAddress network(IpAddress ip) {
         return ip.v4() ? ip : ip.prefix();
     }
 
-    /** Whom to ask now; empty while answers are awaited, or at the end. */
+    /** Returns the next node to query, or empty if the lookup must wait or is complete. */
     Optional<DhtNode> next() {
         if (underWay >= AT_ONCE) {
             return Optional.empty();
@@ -95,7 +101,7 @@ final class Lookup {
         return answered.size();
     }
 
-    /** The closest that have given a token, by which they know that we have asked. */
+    /** Returns the closest nodes that have issued an announce token. */
     Map<DhtNode, Bytes> holders() {
         Map<DhtNode, Bytes> holders = new HashMap<>();
         List<DhtNode> closest = new ArrayList<>(known);

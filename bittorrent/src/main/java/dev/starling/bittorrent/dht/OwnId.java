@@ -8,10 +8,13 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.zip.CRC32C;
 
-/** Ids that follow from addresses, so that nobody chooses a place beside a swarm (BEP 42), and our address, as others see it. */
+/**
+ * Derives node ids from IP addresses, so that a node cannot choose an id next to an info-hash (BEP 42). An instance
+ * also determines the local external address by vote.
+ */
 final class OwnId {
     private static final int ASKED_MAX = 20;
-    /** So many have to agree, and more than half of those that were asked last. */
+    /** The minimum number of agreeing votes, which must also be a majority of the recent ones. */
     private static final int AGREEING = 5;
 
     private static final long MASK = 0x030f3fffL;
@@ -20,7 +23,7 @@ final class OwnId {
 
     private final Map<IpAddress, IpAddress> seen = new LinkedHashMap<>();
 
-    /** One of the ids that an address may have: its first 21 bits and its last byte are bound. */
+    /** Returns a random valid id for an address. Its first 21 bits depend on the address and on its last byte. */
     static Bytes of(IpAddress ip, RandomGenerator random) {
         byte[] id = new byte[DhtNode.ID_BYTES];
         random.nextBytes(id);
@@ -31,7 +34,7 @@ final class OwnId {
         return Bytes.wrap(id);
     }
 
-    /** Whether somebody there may call himself so; at home everybody may. */
+    /** Tests whether an id is valid for an address. Any id is valid for a local address. */
     static boolean fits(Bytes id, IpAddress ip) {
         int hash = hash(ip, id.at(DhtNode.ID_BYTES - 1));
         int begins = ((id.at(0) & 0xff) << 24) | ((id.at(1) & 0xff) << 16) | ((id.at(2) & 0xff) << 8);
@@ -48,7 +51,7 @@ final class OwnId {
         return (int) crc.getValue();
     }
 
-    /** Somebody sees us at an address; where we are, once enough agree. */
+    /** Records an observed address, and returns it if enough nodes agree. */
     Optional<IpAddress> seen(IpAddress by, IpAddress at) {
         seen.remove(by);
         seen.put(by, at);

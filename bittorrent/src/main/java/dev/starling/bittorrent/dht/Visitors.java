@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/** Answers others, and keeps what they announce. */
+/** Responds to DHT queries and stores the announced peers. */
 final class Visitors {
     private static final long SECOND = 1_000_000_000L;
     private static final long KEPT_NS = 30 * 60 * SECOND;
@@ -29,14 +29,14 @@ final class Visitors {
     private static final int QUESTIONS_AT_ONCE = 100;
     private static final int TOKEN_BYTES = 4;
 
-    /** To who has proven no address: what he sends may be somebody else's. */
+    /** The amplification limit for an unvalidated address, which may be spoofed. */
     private static final int TIMES_MAX = 3;
 
-    /** A packed peer, with its length before it. */
+    /** The size of a compact peer with its length prefix. */
     private static final int VALUE_BYTES = 8;
 
     private static final int VALUE_V6_BYTES = 21;
-    /** The name of a field, and the length of what it has. */
+    /** The size of a field's key and length prefix. */
     private static final int HEAD_BYTES = 14;
 
     private static final int ANSWER_BYTES_MAX = 1_200;
@@ -51,7 +51,11 @@ final class Visitors {
     private final ExpiringMap<Bytes, ExpiringMap<Endpoint, Boolean>> swarms = new ExpiringMap<>(SWARMS_MAX);
     private final RateTable<IpAddress> rates = RateTable.perSecond(QUESTIONS_PER_SECOND, QUESTIONS_AT_ONCE, ASKING_MAX);
 
-    /** @param v4 in which of the two networks they are */
+    /**
+     * Creates the handler.
+     *
+     * @param v4 whether it serves the IPv4 network
+     */
     Visitors(boolean v4, DhtTable table, DhtTable tableV6, byte[] secret) {
         this.v4 = v4;
         this.table = table;
@@ -60,9 +64,9 @@ final class Visitors {
     }
 
     /**
-     * The answer to a question; no bytes for none.
+     * Returns the response to a query, or no bytes to drop it.
      *
-     * @param more how many bytes he is sent beside it
+     * @param more the bytes that are sent to the same address besides the response
      */
     byte[] answer(Bencoded question, int questionBytes, int more, Endpoint from, Env<?> env) {
         long nowNs = env.nowNs();
@@ -93,7 +97,7 @@ final class Visitors {
                     return error(number, from, PROTOCOL_ERROR, "no info_hash of 20 bytes");
                 }
                 told.put("token", Bencode.bytes(token(from.ip(), nowNs / TOKEN_NS)));
-                // Who looks for peers also looks for nodes that are closer, and know more of them.
+                // Half of the space is left for closer nodes, which know more peers.
                 int room = most - message(number, from, told).length;
                 addPeers(told, peers(infoHash, nowNs), room / 2, env.random());
                 addNodes(told, said, infoHash, most - message(number, from, told).length);
@@ -117,7 +121,7 @@ final class Visitors {
         return message(number, from, told);
     }
 
-    /** Others each time, where there are more than room for them. */
+    /** Adds the peers that fit, starting at a random one. */
     private void addPeers(Map<String, byte[]> told, List<Endpoint> peers, int room, RandomGenerator random) {
         int count = Math.min(peers.size(), Math.max(1, (room - HEAD_BYTES) / (v4 ? VALUE_BYTES : VALUE_V6_BYTES)));
         if (count == 0) {
@@ -131,7 +135,7 @@ final class Visitors {
         told.put("values", Bencode.list(values));
     }
 
-    /** Of the network that he is in, or of those that he wants (BEP 32). */
+    /** Adds the closest nodes of the sender's address family, or of the families that it requests (BEP 32). */
     private void addNodes(Map<String, byte[]> told, Bencoded said, Bytes target, int room) {
         List<String> wanted =
                 said.items("want").stream().flatMap(one -> one.text().stream()).toList();
@@ -146,7 +150,7 @@ final class Visitors {
         }
     }
 
-    /** With the address that he has for others, which he learns by no other means (BEP 42). */
+    /** Encodes a response. It includes the sender's observed address (BEP 42). */
     private byte[] message(Bytes number, Endpoint to, Map<String, byte[]> told) {
         return Bencode.table(Map.of(
                 "ip", Bencode.bytes(PackedPeers.pack(List.of(to), v4)),

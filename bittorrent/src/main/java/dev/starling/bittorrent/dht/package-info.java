@@ -1,14 +1,16 @@
 /**
- * The distributed table of BitTorrent (BEP 5, 32, 42, 43): who takes part in a swarm is kept by those whose ids are closest to its info-hash.
+ * The Mainline DHT (BEP 5, 32, 42, 43). The nodes whose ids are closest to an info-hash store the addresses of the
+ * swarm's peers.
  *
  * <pre>
- *  DhtNetwork ── Lookup: asks ever closer nodes ──►  get_peers ──► peers, or closer nodes, and a token
- *      │                                             announce_peer, with that token
- *      ├ DhtTable: 8 nodes for each distance
- *      └ Visitors: answers others; what they announce is kept for half an hour
+ *  DhtNetwork ── Lookup: queries ever closer nodes ──►  get_peers ──► peers or closer nodes, and a token
+ *      │                                                announce_peer, with that token
+ *      ├ RoutingTable: 8 nodes per bucket
+ *      └ QueryHandler: responds to queries; stores announcements for 30 minutes
  * </pre>
  *
- * <p>A {@link dev.starling.bittorrent.dht.DhtMachine} has two networks, that of IPv4 and that of IPv6. An answer to an address that has proven nothing is at most three times as long as the question.
+ * <p>A {@link dev.starling.bittorrent.dht.DhtMachine} takes part in separate networks for IPv4 and IPv6. A response to
+ * an unvalidated address is at most three times as long as the query.
  */
 @NullMarked
 package dev.starling.bittorrent.dht;

@@ -12,24 +12,28 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Who has given wrong pieces, by his address: whoever has done so twice is not talked to any more. Once a piece was wrong that several had
- * given, the hash of each block is kept; when such a piece is right at last, it shows whose block was not.
+ * Attributes corrupt pieces to peers, by IP address, and bans a peer after two. If a corrupt piece came from several
+ * peers, block hashes are recorded from then on; when the piece later verifies, they show whose block was wrong.
  */
 final class Blame {
     private static final int WRONG_MAX = 2;
     private static final int SPOILT_MAX = 100;
 
-    /** @param hash empty while hashes are not kept */
+    /**
+     * The sender of a block.
+     *
+     * @param hash the block's hash, or empty while hashes are not recorded
+     */
     private record Gift(String giver, Bytes hash) {}
 
     private final Map<String, Integer> wrong = new HashMap<>();
-    /** By piece, and by where the block begins. */
+    /** The senders of the received blocks, by piece and offset. */
     private final Map<Integer, Map<Integer, Gift>> coming = new HashMap<>();
 
     private final Map<Integer, Map<Integer, Gift>> spoilt = new LinkedHashMap<>();
     private boolean watchful;
 
-    /** A block that was missing. */
+    /** Records the sender of a new block. */
     void came(Partner from, WireMessage.Data data) {
         Bytes hash = watchful
                 ? Bytes.wrap(Hashes.sha1(Arrays.copyOfRange(data.bytes(), data.offset(), data.bytes().length)))
@@ -37,7 +41,7 @@ final class Blame {
         coming.computeIfAbsent(data.piece(), unused -> new HashMap<>()).put(data.begin(), new Gift(from.home, hash));
     }
 
-    /** A piece has been checked; returns whether somebody is to blame for something now. */
+    /** Handles a piece's verification, and returns whether a peer was found at fault. */
     boolean checked(int piece, boolean right) {
         Map<Integer, Gift> blocks = coming.remove(piece);
         Set<String> guilty = blocks == null ? Set.of() : right ? differing(piece, blocks) : alone(piece, blocks);
@@ -72,7 +76,7 @@ final class Blame {
         return guilty;
     }
 
-    /** Whether blocks are compared, for which they have to be equally long. */
+    /** Tests whether block hashes are being compared, which requires blocks of the standard size. */
     boolean isWatchful() {
         return watchful;
     }

@@ -7,14 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Addresses of peers, and when each may be tried. */
+/** The known peer addresses of a torrent, with a reconnect backoff for each. */
 final class Contacts {
     private static final int KNOWN_MAX = 2_000;
     private static final int FAILURES_MAX = 6;
     private static final int OWN_DOUBLINGS_MAX = 4;
     private static final long SECOND = 1_000_000_000L;
     private static final long AGAIN_NS = 15 * SECOND;
-    /** Below these, servers of other kinds listen, which strangers may want us to knock at. */
+    /** The lowest port that is dialed. Untrusted peers could otherwise direct connections at other services. */
     private static final int PORT_MIN = 1024;
 
     private static final int DIAL_BURST = 100;
@@ -24,9 +24,9 @@ final class Contacts {
         int failures;
         long nextNs;
         boolean inUse;
-        /** Has everything: of no use to who has that, too. */
+        /** Whether the peer is a seeder, which another seeder need not dial. */
         boolean seed;
-        /** Named by the user: nobody would tell of it again. */
+        /** Whether the user named the address. It is never evicted, because no source would supply it again. */
         boolean own;
 
         boolean isDue(boolean complete, long nowNs) {
@@ -43,7 +43,11 @@ final class Contacts {
         this.privateAddresses = privateAddresses;
     }
 
-    /** @param own whether the user has named it */
+    /**
+     * Adds an address.
+     *
+     * @param own whether the user named it
+     */
     void found(Endpoint at, boolean own) {
         if (at.port() == 0 || at.ip().isAny() || at.ip().isMulticastOrReserved() || (!own && !isUsual(at))) {
             return;
@@ -66,9 +70,9 @@ final class Contacts {
     }
 
     /**
-     * Some that may be tried now, first those that have failed least; they are in use from then on.
+     * Returns addresses that may be dialed now, those with the fewest failures first, and marks them as in use.
      *
-     * @param complete whether we have everything
+     * @param complete whether the local peer is a seeder
      */
     List<Endpoint> take(int count, boolean complete, long nowNs) {
         dialedUntilNs = Math.max(dialedUntilNs, nowNs - DIAL_BURST * DIAL_INTERVAL_NS);
@@ -83,12 +87,12 @@ final class Contacts {
         return taken;
     }
 
-    /** Whether somebody waits to be tried. */
+    /** Tests whether any address may be dialed now. */
     boolean hasDue(boolean complete, long nowNs) {
         return known.values().stream().anyMatch(one -> one.isDue(complete, nowNs));
     }
 
-    /** A peer that came to us, or that we have reached: not dialed again meanwhile. */
+    /** Marks an address as connected, so that it is not dialed. */
     void use(Endpoint at) {
         Contact contact = known.get(at);
         if (contact != null) {
@@ -104,9 +108,9 @@ final class Contacts {
     }
 
     /**
-     * The connection is over, or never came to be.
+     * Records the end of a connection or a failed dial.
      *
-     * @param lasted whether it was worth the trouble: who hangs up at once is called more and more seldom
+     * @param lasted whether the connection was useful; otherwise the backoff doubles
      */
     void left(Endpoint at, boolean lasted, long nowNs) {
         Contact contact = known.get(at);

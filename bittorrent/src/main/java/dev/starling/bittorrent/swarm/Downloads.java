@@ -10,14 +10,17 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** What others are asked for, and what comes of it. */
+/** Requests blocks from peers and handles the responses. */
 final class Downloads {
-    /** Who has been asked and brings nothing for so long is asked for no more than one block, and others for the rest. */
+    /**
+     * The snub timeout. A peer that delivers nothing for this long gets one request at a time, and its other blocks are
+     * reassigned.
+     */
     private static final long SLOW_NS = 20_000_000_000L;
 
     private static final long UNASKED_MAX = 4 << 20;
 
-    /** Who fills a window of so many blocks, some 1 MB a second, is asked for long ones where he gives them. */
+    /** The window, about 1 MB/s, from which a peer gets requests for long blocks if it supports them. */
     private static final int FAST_WINDOW = 128;
 
     private final Collection<Partner> partners;
@@ -25,7 +28,11 @@ final class Downloads {
     private long received;
     private long wasted;
 
-    /** @param partners all that are connected, as they come and go */
+    /**
+     * Creates the downloader.
+     *
+     * @param partners a live view of the connected peers
+     */
     Downloads(Collection<Partner> partners, Blame blame) {
         this.partners = partners;
         this.blame = blame;
@@ -43,7 +50,10 @@ final class Downloads {
         wasted += bytes;
     }
 
-    /** The slow come last: they would take back what they have just failed to bring. */
+    /**
+     * Fills the request windows of all peers. Snubbed peers come last, so that they do not take back the blocks that
+     * they failed to deliver.
+     */
     void askAll(Picker picker, Env<? super TorrentOutput> env) {
         partners.stream().filter(partner -> !partner.slow).forEach(partner -> ask(partner, picker, env));
         partners.stream().filter(partner -> partner.slow).forEach(partner -> ask(partner, picker, env));
@@ -57,7 +67,7 @@ final class Downloads {
                 ? 1
                 : Math.clamp(longest, Picker.BLOCK_BYTES, WireCodec.LONG_BLOCK_BYTES) / Picker.BLOCK_BYTES;
         int window = blocks / together;
-        // Several at a time, so that they leave together.
+        // Requests are sent in batches.
         if (partner.choked || !partner.interested || partner.asked.size() > window - window / 4 - 1) {
             return;
         }
@@ -74,7 +84,7 @@ final class Downloads {
         }
     }
 
-    /** Others may be asked for what they have not brought. */
+    /** Makes a peer's outstanding blocks available to other peers. */
     void release(Partner partner, Picker picker) {
         partner.asked.forEach(block -> {
             picker.release(block);
@@ -84,7 +94,10 @@ final class Downloads {
         picker.leave(partner);
     }
 
-    /** They will not give this. What to ask for instead is thought about in the next second, since they may refuse that, too. */
+    /**
+     * Handles a rejected request. No replacement is requested before the next tick, because the peer may reject that
+     * too.
+     */
     static void refused(Partner by, Block block, Picker picker) {
         by.late.remove(block);
         if (by.asked.remove(block)) {
@@ -94,9 +107,9 @@ final class Downloads {
     }
 
     /**
-     * A block has come.
+     * Handles a received block.
      *
-     * @return whether that is in order: somebody may send what nobody asked him for
+     * @return false if the peer has sent too much unrequested data
      */
     boolean came(Partner from, WireMessage.Data data, Picker picker, Env<? super TorrentOutput> env) {
         received += data.length();
@@ -105,8 +118,7 @@ final class Downloads {
             return unasked(from, data.length());
         }
         boolean othersFree = false;
-        // What is late has crossed our word that we do not want it any more, or was given up too soon: parts of it may
-        // be here.
+        // A late block crossed a Cancel or arrived after its timeout, so parts of it may already be present.
         for (WireMessage.Data part : asked && !blame.isWatchful() ? List.of(data) : usualBlocks(data)) {
             if (asked || picker.reclaim(block(part))) {
                 othersFree |= take(from, part, picker, env);
@@ -114,7 +126,7 @@ final class Downloads {
                 wasted += part.length();
             }
         }
-        // Not between the parts: the next one would be asked for.
+        // This runs after all parts, because otherwise the next part would be requested.
         if (othersFree) {
             askAll(picker, env);
         } else {
@@ -141,7 +153,7 @@ final class Downloads {
         return parts;
     }
 
-    /** Whether others were let off. */
+    /** Stores a block, and returns whether requests to other peers were cancelled. */
     private boolean take(Partner from, WireMessage.Data data, Picker picker, Env<? super TorrentOutput> env) {
         Block block = block(data);
         int blocks = Math.ceilDiv(data.length(), Picker.BLOCK_BYTES);
@@ -169,7 +181,7 @@ final class Downloads {
         return arrival == Picker.Arrival.NEW_ASKED_OF_MORE;
     }
 
-    /** They need not bring anything that has a part of this block. */
+    /** Cancels a peer's requests that overlap a received block. */
     private static void letOff(Partner other, Block came, Picker picker, Env<? super TorrentOutput> env) {
         List<Block> needless = other.asked.stream().filter(came::overlaps).toList();
         for (Block block : needless) {
@@ -186,9 +198,9 @@ final class Downloads {
         return from.unasked <= UNASKED_MAX;
     }
 
-    /** Once a second. */
+    /** Adjusts a peer's window and detects snubbing. Called once per second. */
     void lookAt(Partner partner, Picker picker, Env<? super TorrentOutput> env) {
-        // From then on what comes in two seconds is under way.
+        // After slow start, the window is two seconds of the peer's throughput.
         partner.growing &= 2 * partner.came >= partner.window;
         if (!partner.growing) {
             partner.window = Math.max(Partner.WINDOW_MIN, 2 * partner.came);

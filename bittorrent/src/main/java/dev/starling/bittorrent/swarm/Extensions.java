@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What peers say that only some know: the handshake of BEP 10, and whom else they are connected with (BEP 11). */
+/** Encodes and decodes the extension handshake (BEP 10) and peer exchange (BEP 11). */
 final class Extensions {
-    /** Our numbers for what others send us. */
+    /** The local extension message ids. */
     static final int METADATA = 1;
 
     static final int CONTACTS = 2;
@@ -30,12 +30,12 @@ final class Extensions {
     private static final int TOLD_MAX = 50;
     private static final int ASKS_MAX = 500;
 
-    /** A key of our own: the longest block that is given, in bytes. */
+    /** Starling's own handshake key, which gives the longest block that it serves, in bytes. */
     private static final String BLOCK_MAX = "starling_block";
 
     private Extensions() {}
 
-    /** What we can, and what we are. */
+    /** Encodes the local extension handshake. */
     static Bytes handshake(int metadataBytes, int port, boolean contacts) {
         Map<String, byte[]> kinds = new LinkedHashMap<>();
         kinds.put("ut_metadata", Bencode.number(METADATA));
@@ -57,9 +57,9 @@ final class Extensions {
     }
 
     /**
-     * Takes down what they say of themselves; it may come again, and only changes what it names.
+     * Applies a peer's extension handshake. A repeated handshake changes only the keys that it contains.
      *
-     * @return the port where they are reached; 0 where they have not said
+     * @return the peer's listening port, or 0 if it is unknown
      */
     static int greeted(Partner partner, Bytes body) {
         Bencoded said = Bencoded.first(body.shared(), VALUES_MAX);
@@ -72,7 +72,10 @@ final class Extensions {
         return Math.clamp(said.number("p", partner.reachedAt), 0, 65_535);
     }
 
-    /** Whom we are connected with since we last told them, and with whom no more; empty where nothing has changed. */
+    /**
+     * Encodes a PEX message with the peers that were added and dropped since the last one. Returns empty if nothing has
+     * changed.
+     */
     static Optional<Bytes> contacts(Partner to, Collection<Partner> partners, int pieces) {
         List<Endpoint> added = new ArrayList<>();
         ByteArrayOutputStream flags = new ByteArrayOutputStream();
@@ -106,7 +109,7 @@ final class Extensions {
         return Optional.of(Bytes.wrap(Bencode.table(all)));
     }
 
-    /** Whom they are connected with. */
+    /** Returns the added peers of a PEX message. */
     static List<Endpoint> told(Bytes body) {
         Bencoded said = Bencoded.first(body.shared(), VALUES_MAX);
         List<Endpoint> all = new ArrayList<>(PackedPeers.unpack(said.bytes("added"), true, 2 * TOLD_MAX));

@@ -11,22 +11,25 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The torrent itself, as peers give it to each other (BEP 9). It is fetched whole from each of a few, so that nobody spoils what others gave. */
+/**
+ * The metadata exchange (BEP 9). The whole info dictionary is fetched separately from each of a few peers, so that one
+ * peer cannot corrupt the others' parts.
+ */
 final class Metadata {
     private static final int PART_BYTES = 16 << 10;
     private static final int BYTES_MAX = 32 << 20;
     private static final int GIVERS_MAX = 3;
-    /** Parts asked for at once: Transmission sends what it has to say every two seconds. */
+    /** The number of pipelined requests. Transmission flushes its output only every two seconds. */
     private static final int AHEAD = 8;
 
     private static final int VALUES_MAX = 100;
-    /** Nobody needs it more often, and it costs us much more than the question costs him. */
+    /** How many times the metadata is served to one peer. A response costs much more than a request. */
     private static final int TIMES_MAX = 3;
 
     private static final long SECOND = 1_000_000_000L;
-    /** Who gives no part for so long makes room for another. */
+    /** The time after which a silent peer is replaced by another. */
     private static final long PATIENCE_NS = 10 * SECOND;
-    /** Who has refused or kept silent may have it later. */
+    /** The delay before a peer that rejected or ignored a request is asked again. */
     private static final long AGAIN_NS = 60 * SECOND;
 
     private static final int REQUEST = 0;
@@ -37,7 +40,7 @@ final class Metadata {
     private @Nullable Bytes info;
     private final Map<Integer, Fetch> fetches = new HashMap<>();
 
-    /** What has come from one peer: memory is taken as it comes, whatever length he has told. */
+    /** The download from one peer. Memory is allocated as data arrives, not by the announced length. */
     private static final class Fetch {
         final Partner from;
         final int bytes;
@@ -55,7 +58,7 @@ final class Metadata {
             return all.size() / PART_BYTES;
         }
 
-        /** Questions for the parts that are due now. */
+        /** Returns the requests that fill the pipeline. */
         List<Bytes> askOn() {
             List<Bytes> questions = new ArrayList<>();
             while (asked < Math.min(parts() + AHEAD, Math.ceilDiv(bytes, PART_BYTES))) {
@@ -74,12 +77,15 @@ final class Metadata {
         fetches.clear();
     }
 
-    /** The length that we tell; 0 while we know nothing. */
+    /** Returns the metadata size to announce, or 0 while it is unknown. */
     int bytes() {
         return info == null ? 0 : info.length();
     }
 
-    /** What to ask a peer who has it; empty where others give it, or we have it. */
+    /**
+     * Starts a download from a peer and returns the first requests. Returns none if the metadata is known or enough
+     * peers are sending it.
+     */
     List<Bytes> begin(Partner partner, long nowNs) {
         if (info != null
                 || partner.metadataKind == 0
@@ -99,7 +105,7 @@ final class Metadata {
         fetches.remove(partner.peer);
     }
 
-    /** Once a second: does not wait for the silent. */
+    /** Drops the downloads that have timed out. Called once per second. */
     void tick(long nowNs) {
         fetches.values().removeIf(fetch -> {
             boolean silent = fetch.untilNs <= nowNs;
@@ -115,7 +121,7 @@ final class Metadata {
         return Bytes.wrap(Bencode.table(all));
     }
 
-    /** What has come of a message. */
+    /** The result of handling a message. */
     sealed interface Outcome {
         record Nothing() implements Outcome {}
 
@@ -123,11 +129,15 @@ final class Metadata {
 
         record Whole(Bytes info) implements Outcome {}
 
-        /** They have given something else. */
+        /** The peer sent data that does not match the info-hash. */
         record Wrong() implements Outcome {}
     }
 
-    /** @throws IllegalArgumentException for what is no such message */
+    /**
+     * Handles a ut_metadata message.
+     *
+     * @throws IllegalArgumentException if it is malformed
+     */
     Outcome received(Partner partner, Bytes body, long nowNs) {
         Bencoded message = Bencoded.first(body.shared(), VALUES_MAX);
         int part = (int) message.number("piece", -1);

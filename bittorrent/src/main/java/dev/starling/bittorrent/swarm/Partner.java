@@ -12,14 +12,16 @@ import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** What is known of a connected peer. */
+/** The state of one connected peer. */
 final class Partner implements Slots.Candidate {
     static final int WINDOW_MIN = 4;
-    /** Enough blocks for one HTTP request of 4 MiB under way, and one in preparation. */
+    /** Enough blocks for one HTTP request of 4 MiB in flight and one in preparation. */
     private static final int WEB_SEED_ASKS_MAX = 512;
 
     private static final int LATE_MAX = 1_000;
-    /** A round of ten seconds is too short to give a piece in. */
+    /**
+     * The number of rounds for which a peer stays unchoked. One round of ten seconds is too short to upload a piece.
+     */
     private static final int TURN_ROUNDS = 3;
 
     final int peer;
@@ -27,35 +29,35 @@ final class Partner implements Slots.Candidate {
     final boolean dialed;
     final WireHandshake theirs;
     final long sinceNs;
-    /** Who it is for limits and blame: its address, of IPv6 the network. */
+    /** The key for connection limits and bans: the peer's IPv4 address or IPv6 /64. */
     final String home;
     /** Whether this is a {@link WebSeed}, which has no endpoint. */
     final boolean webSeed;
 
-    // What they have. Until the torrent is known, their words are kept as they came.
+    // The peer's pieces. Until the metadata is known, its bitfield is stored unparsed.
     final BitSet has = new BitSet();
     Bytes bits = Bytes.EMPTY;
     boolean hasAll;
-    /** How many of their pieces we lack. */
+    /** The number of the peer's pieces that are still needed. */
     int useful;
 
-    // What we want of them.
+    // The download direction.
     boolean interested;
     boolean choked = true;
     final Set<Block> asked = new LinkedHashSet<>();
-    /** What was asked for and then not wanted any more: it may be on its way. */
+    /** The cancelled or timed-out requests, whose blocks may still arrive. */
     final Set<Block> late = new LinkedHashSet<>();
-    /** How many blocks are asked for at a time: one more for each that comes, until that brings no more. */
+    /** The number of outstanding requests. In slow start it grows by one for each received block. */
     int window = WINDOW_MIN;
 
     boolean growing = true;
     int came;
     long cameAtNs;
     boolean slow;
-    /** The piece that they are giving. */
+    /** The piece that is being downloaded from this peer. */
     int giving = Picker.NONE;
 
-    // What they want of us.
+    // The upload direction.
     boolean wanting;
     boolean letIn;
     private int lastTurn = -1;
@@ -63,19 +65,19 @@ final class Partner implements Slots.Candidate {
     private int round;
     final ArrayDeque<Block> asks = new ArrayDeque<>();
     int leaving;
-    /** When they last got a block, among all blocks. */
+    /** The sequence number of the last block that was uploaded to this peer. */
     long served;
 
-    // Bytes in this round and the one before.
+    // The bytes received in this choking round and the previous one.
     long gaveNow;
     long gaveBefore;
     long unasked;
 
-    // BEP 10: their numbers for what we send, 0 for what they do not know.
+    // The peer's extension message ids (BEP 10), or 0 for an unsupported extension.
     int metadataKind;
     int metadataBytes;
     long metadataGiven;
-    /** From when on they may be asked for the torrent again. */
+    /** The time from which the peer may be asked for the metadata again. */
     long metadataAgainNs = Long.MIN_VALUE;
 
     int contactsKind;
@@ -88,9 +90,9 @@ final class Partner implements Slots.Candidate {
 
     long heardAtNs;
     long saidAtNs;
-    /** Whether something was said a moment after our first words. */
+    /** Whether the keep-alive after the handshake has been sent. */
     boolean nudged;
-    /** When a block last went either way. */
+    /** The time of the last block in either direction. */
     long tradedAtNs;
 
     Partner(int peer, Endpoint at, boolean dialed, WireHandshake theirs, long nowNs) {
@@ -98,7 +100,7 @@ final class Partner implements Slots.Candidate {
         this.at = at;
         this.dialed = dialed;
         this.theirs = theirs;
-        // On this machine many peers have one address, and web servers are known by no address at all.
+        // Peers on loopback share an address, and a web seed has none, so they are identified by peer id.
         IpAddress ip = at.ip().leadsTo();
         webSeed = at.port() == 0 && at.ip().isAny();
         home = webSeed
@@ -126,23 +128,23 @@ final class Partner implements Slots.Candidate {
         late.add(block);
     }
 
-    /** A round begins. */
+    /** Starts a choking round. */
     void round(int now) {
         round = now;
     }
 
-    /** They are let in, or stay so. */
+    /** Records that the peer is unchoked in this round. */
     void hasTurn() {
         turnBegan = letIn ? turnBegan : round;
         lastTurn = round;
     }
 
-    /** Whether they have everything, as far as that is known. */
+    /** Tests whether the peer is known to have all pieces. */
     boolean isSeed(int pieces) {
         return hasAll || (pieces > 0 && has.cardinality() == pieces);
     }
 
-    /** Where others may reach them. */
+    /** Returns the address at which the peer accepts connections. */
     Endpoint address() {
         return dialed || reachedAt == 0 ? at : new Endpoint(at.ip(), reachedAt);
     }

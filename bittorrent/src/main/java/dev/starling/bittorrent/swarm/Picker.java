@@ -12,13 +12,17 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which block is asked for next. A piece comes from one peer as long as that goes on, so that who has given a wrong one is known; one that nobody gives any more is gone
- * on with before another is begun, which is the rarest. When everything is asked for, the last blocks are asked of several.
+ * Selects the next block to request. A piece is downloaded from one peer where possible, so that corruption can be
+ * attributed. Abandoned partial pieces are completed first, then the rarest piece is started. In the endgame, the last
+ * blocks are requested from several peers.
  */
 final class Picker {
     static final int NONE = -1;
     static final int BLOCK_BYTES = WireCodec.BLOCK_BYTES;
-    /** The first pieces are chosen by luck: what is rare comes slowly, and one needs something to give. */
+    /**
+     * The number of initial pieces that are chosen at random. Rare pieces download slowly, and a new peer needs
+     * something to upload.
+     */
     private static final int FIRST = 4;
 
     private final int pieceBytes;
@@ -28,14 +32,14 @@ final class Picker {
     private int had;
     private final int[] copies;
     private final Map<Integer, Begun> begun = new LinkedHashMap<>();
-    /** Neither here nor begun. */
+    /** The pieces that are neither present nor started. */
     private final BitSet missing = new BitSet();
-    /** How many of those there are with so many copies; none with no piece. */
+    /** The number of missing pieces for each availability. Zero counts are removed. */
     private final TreeMap<Integer, Integer> missingByCopies = new TreeMap<>();
-    /** Those that were wrong when several had given them, and are taken from one. */
+    /** The pieces that failed verification with several senders, and must now come from a single peer. */
     private final BitSet fromOne = new BitSet();
 
-    /** Pieces that are neither here nor wanted. */
+    /** The pieces that are neither present nor wanted. */
     private final BitSet skipped = new BitSet();
 
     private final int skippedCount;
@@ -62,14 +66,14 @@ final class Picker {
         tally(0, missing.cardinality());
     }
 
-    /** A piece of which some was asked for. */
+    /** A piece of which some blocks have been requested. */
     private static final class Begun {
         final int piece;
         final int[] askers;
         final BitSet came = new BitSet();
-        /** Who gives it at present. */
+        /** The peer from which the piece is being downloaded. */
         int giver = NONE;
-        /** How many blocks nobody was asked for. */
+        /** The number of blocks that have not been requested. */
         int free;
 
         Begun(int piece, int blocks) {
@@ -104,7 +108,7 @@ final class Picker {
         return had == copies.length;
     }
 
-    /** Returns whether all wanted pieces are here. */
+    /** Tests whether all wanted pieces are present. */
     boolean finished() {
         return had + skippedCount == copies.length;
     }
@@ -121,7 +125,10 @@ final class Picker {
         return shorter.getOrDefault(piece, pieceBytes);
     }
 
-    /** How much of a piece others may ask for: in version 2 some want the zeros behind a file, too. */
+    /**
+     * Returns the length up to which a piece may be requested. In version 2, some clients also request the padding
+     * after a file.
+     */
     int givenOf(int piece) {
         return piece == copies.length - 1 ? lastBytes : pieceBytes;
     }
@@ -145,12 +152,12 @@ final class Picker {
         }
     }
 
-    /** What this partner is to give next. */
+    /** Returns the next block to request from a peer. */
     Optional<Block> next(Partner partner, RandomGenerator random) {
         return next(partner, 1, random);
     }
 
-    /** The same as one long block, of up to so many that follow each other. */
+    /** Returns the next request, which combines up to {@code blocksMax} consecutive blocks. */
     Optional<Block> next(Partner partner, int blocksMax, RandomGenerator random) {
         hasWebSeeds |= partner.webSeed;
         Begun chosen = begun.get(partner.giving);
@@ -204,16 +211,22 @@ final class Picker {
         return made;
     }
 
-    /** A web seed gets pieces in order, so that one request covers several. It moves elsewhere when it meets another peer's piece. */
+    /**
+     * Returns the next piece for a web seed. It gets pieces in order, so that one HTTP request covers several, and
+     * moves elsewhere when it meets another peer's piece.
+     */
     private int following(Partner partner, RandomGenerator random) {
         int next = missing.nextSetBit(partner.giving + 1);
         boolean usable = next >= 0 && partner.has.get(next) && !begun.containsKey(partner.giving + 1);
         return usable ? next : rarest(partner, random);
     }
 
-    /** Goes round from a place that luck chooses, until it meets one of which none is rarer. */
+    /**
+     * Returns the peer's rarest missing piece. The search starts at a random index and stops at a piece with the lowest
+     * availability.
+     */
     private int rarest(Partner partner, RandomGenerator random) {
-        // This partner has it, so there is a copy.
+        // The peer has the piece, so its availability is at least one.
         Integer least = missingByCopies.higherKey(0);
         if (least == null) {
             return NONE;
@@ -241,7 +254,7 @@ final class Picker {
         return chosen;
     }
 
-    /** Everything is asked for: a block that another has not brought yet, one at a time. */
+    /** Returns an endgame request: one block at a time that another peer has not delivered yet. */
     private Optional<Block> again(Partner partner) {
         if (!partner.asked.isEmpty()) {
             return Optional.empty();
@@ -260,7 +273,7 @@ final class Picker {
         return Optional.empty();
     }
 
-    /** Somebody will not bring a block after all. */
+    /** Releases a block whose request was cancelled or rejected. */
     void release(Block block) {
         Begun one = begun.get(block.piece());
         if (one == null) {
@@ -272,7 +285,7 @@ final class Picker {
         }
     }
 
-    /** Somebody brings a usual block after all that others may be asked for; whether it is still missing. */
+    /** Claims a released standard block that has arrived after all. Returns whether it is still missing. */
     boolean reclaim(Block block) {
         Begun one = begun.get(block.piece());
         int number = block.begin() / BLOCK_BYTES;
@@ -284,7 +297,7 @@ final class Picker {
         return true;
     }
 
-    /** Somebody gives his pieces no more: what he was asked for may reach over several. */
+    /** Releases all pieces that are being downloaded from a peer. */
     void leave(Partner partner) {
         for (Begun one : begun.values()) {
             if (one.giver == partner.peer) {
@@ -294,16 +307,19 @@ final class Picker {
         partner.giving = NONE;
     }
 
-    /** What became of a block that came. */
+    /** The classification of a received block. */
     enum Arrival {
-        /** It was here already. */
+        /** The block was already present. */
         KNOWN,
         NEW,
-        /** Others were asked for it, too. */
+        /** The block is new, and was also requested from other peers. */
         NEW_ASKED_OF_MORE,
     }
 
-    /** A long block has to be new as a whole: who is asked for one is let off when a part of it comes from another. */
+    /**
+     * Records a received block. A long block is always entirely new, because its request is cancelled when any part
+     * arrives from another peer.
+     */
     Arrival came(Block block) {
         Begun one = begun.get(block.piece());
         if (one == null || one.came.get(first(block))) {
@@ -318,7 +334,7 @@ final class Picker {
         return others > 0 ? Arrival.NEW_ASKED_OF_MORE : Arrival.NEW;
     }
 
-    /** Whether all of a piece has come. */
+    /** Tests whether all blocks of a piece have arrived. */
     boolean whole(int piece) {
         Begun one = begun.get(piece);
         return one != null && one.came.cardinality() == one.askers.length;
@@ -330,7 +346,7 @@ final class Picker {
         have.set(piece);
     }
 
-    /** Forgets what came of a piece; whether anything had. */
+    /** Discards a corrupt piece, and returns whether it had been started. */
     boolean wrong(int piece) {
         Begun one = begun.remove(piece);
         setMissing(piece, true);

@@ -7,18 +7,20 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
-/** Who may ask, decided anew each round: tit for tat (Cohen 2003). Who has everything itself gives in turn. */
+/**
+ * The choking algorithm: tit for tat with an optimistic unchoke (Cohen 2003). A seeder unchokes its peers round robin.
+ */
 public final class Slots {
     private static final int NOBODY = -1;
 
-    /** One who wants something of us. */
+    /** A peer that is interested. */
     public interface Candidate {
         int peer();
 
-        /** How much came from them lately. */
+        /** Returns the bytes recently received from the peer. */
         long gave();
 
-        /** The round in which they were last let in. */
+        /** Returns the round in which the peer was last unchoked. */
         int lastTurn();
     }
 
@@ -29,11 +31,11 @@ public final class Slots {
     private int lucky = NOBODY;
 
     /**
-     * The rule.
+     * Creates the algorithm.
      *
-     * @param count of those who are let in for what they give; one more by luck
-     * @param luckyRounds after so many another one is tried
-     * @param reciprocal whether it matters what they give
+     * @param count the number of regular upload slots; the optimistic unchoke is additional
+     * @param luckyRounds the number of rounds after which the optimistic unchoke moves on
+     * @param reciprocal whether peers are ranked by what they upload
      */
     public Slots(int count, int luckyRounds, boolean reciprocal) {
         this.count = count;
@@ -41,18 +43,18 @@ public final class Slots {
         this.reciprocal = reciprocal;
     }
 
-    /** The number of the present round. */
+    /** Returns the number of the current round. */
     public int round() {
         return round;
     }
 
-    /** Begins a round; those who may ask in it. */
+    /** Starts a round and returns the peers to unchoke. */
     public Set<Integer> next(List<? extends Candidate> wanting, boolean complete, RandomGenerator random) {
         round++;
         List<Candidate> interested = new ArrayList<>(wanting);
         shuffle(interested, random);
         if (complete || !reciprocal) {
-            // By luck or, for who has all, in turn.
+            // The order is random or, for a seeder, round robin.
             interested.sort(Comparator.comparingInt(one -> complete ? one.lastTurn() : 0));
         } else {
             interested.sort(Comparator.comparingLong((Candidate one) -> -one.gave()));
@@ -65,7 +67,7 @@ public final class Slots {
         return open;
     }
 
-    /** One more, whatever it gives: how better partners are found, and how newcomers get their first piece. */
+    /** Adds the optimistic unchoke, which discovers better peers and gives newcomers their first piece. */
     private void addLucky(List<Candidate> interested, Set<Integer> open, RandomGenerator random) {
         boolean stays = round % luckyRounds != 0
                 && interested.stream().anyMatch(one -> one.peer() == lucky)

@@ -1,15 +1,16 @@
 package dev.starling.bittorrent.swarm;
 
 /**
- * How a swarm is taken part in.
+ * The settings for taking part in a swarm.
  *
- * @param slots peers that may ask for what they give: 8, as libtorrent 2; one more by luck
- * @param peersMax connections: 80
- * @param dialingMax attempts at once: 400, because most addresses from trackers never answer
- * @param uploadPerSecond bytes that are given away a second; 0 for as many as there are takers for
- * @param privateAddresses whether peers that others tell of may be in private networks, or on this machine
- * @param port where others reach us; 0 for nowhere
- * @param dht whether datagrams of the distributed table are heard at that port, too
+ * @param slots the number of regular upload slots; the default is 8, as in libtorrent 2
+ * @param peersMax the connection limit; the default is 80
+ * @param dialingMax the limit on concurrent dials; the default is 400, because most addresses from trackers never
+ *     respond
+ * @param uploadPerSecond the upload limit in bytes per second, or 0 for none
+ * @param privateAddresses whether to dial private and loopback addresses that trackers or peers supply
+ * @param port the listening port to advertise, or 0 for none
+ * @param dht whether a DHT node runs on that port
  */
 public record TorrentConfig(
         int slots,
@@ -28,22 +29,22 @@ public record TorrentConfig(
         }
     }
 
-    /** The same with another port. */
+    /** Returns a copy with another listening port. */
     public TorrentConfig at(int reachedAt) {
         return new TorrentConfig(slots, peersMax, dialingMax, uploadPerSecond, privateAddresses, reachedAt, dht);
     }
 
-    /** The same with a limit for what is given away. */
+    /** Returns a copy with an upload limit in bytes per second. */
     public TorrentConfig uploading(long bytesPerSecond) {
         return new TorrentConfig(slots, peersMax, dialingMax, bytesPerSecond, privateAddresses, port, dht);
     }
 
-    /** The same with private addresses or without. */
+    /** Returns a copy that allows or forbids private addresses. */
     public TorrentConfig nearby(boolean allowed) {
         return new TorrentConfig(slots, peersMax, dialingMax, uploadPerSecond, allowed, port, dht);
     }
 
-    /** The same as a node of the distributed table. */
+    /** Returns a copy that advertises a DHT node. */
     public TorrentConfig withDht() {
         return new TorrentConfig(slots, peersMax, dialingMax, uploadPerSecond, privateAddresses, port, true);
     }

@@ -3,37 +3,37 @@ package dev.starling.bittorrent.swarm;
 import dev.starling.bittorrent.Metainfo;
 import dev.starling.core.Endpoint;
 
-/** What a {@link TorrentMachine} tells. */
+/** An event from a {@link TorrentMachine}. */
 public sealed interface TorrentEvent {
-    /** Peers have said what the torrent is; {@link TorrentInput.Opened} is waited for. */
+    /** The metadata has been received from peers. The machine waits for {@link TorrentInput.Opened}. */
     record Described(Metainfo torrent) implements TorrentEvent {}
 
-    /** Peers have said what the torrent is, and it cannot be used: the reason, for people. */
+    /** The metadata has been received but is invalid, for the given human-readable reason. */
     record Useless(String reason) implements TorrentEvent {}
 
-    /** A piece is there, and right. */
+    /** A piece has been verified. */
     record Got(int piece) implements TorrentEvent {}
 
-    /** All pieces are there. */
+    /** All wanted pieces are present. */
     record Complete() implements TorrentEvent {}
 
-    /** A piece was wrong, and is fetched again. */
+    /** A piece failed verification and will be downloaded again. */
     record Wrong(int piece) implements TorrentEvent {}
 
-    /** Somebody has given wrong pieces twice, and is not talked to any more. */
+    /** A peer was banned after two corrupt pieces. */
     record Banned(Endpoint peer) implements TorrentEvent {}
 
-    /** A peer takes part in the distributed table, too. */
+    /** A peer has advertised its DHT port. */
     record DhtNode(Endpoint at) implements TorrentEvent {}
 
     /**
-     * How it is, once a second.
+     * The statistics, emitted once per second.
      *
-     * @param peers that are connected
-     * @param seeds among these who have everything
-     * @param received bytes of contents
-     * @param sent bytes of contents
-     * @param wasted bytes among those received that were here already, not asked for, or wrong
+     * @param peers the connected peers
+     * @param seeds the seeders among them
+     * @param received the payload bytes downloaded
+     * @param sent the payload bytes uploaded
+     * @param wasted the downloaded bytes that were duplicate, unrequested or corrupt
      */
     record State(int peers, int seeds, long received, long sent, long wasted) implements TorrentEvent {}
 }

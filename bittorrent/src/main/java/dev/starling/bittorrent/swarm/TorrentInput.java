@@ -7,34 +7,34 @@ import dev.starling.core.Endpoint;
 import java.util.BitSet;
 import java.util.List;
 
-/** What comes into a {@link TorrentMachine}. Peers are known by numbers that the world gives each connection. */
+/** An input of a {@link TorrentMachine}. Peers are identified by numbers that the driver assigns to connections. */
 public sealed interface TorrentInput {
-    /** A peer that speaks of this torrent; handshakes are done. */
+    /** A peer of this torrent has completed its handshake. */
     record Linked(int peer, Endpoint at, boolean dialed, WireHandshake theirs) implements TorrentInput {}
 
     record Unlinked(int peer) implements TorrentInput {}
 
-    /** An attempt to connect came to nothing. */
+    /** A dial has failed. */
     record NotReached(Endpoint at) implements TorrentInput {}
 
     record Received(int peer, WireMessage message) implements TorrentInput {}
 
-    /** The torrent is known, so that nobody is asked for it while its files are looked at. */
+    /** The metadata is known, so it is not requested from peers while the files are being checked. */
     record Known(Metainfo torrent) implements TorrentInput {}
 
-    /** The torrent is known and its files are open. Once. */
+    /** The metadata is known and the files are open. It is sent once. */
     record Opened(Metainfo torrent, BitSet have) implements TorrentInput {}
 
-    /** Whether a piece that is there as a whole is the right one. */
+    /** The result of verifying a complete piece. */
     record Checked(int piece, boolean right) implements TorrentInput {}
 
-    /** A block has left to a peer, or could not be read. */
+    /** A block has been sent to a peer, or could not be read. */
     record Served(int peer, int bytes) implements TorrentInput {}
 
     /**
-     * Addresses of peers.
+     * New peer addresses.
      *
-     * @param own whether the user has named them: they may be anywhere
+     * @param own whether the user named them, which exempts them from the address filter
      */
     record Found(List<Endpoint> peers, boolean own) implements TorrentInput {}
 

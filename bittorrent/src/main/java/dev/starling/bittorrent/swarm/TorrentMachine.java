@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Takes part in the swarm of one torrent: see the package. */
+/** The state machine that downloads and uploads one torrent. The package documentation gives an overview. */
 public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput> {
     private static final long SECOND = 1_000_000_000L;
     private static final long ROUND_NS = 10 * SECOND;
@@ -47,9 +47,9 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     private long contactsNs;
 
     /**
-     * Knows nobody, and not yet what the torrent is.
+     * Creates a machine without peers or metadata.
      *
-     * @param peerId ours: 20 bytes
+     * @param peerId the local peer id of 20 bytes
      */
     public TorrentMachine(TorrentConfig config, Bytes infoHash, Bytes peerId) {
         this(config, infoHash, peerId, torrent -> new BitSet());
@@ -98,7 +98,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
                     try {
                         received(from, in.message(), env);
                     } catch (IllegalArgumentException nonsense) {
-                        drop(from, "speaks nonsense: " + nonsense.getMessage(), env);
+                        drop(from, "sent a malformed message: " + nonsense.getMessage(), env);
                     }
                 }
             }
@@ -119,7 +119,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         }
     }
 
-    // ---- who is there
+    // ---- connections
 
     private void linked(TorrentInput.Linked in, Env<? super TorrentOutput> env) {
         if (in.dialed()) {
@@ -152,7 +152,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         long housemates = partners.values().stream()
                 .filter(one -> one.home.equals(partner.home))
                 .count();
-        // More dials may succeed than there are places, so some places stay reserved for incoming connections.
+        // More dials may succeed than there are slots, so some slots stay reserved for inbound connections.
         int places = config.peersMax() - (in.dialed() ? config.peersMax() / 4 : 0);
         if (blame.isBanned(partner) || (partners.size() >= places && !partner.webSeed) || housemates >= PER_HOME_MAX) {
             contacts.left(in.at(), true, env.nowNs());
@@ -176,7 +176,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         }
     }
 
-    /** They are not dialed there while we are connected. */
+    /** Records a peer's listening port, so that it is not dialed while it is connected. */
     private void isReachedAt(Partner partner, int port, long nowNs) {
         if (partner.reachedAt != port) {
             contacts.left(partner.address(), true, nowNs);
@@ -186,7 +186,8 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     }
 
     /**
-     * Both sides may have dialed at once: each has to keep the same connection. As in libtorrent, it is the one that the side with the lower port has begun.
+     * Resolves a duplicate connection after both sides have dialed. As in libtorrent, both keep the one that the side
+     * with the lower port initiated.
      */
     private boolean isKept(Partner now, Partner before) {
         if (now.dialed == before.dialed) {
@@ -234,7 +235,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
 
     private void dial(Env<? super TorrentOutput> env) {
         int room = config.dialingMax() - dialing;
-        // Dialing stops when half of the places are taken.
+        // Dialing stops when half of the connection slots are in use.
         if (room <= 0 || 2 * partners.size() >= config.peersMax()) {
             return;
         }
@@ -246,7 +247,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         }
     }
 
-    // ---- what they say
+    // ---- messages
 
     private void received(Partner from, WireMessage message, Env<? super TorrentOutput> env) {
         switch (message) {
@@ -286,7 +287,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
             }
             case WireMessage.Data m -> {
                 if (picker == null || !downloads.came(from, m, picker, env)) {
-                    drop(from, "sends what nobody has asked for", env);
+                    drop(from, "sent unrequested data", env);
                 }
             }
             case WireMessage.Extended m -> extended(from, m, env);
@@ -323,7 +324,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
                 }
             }
             case Extensions.CONTACTS -> {
-                // One a minute is allowed; more would push those out that others have told of.
+                // BEP 11 allows one message per minute. More would evict the addresses from other sources.
                 if (!secret && env.nowNs() >= from.contactsAgainNs) {
                     from.contactsAgainNs = env.nowNs() + CONTACTS_NS / 2;
                     Extensions.told(message.body()).forEach(at -> contacts.found(at, false));
@@ -331,12 +332,12 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
                 }
             }
             default -> {
-                // One that we have not offered.
+                // The extension was not offered.
             }
         }
     }
 
-    /** The hash is right: it is the torrent's maker who has written nonsense, if it is some. */
+    /** Parses verified metadata. If it is invalid, the fault lies with the torrent's author and not with the peer. */
     private static TorrentEvent described(Bytes info) {
         try {
             return new TorrentEvent.Described(Metainfo.ofInfo(info, List.of()));
@@ -351,7 +352,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         }
     }
 
-    /** Asks for the torrent itself where that is not known yet. */
+    /** Requests the metadata if it is still unknown. */
     private void describe(Env<? super TorrentOutput> env) {
         for (Partner partner : partners.values()) {
             metadata.begin(partner, env.nowNs())
@@ -364,7 +365,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         metadata.known(torrent.info());
     }
 
-    // ---- what they have
+    // ---- availability
 
     private void opened(TorrentInput.Opened in, Env<? super TorrentOutput> env) {
         Picker opened = new Picker(in.torrent(), in.have(), unwanted.apply(in.torrent()));
@@ -388,7 +389,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         }
     }
 
-    /** Takes in what they said to have at the beginning. */
+    /** Applies the peer's initial bitfield. */
     private void has(Partner partner, Env<? super TorrentOutput> env) {
         Picker known = picker;
         if (known == null || partner.has.cardinality() == known.pieces()) {
@@ -396,7 +397,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         }
         int pieces = known.pieces();
         if (!partner.hasAll && !partner.bits.isEmpty() && partner.bits.length() != Math.ceilDiv(pieces, 8)) {
-            drop(partner, "speaks of another number of pieces", env);
+            drop(partner, "sent a bitfield of the wrong length", env);
             return;
         }
         for (int piece = 0; piece < pieces && (partner.hasAll || !partner.bits.isEmpty()); piece++) {
@@ -423,7 +424,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         }
     }
 
-    /** Says whether we want something of them, where that has changed, and asks where we may. */
+    /** Updates the interest in a peer, and sends requests if it has unchoked this side. */
     private void interest(Partner partner, Env<? super TorrentOutput> env) {
         Picker known = picker;
         if (known == null || !partners.containsKey(partner.peer)) {
@@ -441,7 +442,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         downloads.ask(partner, known, env);
     }
 
-    // ---- whether it is right
+    // ---- verification
 
     private void checked(TorrentInput.Checked in, Env<? super TorrentOutput> env) {
         Picker known = picker;
@@ -481,14 +482,14 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         drop(partner, "has given wrong pieces", env);
     }
 
-    // ---- what they ask for
+    // ---- choking
 
     private void wants(Partner partner, boolean wanted, Env<? super TorrentOutput> env) {
         partner.wanting = wanted;
         if (!wanted) {
             letIn(partner, false, env);
         } else if (partners.values().stream().filter(one -> one.letIn).count() < config.slots()) {
-            // Nobody has to wait for the next round while there are places.
+            // A free slot is granted without waiting for the next round.
             letIn(partner, true, env);
         }
     }
@@ -506,7 +507,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         }
     }
 
-    // ---- time
+    // ---- timers
 
     private void tick(Env<? super TorrentOutput> env) {
         uploads.tick(partners.values(), env);
@@ -552,7 +553,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
             drop(partner, "silent", env);
             return;
         }
-        // Transmission reads what has come together with our handshake only when more comes.
+        // Transmission reads data that arrived with the handshake only when more data follows.
         boolean nudge = !partner.nudged && env.nowNs() - partner.sinceNs >= NUDGE_NS;
         partner.nudged |= nudge;
         if (nudge || env.nowNs() - partner.saidAtNs > ALIVE_NS) {
@@ -564,7 +565,7 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         }
     }
 
-    /** Where places are short, the one who has been of no use for longest leaves: otherwise the idle hold all of them in the end. */
+    /** Drops the longest-idle peer when slots are scarce, because idle peers would otherwise occupy them all. */
     private void makeRoom(Env<? super TorrentOutput> env) {
         boolean complete = picker != null && picker.complete();
         boolean crowded = partners.size() >= config.peersMax()

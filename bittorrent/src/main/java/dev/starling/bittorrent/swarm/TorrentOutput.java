@@ -3,22 +3,22 @@ package dev.starling.bittorrent.swarm;
 import dev.starling.bittorrent.wire.WireMessage;
 import dev.starling.core.Endpoint;
 
-/** What a {@link TorrentMachine} wants done. */
+/** An output of a {@link TorrentMachine}. */
 public sealed interface TorrentOutput {
     record Send(int peer, WireMessage message) implements TorrentOutput {}
 
-    /** Read a block and send it; {@link TorrentInput.Served} says when it has left. */
+    /** Read a block and send it. The driver responds with {@link TorrentInput.Served}. */
     record Serve(int peer, WireMessage.Block block) implements TorrentOutput {}
 
-    /** Write a block that came. The machine keeps nothing of its bytes. */
+    /** Write a received block. The machine does not retain its bytes. */
     record Write(WireMessage.Data data) implements TorrentOutput {}
 
-    /** All of a piece has been written: is it right? */
+    /** Verify a piece whose blocks have all been written. */
     record Check(int piece) implements TorrentOutput {}
 
     record Dial(Endpoint at) implements TorrentOutput {}
 
-    /** End a connection. {@link TorrentInput.Unlinked} does not follow. */
+    /** Close a connection. The driver does not respond with {@link TorrentInput.Unlinked}. */
     record Drop(int peer, String reason) implements TorrentOutput {}
 
     record Notify(TorrentEvent event) implements TorrentOutput {}

@@ -11,11 +11,11 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What others have asked for and get: as much at a time as a connection carries, and no more a second than we are to give. */
+/** Serves the peers' block requests, with a limit on the bytes in flight per peer and an optional total rate limit. */
 final class Uploads {
     private static final int ASKS_MAX = 500;
     private static final int BLOCK_BYTES_MAX = WireCodec.LONG_BLOCK_BYTES;
-    /** On its way to one peer at a time. */
+    /** The limit on bytes in flight to one peer. */
     private static final int LEAVING_MAX = 1 << 20;
 
     private final @Nullable TokenBucket bucket;
@@ -53,7 +53,7 @@ final class Uploads {
         serve(by, env);
     }
 
-    /** Where they know that answer. */
+    /** Sends Reject if the peer supports the Fast Extension. */
     static void reject(Partner by, Block block, Env<? super TorrentOutput> env) {
         if (by.theirs.fast()) {
             env.out(new TorrentOutput.Send(by.peer, new WireMessage.Reject(block)));
@@ -66,7 +66,7 @@ final class Uploads {
         }
     }
 
-    /** They are not let in any more. */
+    /** Rejects the queued requests of a peer that was choked. */
     void refuse(Partner partner, Env<? super TorrentOutput> env) {
         partner.asks.forEach(block -> reject(partner, block, env));
         partner.asks.clear();
@@ -82,7 +82,7 @@ final class Uploads {
     }
 
     private void serve(Partner to, Env<? super TorrentOutput> env) {
-        // Where others wait for their turn already, nobody goes before them.
+        // While peers are waiting for the rate limit, no other request overtakes them.
         while (againNs == Env.NEVER && isWaiting(to)) {
             serveOne(to, env);
         }
@@ -103,7 +103,7 @@ final class Uploads {
         env.out(new TorrentOutput.Serve(to.peer, block));
     }
 
-    /** One block each, as long as there is room; who has waited longest is first. */
+    /** Serves one block per peer while the rate limit allows it, starting with the peer that has waited longest. */
     void tick(Collection<Partner> partners, Env<? super TorrentOutput> env) {
         if (env.nowNs() < againNs) {
             return;

@@ -16,8 +16,9 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * A web server that has the files, too (BEP 19), as a peer of a {@link TorrentMachine}: it has everything, and answers requests out of stretches that it is asked for, one at
- * a time. A stretch begins with a block that is wanted and ends with its piece, or with the last of the following pieces that are wanted too.
+ * Presents a web seed (BEP 19) to a {@link TorrentMachine} as a peer that has all pieces. It serves block requests from
+ * byte ranges that it fetches one at a time. A range starts at a requested block and extends to the end of its piece,
+ * or over the following pieces if they are requested too.
  */
 public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
     private static final long SECOND = 1_000_000_000L;
@@ -25,42 +26,42 @@ public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
     private static final long AGAIN_NS = 10 * SECOND;
     private static final int FAILURES_MAX = 5;
 
-    /** What it is told. */
+    /** An input of the machine. */
     public sealed interface Input {
-        /** Begins. */
+        /** Starts the web seed. */
         record Start() implements Input {}
 
-        /** What the swarm says to this peer. */
+        /** A message from the swarm to this peer. */
         record Said(WireMessage message) implements Input {}
 
-        /** The part that was asked for last. */
+        /** The data of the last fetch. */
         record Fetched(byte[] bytes) implements Input {}
 
-        /** The server has not given it. */
+        /** The last fetch has failed. */
         record Failed() implements Input {}
 
         record Tick() implements Input {}
     }
 
-    /** What it wants. */
+    /** An output of the machine. */
     public sealed interface Output {
-        /** To the swarm. */
+        /** A message to the swarm. */
         record Say(WireMessage message) implements Output {}
 
-        /** A part of a file: so many bytes from a place on. */
+        /** Fetch a byte range of a URL. */
         record Fetch(String address, long begin, int bytes) implements Output {}
 
-        /** The server is of no use. */
+        /** The server has failed too often and is abandoned. */
         record GiveUp() implements Output {}
     }
 
     private final Metainfo torrent;
     private final String address;
     private final Set<Block> wanted = new LinkedHashSet<>();
-    /** Parts of the stretch that have not come. */
+    /** The parts of the range that have not been fetched. */
     private final ArrayDeque<Part> missing = new ArrayDeque<>();
 
-    /** The position of the stretch in the torrent. */
+    /** The position of the range in the torrent. */
     private long from;
 
     private byte[] stretch = {};
@@ -69,19 +70,23 @@ public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
     private long againNs = Env.NEVER;
 
     /**
-     * Some bytes of a file.
+     * One file's part of a range.
      *
-     * @param at where they belong in the stretch
+     * @param at its offset in the range
      */
     private record Part(Metainfo.File file, long begin, int bytes, int at) {}
 
-    /** @param address one of {@link Metainfo#webSeeds} */
+    /**
+     * Creates the machine.
+     *
+     * @param address one of {@link Metainfo#webSeeds}
+     */
     public WebSeed(Metainfo torrent, String address) {
         this.torrent = torrent;
         this.address = address;
     }
 
-    /** As which peer it takes part. */
+    /** Returns the handshake with which it joins the swarm. */
     public WireHandshake handshake() {
         Bytes id = Bytes.wrap(Hashes.sha1(Bytes.utf8(address).shared()));
         return new WireHandshake(torrent.infoHash(), id, true, false, false);
@@ -134,7 +139,7 @@ public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
                     say(new WireMessage.Reject(m.block()), env);
                 }
             }
-            // It has everything, wants nothing and knows no extensions.
+            // A web seed has all pieces, wants none and supports no extensions.
             case WireMessage.Choke unused -> {}
             case WireMessage.Interest unused -> {}
             case WireMessage.Have unused -> {}
@@ -149,7 +154,7 @@ public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
         }
     }
 
-    /** Gives what is there, and asks for the next stretch. */
+    /** Serves the blocks that the current range contains, and fetches the next range. */
     private void further(Env<? super Output> env) {
         if (fetching) {
             return;
@@ -205,7 +210,7 @@ public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
         }
     }
 
-    /** Where a file is: a folder's address gets its name, and those of the files in it. */
+    /** Returns a file's URL. A URL that ends with a slash is extended by the torrent's name and the file's path. */
     private String address(Metainfo.File file) {
         boolean folder = address.endsWith("/");
         if (!torrent.folder()) {
@@ -234,7 +239,7 @@ public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
         ask(env);
     }
 
-    /** Others are asked meanwhile. */
+    /** Rejects the outstanding requests and backs off, so that other peers are asked. */
     private void failed(Env<? super Output> env) {
         fetching = false;
         missing.clear();

@@ -1,16 +1,16 @@
 /**
- * A swarm: who fetches the pieces of a torrent gives them to others meanwhile.
+ * The state machine of one torrent's swarm, which downloads and uploads pieces.
  *
  * <pre>
- *        world                        TorrentMachine
- *  Linked, Received, Unlinked ──►  Partner: what they have, what was asked both ways
- *  Opened (what is there)     ──►  Picker: begun pieces first, then the rarest, at the end from several
- *  Checked (a piece's hash)   ──►  Slots: who may ask, every 10 s; those who give most, and one by luck
+ *        driver                       TorrentMachine
+ *  Linked, Received, Unlinked ──►  SwarmPeer: its pieces, and the requests in both directions
+ *  Opened (existing pieces)   ──►  PiecePicker: partial pieces first, then rarest first, then endgame
+ *  Checked (a piece's hash)   ──►  Choker: every 10 s, unchokes the best uploaders and one optimistically
  *                             ◄──  Send, Serve, Write, Check, Dial, Drop, Notify
  * </pre>
  *
- * <p>Contents never pass through decisions: blocks are written and read by the world. A magnet link's torrent is asked of the first peers
- * ({@code Metadata}), and peers tell of each other ({@code Contacts}). A web server that has the files takes part as a peer ({@link dev.starling.bittorrent.swarm.WebSeed}).
+ * <p>The driver reads and writes the blocks. The machine fetches a magnet link's metadata from peers (BEP 9) and
+ * exchanges peer addresses (BEP 11). A web seed acts as a peer ({@link dev.starling.bittorrent.swarm.WebSeed}).
  */
 @NullMarked
 package dev.starling.bittorrent.swarm;

@@ -5,19 +5,19 @@ import dev.starling.core.Endpoint;
 import java.util.List;
 
 /**
- * What a peer tells a tracker.
+ * An announce request.
  *
- * @param port where it is reached
- * @param sent bytes of contents, since it began
- * @param received the same
- * @param left how many it lacks
- * @param wanted how many peers it wants to know
+ * @param port the peer's listening port
+ * @param sent the payload bytes uploaded since the start
+ * @param received the payload bytes downloaded since the start
+ * @param left the bytes that the peer still lacks
+ * @param wanted the number of peers requested
  */
 public record Announce(
         Bytes infoHash, Bytes peerId, int port, long sent, long received, long left, Event event, int wanted) {
-    /** Why it speaks. The order is that of the numbers in datagrams. */
+    /** The event of an announce. The ordinals are the codes of BEP 15. */
     public enum Event {
-        /** It is time again. */
+        /** A periodic announce. */
         NONE,
         COMPLETED,
         STARTED,
@@ -25,14 +25,14 @@ public record Announce(
     }
 
     /**
-     * What a tracker answers.
+     * A tracker's response.
      *
-     * @param againSeconds when it wants to hear from us
-     * @param seeds who have everything, as far as it knows
-     * @param leeches who lack something
+     * @param againSeconds the interval until the next announce
+     * @param seeds the number of seeders
+     * @param leeches the number of leechers
      */
     public record Answer(int againSeconds, int seeds, int leeches, List<Endpoint> peers) {
-        /** Keeps a copy. */
+        /** Copies the list. */
         public Answer {
             peers = List.copyOf(peers);
         }

@@ -25,28 +25,28 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
     /** The limit for all open requests, the silent ones included. */
     private static final int PENDING_MAX = 256;
 
-    /** What it is told. */
+    /** An input of the machine. */
     public sealed interface Input {
-        /** Begins. */
+        /** Starts announcing. */
         record Start() implements Input {}
 
         record Answered(String tracker, int againSeconds) implements Input {}
 
         record Failed(String tracker) implements Input {}
 
-        /** All pieces are there. */
+        /** The download is complete. */
         record Completed() implements Input {}
 
-        /** Says goodbye; nothing is asked afterwards. */
+        /** Announces the departure and stops. */
         record Stop() implements Input {}
 
         record Tick() implements Input {}
     }
 
-    /** What it wants. */
+    /** The machine's output: an announce to send. */
     public record Ask(String tracker, Announce.Event event) {}
 
-    /** Trackers of which one is enough, that which answered last in front. */
+    /** A tier of equivalent trackers. The one that responded last comes first. */
     private static final class Tier {
         final List<String> trackers;
         /** The trackers whose answers are awaited. */
@@ -56,7 +56,7 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
 
         int rounds;
         boolean started;
-        /** When the latest request counts as silent; NEVER if there is none or it already does. */
+        /** The time at which the latest request counts as silent, or NEVER if there is none or it already does. */
         long silentNs = Env.NEVER;
 
         long nextNs;
@@ -73,7 +73,11 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
     private final List<Tier> tiers = new ArrayList<>();
     private boolean running;
 
-    /** @param trackers tiers as a torrent names them */
+    /**
+     * Creates the scheduler.
+     *
+     * @param trackers the torrent's tracker tiers
+     */
     public Announcer(List<List<String>> trackers) {
         trackers.forEach(tier -> tiers.add(new Tier(new ArrayList<>(tier))));
     }
@@ -97,7 +101,7 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
             case Input.Start unused -> {
                 running = true;
                 for (Tier tier : tiers) {
-                    // So that not all peers of a torrent burden the same one.
+                    // Each tier is shuffled to spread the load (BEP 12).
                     for (int i = tier.trackers.size() - 1; i > 0; i--) {
                         int j = env.random().nextInt(i + 1);
                         String one = tier.trackers.get(i);
@@ -125,7 +129,7 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
         return Math.max(0, Math.min(AT_ONCE - fresh, PENDING_MAX - pending));
     }
 
-    /** Those first that have waited longest. */
+    /** Sends the announces that are due, the longest-waiting first. */
     private void askDue(Env<? super Ask> env) {
         for (Tier tier : tiers) {
             if (tier.silentNs <= env.nowNs()) {
@@ -149,7 +153,7 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
         env.out(new Ask(tracker, event));
     }
 
-    /** To the first of those who know of us; the others notice by themselves. */
+    /** Sends an event to a limited number of the trackers that know this peer. The others time it out. */
     private void tell(Announce.Event event, Env<? super Ask> env) {
         tiers.stream()
                 .filter(tier -> tier.started)

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The questions and answers of trackers that are asked by HTTP. */
+/** Encodes and decodes the requests and responses of HTTP trackers. */
 public final class HttpTracker {
     private static final int VALUES_MAX = 20_000;
     private static final int PEERS_MAX = 1_000;
@@ -30,7 +30,7 @@ public final class HttpTracker {
 
     private HttpTracker() {}
 
-    /** The address that asks. */
+    /** Returns the announce URL. */
     public static String question(String tracker, Announce announce) {
         return tracker
                 + (tracker.indexOf('?') < 0 ? "?" : "&")
@@ -70,7 +70,7 @@ public final class HttpTracker {
                 .filter(id -> !id.isEmpty() && id.length() <= TRACKER_ID_BYTES_MAX);
     }
 
-    /** Scripts on web servers leave blanks before their answer, and blanks or warnings after it. */
+    /** Decodes a response. Server-side scripts may put white space before it, and white space or warnings after it. */
     private static Optional<Bencoded> dictionary(byte[] body) {
         int start = 0;
         while (start < body.length && Character.isWhitespace(body[start])) {
@@ -104,9 +104,9 @@ public final class HttpTracker {
     }
 
     /**
-     * What a tracker has answered.
+     * Parses an announce response.
      *
-     * @throws IllegalArgumentException for a refusal, with its reason, and for nonsense
+     * @throws IllegalArgumentException with the tracker's failure reason, or if the response is malformed
      */
     public static Announce.Answer answer(byte[] body) {
         Bencoded said = dictionary(body).orElseThrow(() -> notAnAnswer(body));
@@ -121,7 +121,7 @@ public final class HttpTracker {
                 peers.add(at);
             }
         }
-        // Who has found nobody need not wait for the usual time (BEP 3).
+        // A client that has found no other peer may use the minimum interval (BEP 3).
         long usual = said.number("interval", 1800);
         return new Announce.Answer(
                 Math.clamp(peers.size() <= 1 ? said.number("min interval", usual) : usual, 0, 1 << 20),
@@ -130,7 +130,7 @@ public final class HttpTracker {
                 peers);
     }
 
-    /** Null for a name or nonsense. */
+    /** Parses a peer in the dictionary format. Returns null for a host name or an invalid address. */
     private static @Nullable Endpoint endpoint(Bencoded peer) {
         try {
             return new Endpoint(IpAddress.parse(peer.text("ip", "")), Math.clamp(peer.number("port", 0), 0, 65_535));
@@ -139,13 +139,13 @@ public final class HttpTracker {
         }
     }
 
-    // ---- the other side
+    // ---- server side
 
     /**
-     * What a peer has asked.
+     * Parses an announce request.
      *
-     * @param query what stands behind the question mark
-     * @throws IllegalArgumentException for an incomplete one, with the reason
+     * @param query the query string, without the question mark
+     * @throws IllegalArgumentException with the reason, if a parameter is missing or invalid
      */
     public static Announce asked(String query) {
         Map<String, Bytes> given = new HashMap<>();
@@ -185,7 +185,7 @@ public final class HttpTracker {
         return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : otherwise;
     }
 
-    /** Any bytes, percent signs undone. */
+    /** Percent-decodes arbitrary bytes. */
     private static Bytes decoded(String text) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         for (int i = 0; i < text.length(); i++) {
@@ -203,7 +203,7 @@ public final class HttpTracker {
         return Character.digit(text.charAt(at), 16) >= 0 && Character.digit(text.charAt(at + 1), 16) >= 0;
     }
 
-    /** The answer in the short form, which all programs ask for. */
+    /** Encodes a response in the compact format, which all clients request. */
     public static byte[] encode(Announce.Answer answer) {
         return Bencode.table(Map.of(
                 "interval", Bencode.number(answer.againSeconds()),
@@ -215,9 +215,9 @@ public final class HttpTracker {
     }
 
     /**
-     * The swarms that somebody wants to know the size of (BEP 48).
+     * Returns the info-hashes of a scrape request (BEP 48).
      *
-     * @throws IllegalArgumentException where none is named
+     * @throws IllegalArgumentException if it has none
      */
     public static List<Bytes> scraped(String query) {
         List<Bytes> hashes = Stream.of(query.split("&", SCRAPED_MAX + 1))
@@ -232,11 +232,11 @@ public final class HttpTracker {
         return hashes;
     }
 
-    /** How many take part in each; how many have fetched everything is not counted. */
+    /** Encodes a scrape response. Completed downloads are not counted. */
     public static byte[] sizes(Map<Bytes, Announce.Answer> swarms) {
         ByteArrayOutputStream files = new ByteArrayOutputStream();
         files.write('d');
-        // The keys are no texts.
+        // The keys are binary.
         swarms.entrySet().stream()
                 .sorted(Comparator.comparing(swarm -> swarm.getKey().hex()))
                 .forEach(swarm -> {
@@ -250,7 +250,7 @@ public final class HttpTracker {
         return Bencode.table(Map.of("files", files.toByteArray()));
     }
 
-    /** A refusal. */
+    /** Encodes a failure response. */
     public static byte[] refusal(String reason) {
         return Bencode.table(Map.of("failure reason", Bencode.text(reason)));
     }

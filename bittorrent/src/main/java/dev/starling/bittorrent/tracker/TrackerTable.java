@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** What a tracker keeps: who takes part in which swarm. Not safe from several threads. */
+/** A tracker's table of swarms and their peers. Not thread-safe. */
 public final class TrackerTable {
     private static final int AGAIN_SECONDS = 900;
     private static final int ALONE_SECONDS = 60;
     private static final int FEW = 5;
     private static final int FEW_SECONDS = 300;
-    /** Who has missed two announcements is gone. */
+    /** A peer expires after missing two announces. */
     private static final long KEPT_NS = 2L * AGAIN_SECONDS * 1_000_000_000L + 60_000_000_000L;
 
     private final int peersMax;
@@ -23,22 +23,22 @@ public final class TrackerTable {
     /**
      * A peer of a swarm.
      *
-     * @param complete whether it has everything
+     * @param complete whether it is a seeder
      */
     private record Peer(Endpoint at, boolean complete) {}
 
     /**
-     * An empty one.
+     * Creates an empty table.
      *
-     * @param swarmsMax the one that has been asked about least lately makes room
-     * @param peersMax of each swarm
+     * @param swarmsMax the number of swarms; the least recently announced one is evicted
+     * @param peersMax the number of peers per swarm
      */
     public TrackerTable(int swarmsMax, int peersMax) {
         this.peersMax = peersMax;
         swarms = new ExpiringMap<>(swarmsMax);
     }
 
-    /** Takes down who asks, and tells of others. */
+    /** Records an announce and returns other peers of the swarm. */
     public Announce.Answer announce(Announce asked, IpAddress from, long nowNs, RandomGenerator random) {
         ExpiringMap<Bytes, Peer> swarm = swarms.get(asked.infoHash(), nowNs);
         if (swarm == null) {
@@ -49,7 +49,7 @@ public final class TrackerTable {
         }
         swarms.put(asked.infoHash(), swarm, nowNs + KEPT_NS);
         swarm.expire(nowNs);
-        // An id is no secret: whoever has seen it must not speak for its owner.
+        // A peer id is not secret, so the key includes the address to prevent impersonation.
         Bytes who = Bytes.concat(asked.peerId(), Bytes.wrap(from.toArray()));
         if (asked.event() == Announce.Event.STOPPED) {
             swarm.remove(who, nowNs);
@@ -65,8 +65,7 @@ public final class TrackerTable {
                 (asked.left() == 0 && peer.complete() ? alike : others).add(peer.at());
             }
         });
-        // Those who have everything have nothing for each other, but aria2 says of a magnet link, too, that nothing is
-        // left.
+        // Seeders are listed last for a seeder, but not omitted, because aria2 also reports left=0 for a magnet link.
         int first = others.size();
         others.addAll(alike);
         int count = asked.event() == Announce.Event.STOPPED ? 0 : Math.min(asked.wanted(), others.size());
@@ -76,14 +75,14 @@ public final class TrackerTable {
             others.set(i, others.get(j));
             others.set(j, one);
         }
-        // Who lacks something and hears of nobody, or of few, would wait long for those who have just come.
+        // A leecher in a small swarm gets a shorter interval, so that it finds new peers soon.
         int again = asked.left() == 0 || others.size() >= FEW
                 ? AGAIN_SECONDS
                 : others.isEmpty() ? ALONE_SECONDS : FEW_SECONDS;
         return new Announce.Answer(again, complete[0], swarm.size() - complete[0], others.subList(0, count));
     }
 
-    /** How many swarms there are. */
+    /** Returns the number of swarms. */
     public int swarms() {
         return swarms.size();
     }

@@ -15,10 +15,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Asks trackers by datagrams (BEP 15): a number that proves our address first, then the question. */
+/** A UDP tracker client (BEP 15). It obtains a connection id, which validates its address, and then announces. */
 public final class UdpTrackerMachine
         implements Machine<DatagramInput<UdpTrackerMachine.Question>, DatagramOutput<UdpTrackerMachine.Told>> {
-    /** The beginning of the reason when the tracker answered with an error. */
+    /** The prefix of the reason when the tracker has responded with an error. */
     public static final String REFUSAL = "it refuses: ";
 
     static final long PROTOCOL = 0x41727101980L;
@@ -27,7 +27,7 @@ public final class UdpTrackerMachine
     static final int ERROR = 3;
 
     private static final long SECOND = 1_000_000_000L;
-    /** Doubled each time. BEP 15 goes on for an hour, while there may be other trackers. */
+    /** The first timeout, which doubles with each try. BEP 15 retries for an hour, but there may be other trackers. */
     private static final long PATIENCE_NS = 15 * SECOND;
 
     private static final int TRIES = 3;
@@ -39,23 +39,23 @@ public final class UdpTrackerMachine
     private static final byte URL_DATA = 2;
     private static final int PORTION_BYTES = 255;
     private static final int PATH_BYTES_MAX = 4 * PORTION_BYTES;
-    /** Who lacks something and has found nobody asks again sooner than usual. */
+    /** The interval for a leecher that has found no other peer. */
     private static final int SOON_SECONDS = 300;
 
     /**
-     * Something to ask a tracker.
+     * An announce to send.
      *
-     * @param token comes back with the answer
-     * @param path what stands behind the port in the tracker's address: some tell their users by it (BEP 41)
+     * @param token returned with the result
+     * @param path the path and query of the tracker's URL, by which some trackers identify users (BEP 41)
      */
     public record Question(long token, Endpoint tracker, Announce announce, String path) {
-        /** Without one. */
+        /** Creates a request without a path. */
         public Question(long token, Endpoint tracker, Announce announce) {
             this(token, tracker, announce, "");
         }
     }
 
-    /** What has become of a question. */
+    /** The result of a request. */
     public sealed interface Told {
         record Answered(long token, Announce.Answer answer) implements Told {}
 
@@ -74,12 +74,16 @@ public final class UdpTrackerMachine
     }
 
     private final int key;
-    /** By the number that the answer repeats. */
+    /** The pending requests by transaction id. */
     private final Map<Integer, Asking> asking = new HashMap<>();
 
     private final ExpiringMap<Endpoint, Long> connected = new ExpiringMap<>(CONNECTED_MAX);
 
-    /** @param key by which a tracker knows us again when our address has changed */
+    /**
+     * Creates the client.
+     *
+     * @param key identifies the client to a tracker when its address changes
+     */
     public UdpTrackerMachine(int key) {
         this.key = key;
     }
@@ -98,7 +102,7 @@ public final class UdpTrackerMachine
                 for (Map.Entry<Integer, Asking> one : List.copyOf(asking.entrySet())) {
                     if (one.getValue().untilNs <= env.nowNs()) {
                         asking.remove(one.getKey());
-                        // It may have begun anew and know no number of before.
+                        // The tracker may have restarted and forgotten the connection id.
                         connected.remove(one.getValue().question.tracker(), env.nowNs());
                         again(one.getValue(), env);
                     }
@@ -154,7 +158,7 @@ public final class UdpTrackerMachine
                 Bytes.of(data.array(), 0, data.position()).toArray()));
     }
 
-    /** In portions whose length fits into a byte. */
+    /** Appends the path as URLData options of at most 255 bytes each. */
     private static void putPath(String path, ByteBuffer to) {
         byte[] all = path.getBytes(StandardCharsets.UTF_8);
         for (int at = 0; at < Math.min(all.length, PATH_BYTES_MAX); at += PORTION_BYTES) {
@@ -188,7 +192,7 @@ public final class UdpTrackerMachine
             List<Endpoint> peers =
                     new ArrayList<>(PackedPeers.unpack(packed, from.ip().v4(), PEERS_MAX));
             Announce.Answer answer = new Announce.Answer(again, seeds, leeches, peers);
-            // Some tell who asks of himself.
+            // Some trackers list the requesting peer itself.
             boolean soon = peers.size() <= 1 && one.question.announce().left() > 0;
             tell(
                     new Told.Answered(

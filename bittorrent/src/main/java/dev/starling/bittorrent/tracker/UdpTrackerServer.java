@@ -11,7 +11,8 @@ import dev.starling.identity.Hashes;
 import java.nio.ByteBuffer;
 
 /**
- * Answers those who ask by datagrams (BEP 15). The number that proves an address is computed, not kept, and an answer to who has not proven his is no longer than the question.
+ * A UDP tracker server (BEP 15). Connection ids are stateless MACs, and a response to an unvalidated address is no
+ * longer than the request.
  */
 public final class UdpTrackerServer implements Machine<DatagramInput<Void>, DatagramOutput<Void>> {
     private static final long MINUTE_NS = 60_000_000_000L;
@@ -21,10 +22,10 @@ public final class UdpTrackerServer implements Machine<DatagramInput<Void>, Data
     private static final int WANTED_MAX = 200;
     private static final int HASH_BYTES = 20;
     private static final int COUNTS_BYTES = 12;
-    /** As many as BEP 15 allows. */
+    /** The scrape limit of BEP 15. */
     private static final int SWARMS_MAX = 74;
 
-    /** Where announcements go, which others make by HTTP. */
+    /** Handles announces. The HTTP server shares it. */
     public interface Desk {
         Announce.Answer announce(Announce asked, Endpoint from);
     }
@@ -32,7 +33,11 @@ public final class UdpTrackerServer implements Machine<DatagramInput<Void>, Data
     private final Desk desk;
     private final byte[] secret;
 
-    /** @param secret nobody else knows it */
+    /**
+     * Creates the server.
+     *
+     * @param secret the key for connection ids
+     */
     public UdpTrackerServer(Desk desk, Bytes secret) {
         this.desk = desk;
         this.secret = secret.toArray();
@@ -59,7 +64,7 @@ public final class UdpTrackerServer implements Machine<DatagramInput<Void>, Data
         }
     }
 
-    /** A number serves for two minutes at least. */
+    /** Validates a connection id, which stays valid for at least two minutes. */
     private boolean isProof(long connection, Endpoint from, long minute) {
         return connection == proof(from, minute)
                 || connection == proof(from, minute - 1)
@@ -83,7 +88,7 @@ public final class UdpTrackerServer implements Machine<DatagramInput<Void>, Data
                 .array();
     }
 
-    /** How many take part in some swarms (BEP 48): what somebody is told who leaves them. */
+    /** Responds to a scrape (BEP 48). The counts come from a "stopped" announce, which adds no peer. */
     private byte[] counts(Endpoint from, int number, ByteBuffer data) {
         int swarms = Math.min(data.remaining() / HASH_BYTES, SWARMS_MAX);
         ByteBuffer answer =
@@ -94,7 +99,7 @@ public final class UdpTrackerServer implements Machine<DatagramInput<Void>, Data
             data.get(infoHash);
             Announce.Answer told = desk.announce(
                     new Announce(Bytes.wrap(infoHash), nobody, 0, 0, 0, 0, Announce.Event.STOPPED, 0), from);
-            // How many have fetched everything is not counted.
+            // Completed downloads are not counted.
             answer.putInt(told.seeds()).putInt(0).putInt(told.leeches());
         }
         return answer.array();

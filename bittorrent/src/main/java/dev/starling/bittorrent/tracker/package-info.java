@@ -1,10 +1,10 @@
 /**
- * Trackers: servers that know who takes part in a swarm (BEP 3, 7, 12, 15, 23, 41, 48).
+ * BitTorrent tracker clients and servers (BEP 3, 7, 12, 15, 23, 41, 48).
  *
  * <pre>
- *  Announcer ── Ask: one tracker of each tier ──►  HTTP: HttpTracker          ──►  Answer: peers, and when to ask again
- *                                                  UDP:  UdpTrackerMachine
- *  TrackerTable: what a tracker keeps              UDP:  UdpTrackerServer
+ *  Announcer ── one tracker of each tier ──►  HTTP: HttpTracker          ──►  peers, and the next interval
+ *                                             UDP:  UdpTrackerMachine
+ *  TrackerTable: a tracker's state            UDP:  UdpTrackerServer
  * </pre>
  */
 @NullMarked

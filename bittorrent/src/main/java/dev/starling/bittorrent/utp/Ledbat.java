@@ -1,6 +1,8 @@
 package dev.starling.bittorrent.utp;
 
-/** How many bytes may be under way (RFC 6817): more while packets hardly wait on their way, fewer when they wait longer than 100 ms. */
+/**
+ * LEDBAT congestion control (RFC 6817). The window grows while the queuing delay is below 100 ms and shrinks above it.
+ */
 final class Ledbat {
     private static final double TARGET_US = 100_000;
     private static final double GROWTH_BYTES = 3_000;
@@ -12,8 +14,8 @@ final class Ledbat {
     private double window;
     private boolean starting = true;
 
-    // Clocks of both sides differ, so only what a delay has more than the shortest one counts. Clocks drift: the
-    // shortest of two minutes.
+    // The clocks of the two sides differ, so the queuing delay is measured against the base delay. They also drift, so
+    // the base is the minimum of two minutes.
     private int shortest;
     private int shortestBefore;
     private long minuteNs = Long.MIN_VALUE;
@@ -30,10 +32,10 @@ final class Ledbat {
     }
 
     /**
-     * Bytes have arrived.
+     * Updates the window for an acknowledgement.
      *
-     * @param delayUs what the other side has measured, by clocks that differ
-     * @param underWay how many there were, the arrived ones among them
+     * @param delayUs the one-way delay that the remote peer measured, including the clock offset
+     * @param underWay the bytes in flight before this acknowledgement
      */
     void acked(int bytes, int delayUs, int underWay, long nowNs) {
         if (nowNs - minuteNs > MINUTE_NS || minuteNs == Long.MIN_VALUE) {
@@ -52,7 +54,7 @@ final class Ledbat {
             waits = Math.min(waits, recent[i]);
         }
         double room = (TARGET_US - waits) / TARGET_US;
-        // What was not filled says nothing about what there is room for.
+        // The window grows only while it is being used.
         boolean full = underWay + packetBytes >= window;
         if (starting && room > 0.1) {
             window += full ? bytes : 0;

@@ -8,16 +8,16 @@ import dev.starling.core.DatagramOutput;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
 
-/** One port for streams and for the distributed table, whose messages begin with another letter. */
+/** Multiplexes uTP and the DHT on one UDP port. DHT messages are recognized by their first byte. */
 public final class TorrentPort implements Machine<DatagramInput<TorrentPort.Wish>, DatagramOutput<TorrentPort.News>> {
-    /** What is wanted of either. */
+    /** A command for one of the two machines. */
     public sealed interface Wish {
         record Table(DhtWish wish) implements Wish {}
 
         record Stream(UtpWish wish) implements Wish {}
     }
 
-    /** What either tells. */
+    /** An event from one of the two machines. */
     public sealed interface News {
         record Table(DhtNews news) implements News {}
 
@@ -28,7 +28,11 @@ public final class TorrentPort implements Machine<DatagramInput<TorrentPort.Wish
     private final boolean open;
     private final UtpMachine streams = new UtpMachine();
 
-    /** @param open whether the table is taken part in: otherwise nobody gets an answer of it */
+    /**
+     * Creates the multiplexer.
+     *
+     * @param open whether the DHT is enabled; otherwise its messages are dropped
+     */
     public TorrentPort(DhtMachine table, boolean open) {
         this.table = table;
         this.open = open;

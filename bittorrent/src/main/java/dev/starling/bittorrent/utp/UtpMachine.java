@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** All streams of one port: see the package. */
+/** The state machine for all uTP streams on one port. */
 public final class UtpMachine implements Machine<DatagramInput<UtpWish>, DatagramOutput<UtpNews>> {
     private static final int STREAMS_MAX = 500;
     private static final int VERSION = 1;
@@ -24,7 +24,7 @@ public final class UtpMachine implements Machine<DatagramInput<UtpWish>, Datagra
 
     private final Map<Integer, UtpStream> streams = new LinkedHashMap<>();
     private final Map<Key, UtpStream> byId = new HashMap<>();
-    /** Until when those that others have begun may take to show their address. */
+    /** The deadline by which each inbound stream must validate its address. */
     private final Map<UtpStream, Long> unproven = new LinkedHashMap<>();
 
     private int accepted;
@@ -169,7 +169,9 @@ public final class UtpMachine implements Machine<DatagramInput<UtpWish>, Datagra
         forgetIfOver(stream);
     }
 
-    /** Some reset with the number that they hear, others with ours. */
+    /**
+     * Finds a stream by its send id. Implementations differ in which of the two connection ids they put into a reset.
+     */
     private @Nullable UtpStream sayingWith(Endpoint from, int id) {
         UtpStream before = byId.get(new Key(from, id - 1 & 0xffff));
         return before == null ? byId.get(new Key(from, id + 1 & 0xffff)) : before;

@@ -2,23 +2,23 @@ package dev.starling.bittorrent.utp;
 
 import dev.starling.core.Endpoint;
 
-/** What a {@link UtpMachine} tells. */
+/** An event from a {@link UtpMachine}. */
 public sealed interface UtpNews {
-    /** A stream has come to be. */
+    /** A stream is established. */
     record Opened(int stream, Endpoint with) implements UtpNews {}
 
     record Received(int stream, byte[] data) implements UtpNews {}
 
-    /** So many bytes have arrived. */
+    /** The remote peer has acknowledged this many bytes. */
     record Sent(int stream, int bytes) implements UtpNews {}
 
-    /** The other side sends nothing more. */
+    /** The remote peer has finished sending. */
     record Ended(int stream) implements UtpNews {}
 
     /**
-     * The stream is gone, or never came to be.
+     * The stream has closed or could not be established.
      *
-     * @param code for counters: {@code finished}, {@code aborted}, {@code reset}, {@code timeout}
+     * @param code the reason for counters: {@code finished}, {@code aborted}, {@code reset} or {@code timeout}
      */
     record Closed(int stream, String code) implements UtpNews {}
 }

@@ -12,7 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One stream: what is under way, what waits to leave, and what came too early. */
+/** One uTP stream: its packets in flight, its send queue and its reorder buffer. */
 final class UtpStream {
     static final int HEAD_BYTES = 20;
     static final int DATA = 0;
@@ -21,11 +21,11 @@ final class UtpStream {
     static final int RESET = 3;
     static final int SYN = 4;
 
-    /** Goes through every line without being cut. */
+    /** The payload size, which fits common MTUs without fragmentation. */
     private static final int PAYLOAD_BYTES = 1_380;
 
     private static final int WINDOW_BYTES = 1 << 20;
-    /** Who goes on though there is no room loses what he sends. */
+    /** The limit on buffered data. A peer that ignores the receive window loses the excess. */
     private static final int KEPT_BYTES_MAX = 2 * WINDOW_BYTES;
 
     private static final int EARLY_BITS_BYTES_MAX = 64;
@@ -36,13 +36,13 @@ final class UtpStream {
     private static final long PATIENCE_MIN_NS = 500 * MS;
     private static final int REPEATS_MAX = 6;
     private static final int SYNS_MAX = 3;
-    /** Of packets that are taken from the socket in one go, so many share an acknowledgement at most. */
+    /** The maximum number of packets in one burst that share an acknowledgement. */
     private static final int UNACKED_MAX = 16;
 
     private static final int PASSED = 3;
-    /** After so long, some routers forget who has talked with whom. */
+    /** The keep-alive interval, which is just below common NAT timeouts. */
     private static final long ALIVE_NS = 29_000 * MS;
-    /** When there was no room at the other side, its word that there is some may have been lost. */
+    /** The interval of zero-window probes, since a window update may be lost. */
     private static final long PROBE_NS = 10_000 * MS;
 
     private static final class Packet {
@@ -52,7 +52,7 @@ final class UtpStream {
         long sentNs;
         int sends;
         int passed;
-        /** It is not under way any more, and leaves again when there is room. */
+        /** Whether the packet is considered lost and awaits retransmission. */
         boolean lost;
 
         Packet(int kind, int seq, byte[] payload) {
@@ -69,16 +69,16 @@ final class UtpStream {
     private final Ledbat ledbat = new Ledbat(PAYLOAD_BYTES);
 
     private boolean connecting;
-    /** Whether the other side has shown that it is at its address. */
+    /** Whether the remote peer has validated its address. */
     boolean proven;
 
     boolean over;
 
-    // Sending.
+    // The sender's state.
     private int nextSeq;
     private final ArrayDeque<Packet> underWay = new ArrayDeque<>();
     private int underWayBytes;
-    /** Whether one of them may have to leave again. */
+    /** Whether any packet may await retransmission. */
     private boolean someLost;
 
     private final ArrayDeque<ByteBuffer> waiting = new ArrayDeque<>();
@@ -93,7 +93,7 @@ final class UtpStream {
     private long againNs = Env.NEVER;
     private long slowedNs = Long.MIN_VALUE;
 
-    // Receiving.
+    // The receiver's state.
     private int ack;
     private final byte[][] early = new byte[EARLY_MAX][];
     private int earlyCount;
@@ -104,7 +104,10 @@ final class UtpStream {
     private final ByteArrayOutputStream held = new ByteArrayOutputStream();
     private int unacked;
     private long ackNs = Env.NEVER;
-    /** The present moment while something is to be delivered: its tick comes behind the packets that wait in the socket. */
+    /**
+     * The current time while data awaits delivery. The resulting tick runs after the packets that are waiting in the
+     * socket.
+     */
     private long deliverNs = Env.NEVER;
 
     private int theirDelayUs;
@@ -156,7 +159,7 @@ final class UtpStream {
         further(env);
     }
 
-    /** Sends as much as may be under way. */
+    /** Sends as much as the windows allow. */
     private void further(Env<? super DatagramOutput<UtpNews>> env) {
         if (someLost && !sendLost(env)) {
             return;
@@ -188,7 +191,7 @@ final class UtpStream {
         }
     }
 
-    /** Whether there was room for all of them. */
+    /** Retransmits the lost packets, and returns whether the window had room for all of them. */
     private boolean sendLost(Env<? super DatagramOutput<UtpNews>> env) {
         for (Packet packet : underWay) {
             if (packet.lost) {
@@ -204,7 +207,9 @@ final class UtpStream {
         return true;
     }
 
-    /** One packet may always be under way, unless the other side has no room at all. */
+    /**
+     * Tests whether a packet fits the windows. One packet may always be in flight unless the receive window is zero.
+     */
     private boolean hasRoom(int bytes) {
         return underWayBytes == 0 ? room > 0 || bytes == 0 : underWayBytes + bytes <= Math.min(ledbat.window(), room);
     }
@@ -221,7 +226,7 @@ final class UtpStream {
     }
 
     private void push(Packet packet, Env<? super DatagramOutput<UtpNews>> env) {
-        // Until now, it was waited for room.
+        // This cancels a pending zero-window probe.
         againNs = underWay.isEmpty() ? Env.NEVER : againNs;
         underWay.add(packet);
         underWayBytes += packet.payload.length;
@@ -268,7 +273,7 @@ final class UtpStream {
         return (int) (env.nowNs() / 1_000);
     }
 
-    /** Which packets have come before the next one: the lowest bit of the first byte is the one after it. */
+    /** Returns the selective ACK bitmask. The lowest bit of its first byte stands for the packet {@code ack + 2}. */
     private byte[] earlyBits() {
         byte[] bits = new byte[EARLY_BITS_BYTES_MAX];
         int last = 0;
@@ -279,7 +284,7 @@ final class UtpStream {
                 left--;
             }
         }
-        // Four bytes, or a multiple.
+        // The length must be a multiple of four bytes.
         return Arrays.copyOf(bits, 4 * (last / 32 + 1));
     }
 
@@ -291,7 +296,7 @@ final class UtpStream {
         send(RESET, nextSeq, new byte[0], env);
     }
 
-    /** What somebody gets who goes on with a stream that is not here. */
+    /** Returns the reset for a packet of an unknown stream. */
     static byte[] unknown(int id, short theirSeq, Env<?> env) {
         return ByteBuffer.allocate(HEAD_BYTES)
                 .put((byte) (RESET << 4 | 1))
@@ -305,14 +310,14 @@ final class UtpStream {
                 .array();
     }
 
-    /** Whether nothing is missing but the word that our end has come. */
+    /** Tests whether only the acknowledgement of the local FIN is missing. */
     boolean isAllSaid() {
         return ended && finSent && underWay.stream().allMatch(packet -> packet.kind == FIN);
     }
 
     // ---- receiving
 
-    /** Takes a packet; {@code payload} is what stands behind its head. */
+    /** Handles a packet. {@code payload} is the data after its header and extensions. */
     void received(
             int kind,
             ByteBuffer head,
@@ -372,7 +377,7 @@ final class UtpStream {
                     measured((double) (env.nowNs() - packet.sentNs));
                 }
             } else if (bits == null) {
-                // They are in order, and hundreds may follow.
+                // The packets are in order, so the rest need not be scanned.
                 break;
             }
         }
@@ -388,7 +393,7 @@ final class UtpStream {
         repeat(passing, env);
     }
 
-    /** What three later ones have passed is lost, also where one acknowledgement tells of them all. */
+    /** Performs fast retransmit: a packet is lost once three later ones are acknowledged, even by a single ACK. */
     private void repeat(List<Packet> arrived, Env<? super DatagramOutput<UtpNews>> env) {
         int earlier = 0;
         for (Packet packet : underWay) {
@@ -398,7 +403,7 @@ final class UtpStream {
             if (earlier == arrived.size()) {
                 return;
             }
-            // Those that were under way when it left again say nothing of its new copy.
+            // Packets that were already in flight at the retransmission are no evidence about it.
             boolean tooSoon = packet.sends > 1 && env.nowNs() - packet.sentNs < rttNs;
             if (packet.lost || tooSoon) {
                 continue;
@@ -428,7 +433,8 @@ final class UtpStream {
     private void take(int kind, int seq, byte[] payload, Env<? super DatagramOutput<UtpNews>> env) {
         int ahead = seq - ack - 1 & 0xffff;
         if (ahead >= EARLY_MAX - 2 || ended || held.size() + earlyBytes + payload.length > KEPT_BYTES_MAX) {
-            // It came twice, or from nowhere, or there is no room: the other side may not know what we have.
+            // The packet is a duplicate, is out of range, or does not fit. The sender may have missed an
+            // acknowledgement.
             acknowledge(env);
             return;
         }
@@ -475,13 +481,13 @@ final class UtpStream {
             reading = wanted;
             if (wanted) {
                 deliver(env);
-                // There is room again.
+                // This announces the reopened window.
                 acknowledge(env);
             }
         }
     }
 
-    // ---- time
+    // ---- timers
 
     void tick(Env<? super DatagramOutput<UtpNews>> env) {
         if (env.nowNs() >= deliverNs) {
@@ -505,7 +511,7 @@ final class UtpStream {
             over = true;
             tell(new UtpNews.Closed(number, "timeout"), env);
         } else {
-            // All of them are as good as lost: otherwise each would cost another silence.
+            // All packets in flight are considered lost, because otherwise each would cost another timeout.
             ledbat.silent();
             underWay.forEach(packet -> packet.lost = true);
             someLost = true;

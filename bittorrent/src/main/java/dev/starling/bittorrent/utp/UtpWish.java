@@ -2,19 +2,22 @@ package dev.starling.bittorrent.utp;
 
 import dev.starling.core.Endpoint;
 
-/** What is wanted of a {@link UtpMachine}. Streams that we begin have numbers of the caller's choice, those of others negative ones. */
+/**
+ * A command for a {@link UtpMachine}. The caller chooses the numbers of outbound streams; inbound streams have negative
+ * numbers.
+ */
 public sealed interface UtpWish {
     record Dial(int stream, Endpoint to) implements UtpWish {}
 
-    /** The bytes are given away. */
+    /** Writes data. The machine takes ownership of the array. */
     record Write(int stream, byte[] data) implements UtpWish {}
 
-    /** Whether bytes are taken from the other side. */
+    /** Suspends or resumes reading. */
     record Reading(int stream, boolean wanted) implements UtpWish {}
 
-    /** After what was written, the other side sees the end. */
+    /** Sends a FIN after the data that has been written. */
     record Finish(int stream) implements UtpWish {}
 
-    /** At once. */
+    /** Resets the stream. */
     record Abort(int stream) implements UtpWish {}
 }

@@ -14,14 +14,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The beginning of a stream that hides what it is from providers who slow it down (message stream encryption). Many programs begin so, and some talk to nobody else. It
- * proves nothing and keeps no secret.
+ * The handshake and cipher of Message Stream Encryption (MSE), which obfuscates a connection against traffic shaping.
+ * Many clients start with it, and some require it. It provides neither authentication nor confidentiality.
  *
  * <pre>
- *  A ► key 96 | up to 512 by chance
- *  B ► key 96 | up to 512 by chance
- *  A ► SHA1("req1" S) | SHA1("req2" info-hash) ^ SHA1("req3" S) | RC4: 8 zeros, offered u32, padding, the stream's first bytes
- *  B ► RC4: 8 zeros, chosen u32, padding | the stream
+ *  A ► public key 96 | up to 512 random bytes
+ *  B ► public key 96 | up to 512 random bytes
+ *  A ► SHA1("req1" S) | SHA1("req2" info-hash) ^ SHA1("req3" S) | RC4: 8 zeros, offered u32, padding, initial payload
+ *  B ► RC4: 8 zeros, selected u32, padding | payload stream
  * </pre>
  */
 public final class Disguise {
@@ -55,7 +55,7 @@ public final class Disguise {
     private Bytes infoHash;
     private Step step = Step.KEY;
     private byte[] in = {};
-    /** How many of these have been deciphered. */
+    /** The number of buffered bytes that have been decrypted. */
     private int open;
 
     private byte[] shared = {};
@@ -75,12 +75,12 @@ public final class Disguise {
         secret = new BigInteger(1, chance(SECRET_BITS / 8));
     }
 
-    /** Of a stream that we begin, with these first bytes. */
+    /** Returns the initiator's side, with its initial payload. */
     public static Disguise dialing(Bytes infoHash, byte[] first, RandomGenerator random) {
         return new Disguise(true, infoHash, first, List::of, random);
     }
 
-    /** Of one that somebody else has begun, about one of these torrents. */
+    /** Returns the receiver's side, which accepts any of the given torrents. */
     public static Disguise accepting(Supplier<Collection<Bytes>> infoHashes, RandomGenerator random) {
         return new Disguise(false, Bytes.EMPTY, new byte[0], infoHashes, random);
     }
@@ -91,7 +91,7 @@ public final class Disguise {
         return bytes;
     }
 
-    /** What either side begins with. */
+    /** Returns the first message of either side: its public key and random padding. */
     public byte[] key() {
         byte[] key = number(BigInteger.TWO.modPow(secret, PRIME));
         byte[] more = chance(random.nextInt(CHANCE_MAX + 1));
@@ -115,16 +115,16 @@ public final class Disguise {
         return Hashes.sha1(all);
     }
 
-    /** Whether the stream itself has begun; {@link #rest} has what came of it. */
+    /** Tests whether the handshake is complete. {@link #rest} then returns the payload that has already arrived. */
     public boolean isDone() {
         return step == Step.DONE;
     }
 
     /**
-     * Takes what came, until it is done.
+     * Consumes handshake bytes.
      *
-     * @return what to send now
-     * @throws IllegalArgumentException for another protocol, or a torrent that we do not have
+     * @return the bytes to send in response
+     * @throws IllegalArgumentException for another protocol or an unknown torrent
      */
     public byte[] received(ByteBuffer data) {
         int before = in.length;
@@ -148,7 +148,7 @@ public final class Disguise {
         open = Math.max(0, open - count);
     }
 
-    /** Deciphers so many bytes at the beginning, once they are there. */
+    /** Decrypts the first bytes of the buffer. Returns false if they have not arrived yet. */
     private boolean opens(int count) {
         if (in.length < count) {
             return false;
@@ -166,7 +166,7 @@ public final class Disguise {
         }
         BigInteger theirs = new BigInteger(1, Arrays.copyOf(in, KEY_BYTES));
         if (theirs.compareTo(BigInteger.ONE) <= 0 || theirs.compareTo(PRIME.subtract(BigInteger.ONE)) >= 0) {
-            throw new IllegalArgumentException("a key that hides nothing");
+            throw new IllegalArgumentException("the MSE public key is invalid");
         }
         drop(KEY_BYTES);
         shared = number(theirs.modPow(secret, PRIME));
@@ -208,11 +208,12 @@ public final class Disguise {
         return plain;
     }
 
-    /** What follows bytes by chance is known by how it begins. */
+    /** Searches for the synchronization marker that follows the random padding. */
     private boolean findMark() {
         byte[] mark = dialing ? new byte[ZEROS] : hash("req1", shared);
         if (dialing) {
-            // Their eight zeros, as their cipher begins; ours is at the same place when it has been found.
+            // The marker is eight encrypted zeros. A separate cipher computes it, so that the real one stays at its
+            // start.
             new Rc4(hash("keyB", shared, infoHash.shared())).apply(mark, 0, ZEROS);
         }
         for (; searched + mark.length <= in.length; searched++) {
@@ -222,7 +223,7 @@ public final class Disguise {
                 return true;
             }
             if (searched > CHANCE_MAX) {
-                throw new IllegalArgumentException("no disguised stream of BitTorrent");
+                throw new IllegalArgumentException("the stream is not BitTorrent with MSE");
             }
         }
         return false;
@@ -249,10 +250,10 @@ public final class Disguise {
         int offered = said.getInt();
         padding = said.getShort() & 0xffff;
         if (zeros != 0 || padding > CHANCE_MAX || (offered & (PLAIN | CIPHER)) == 0) {
-            throw new IllegalArgumentException("no disguised stream of BitTorrent");
+            throw new IllegalArgumentException("the stream is not BitTorrent with MSE");
         }
         drop(HEAD_BYTES);
-        // A stream in the clear costs less, and whoever offers it does not mind.
+        // Plaintext is cheaper, so it is selected whenever it is offered.
         ciphered = (offered & PLAIN) == 0;
         if (!dialing) {
             out.writeBytes(encrypted(ByteBuffer.allocate(HEAD_BYTES)
@@ -264,7 +265,7 @@ public final class Disguise {
         return true;
     }
 
-    /** The first bytes of who has connected are enciphered in any case, what follows only where that was chosen. */
+    /** Skips the padding. The initial payload is always encrypted, and later data only if RC4 was selected. */
     private boolean skipPadding() {
         int behind = padding;
         if (!dialing) {
@@ -284,26 +285,26 @@ public final class Disguise {
         return true;
     }
 
-    /** What has come of the stream. */
+    /** Returns the payload that arrived with the handshake. */
     public byte[] rest() {
         byte[] rest = in;
         in = new byte[0];
         return rest;
     }
 
-    /** Whether what follows is enciphered. */
+    /** Tests whether the payload stream is encrypted. */
     public boolean isCiphered() {
         return ciphered;
     }
 
-    /** Makes readable what came afterwards. */
+    /** Decrypts received payload in place. */
     public void decrypt(byte[] data, int from, int to) {
         if (reading != null) {
             reading.apply(data, from, to);
         }
     }
 
-    /** Disguises what is sent afterwards. */
+    /** Encrypts outgoing payload in place. */
     public void encrypt(byte[] data) {
         encrypted(data);
     }

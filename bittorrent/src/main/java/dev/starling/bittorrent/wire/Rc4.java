@@ -1,6 +1,6 @@
 package dev.starling.bittorrent.wire;
 
-/** The stream cipher of disguised streams. It is broken, and hides a stream from who looks at its first bytes only. */
+/** The RC4 cipher for MSE. It is cryptographically broken and serves only for obfuscation. */
 final class Rc4 {
     private static final int SKIPPED = 1024;
 
@@ -22,7 +22,7 @@ final class Rc4 {
         apply(new byte[SKIPPED], 0, SKIPPED);
     }
 
-    /** Both ways. */
+    /** Encrypts or decrypts in place. */
     void apply(byte[] data, int from, int to) {
         int[] all = box;
         int a = i;

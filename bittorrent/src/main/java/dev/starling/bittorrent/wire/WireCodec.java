@@ -4,9 +4,9 @@ import dev.starling.bittorrent.wire.WireMessage.Block;
 import dev.starling.core.Bytes;
 import java.nio.ByteBuffer;
 
-/** The bytes of messages. */
+/** Encodes and decodes peer wire messages. */
 public final class WireCodec {
-    /** Before the contents of a block: length, kind, piece, begin. */
+    /** The size of a piece message's header: length, type, piece index and offset. */
     public static final int DATA_HEAD_BYTES = 13;
 
     private static final int CHOKE = 0;
@@ -28,14 +28,14 @@ public final class WireCodec {
 
     private static final int INT = Integer.BYTES;
 
-    /** The block that everybody gives (BEP 3). */
+    /** The standard block size (BEP 3). */
     public static final int BLOCK_BYTES = 16 << 10;
-    /** The longest that Starling gives, and asks for of who says that he gives it. */
+    /** The longest block that Starling serves, and requests from a peer that advertises support for it. */
     public static final int LONG_BLOCK_BYTES = 256 << 10;
 
     private WireCodec() {}
 
-    /** With its length before it. */
+    /** Encodes a message with its length prefix. */
     public static byte[] encode(WireMessage message) {
         return switch (message) {
             case WireMessage.KeepAlive m -> new byte[INT];
@@ -65,7 +65,7 @@ public final class WireCodec {
         };
     }
 
-    /** Writes the {@link #DATA_HEAD_BYTES} that stand before the contents of a block. */
+    /** Writes the {@link #DATA_HEAD_BYTES} that precede a block's data. */
     public static void head(ByteBuffer into, WireMessage.Block block) {
         into.putInt(DATA_HEAD_BYTES - INT + block.length())
                 .put((byte) PIECE)
@@ -100,10 +100,10 @@ public final class WireCodec {
     }
 
     /**
-     * What a message says.
+     * Decodes a message.
      *
-     * @param body its kind and all that follows; given away
-     * @throws IllegalArgumentException where it is shorter than its kind needs
+     * @param body the type and payload; the message takes ownership of the array
+     * @throws IllegalArgumentException if it is too short for its type
      */
     static WireMessage decode(byte[] body) {
         if (body.length == 0) {

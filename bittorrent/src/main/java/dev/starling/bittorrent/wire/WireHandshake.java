@@ -5,16 +5,16 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What a stream begins with.
+ * The handshake that starts a peer connection.
  *
- * @param infoHash the torrent that it is about
- * @param peerId 20 bytes, the first of which often name the program
- * @param fast whether it speaks the messages of BEP 6
- * @param extended whether it speaks those of BEP 10
- * @param dht whether it takes part in the distributed table (BEP 5)
+ * @param infoHash the torrent's info-hash
+ * @param peerId the sender's peer id of 20 bytes, whose prefix often names the client
+ * @param fast whether the sender supports the Fast Extension (BEP 6)
+ * @param extended whether it supports the Extension Protocol (BEP 10)
+ * @param dht whether it runs a DHT node (BEP 5)
  */
 public record WireHandshake(Bytes infoHash, Bytes peerId, boolean fast, boolean extended, boolean dht) {
-    /** The length. */
+    /** The length of a handshake. */
     public static final int BYTES = 68;
 
     private static final byte[] PROTOCOL = "\u0013BitTorrent protocol".getBytes(StandardCharsets.US_ASCII);
@@ -25,7 +25,7 @@ public record WireHandshake(Bytes infoHash, Bytes peerId, boolean fast, boolean 
     private static final int FAST = 0x04;
     private static final int DHT = 0x01;
 
-    /** Whether a stream that begins so is in the clear. */
+    /** Tests whether the bytes are the start of an unencrypted handshake. */
     public static boolean isBeginning(ByteBuffer data) {
         for (int i = 0; i < Math.min(PROTOCOL.length, data.remaining()); i++) {
             if (data.get(data.position() + i) != PROTOCOL[i]) {
@@ -35,10 +35,14 @@ public record WireHandshake(Bytes infoHash, Bytes peerId, boolean fast, boolean 
         return true;
     }
 
-    /** @throws IllegalArgumentException for another protocol */
+    /**
+     * Decodes a handshake.
+     *
+     * @throws IllegalArgumentException for another protocol
+     */
     public static WireHandshake decode(byte[] bytes) {
         if (bytes.length != BYTES || !isBeginning(ByteBuffer.wrap(bytes))) {
-            throw new IllegalArgumentException("no handshake of BitTorrent");
+            throw new IllegalArgumentException("the handshake is not BitTorrent");
         }
         return new WireHandshake(
                 Bytes.of(bytes, HASH_AT, PEER_AT - HASH_AT),

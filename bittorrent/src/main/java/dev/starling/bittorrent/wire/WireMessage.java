@@ -2,47 +2,47 @@ package dev.starling.bittorrent.wire;
 
 import dev.starling.core.Bytes;
 
-/** What peers say. Numbers that stand for pieces and places are as they came: the receiver checks them. */
+/** A peer wire message. Piece indices and offsets are not validated here; the receiver must check them. */
 public sealed interface WireMessage {
-    /** Nothing, so that the stream stays. */
+    /** The keep-alive message. */
     record KeepAlive() implements WireMessage {}
 
-    /** Whether we answer requests. */
+    /** The choke or unchoke message. */
     record Choke(boolean choked) implements WireMessage {}
 
-    /** Whether we want something that the other side has. */
+    /** The interested or not-interested message. */
     record Interest(boolean wanted) implements WireMessage {}
 
-    /** We have this piece now. */
+    /** The have message. */
     record Have(int piece) implements WireMessage {}
 
-    /** What we have at the beginning: a bit for each piece, the highest first. */
+    /** The bitfield message, with one bit per piece, most significant bit first. */
     record Pieces(Bytes bits) implements WireMessage {}
 
-    /** We have all of them, or none (BEP 6). */
+    /** The have-all or have-none message (BEP 6). */
     record AllOrNone(boolean all) implements WireMessage {}
 
-    /** A part of a piece. */
+    /** A byte range within a piece. */
     record Block(int piece, int begin, int length) {
-        /** Whether the two have a byte in common. */
+        /** Tests whether two blocks have a byte in common. */
         public boolean overlaps(Block other) {
             return piece == other.piece && begin < other.begin + other.length && other.begin < begin + length;
         }
     }
 
-    /** Give me this. */
+    /** The request message. */
     record Request(Block block) implements WireMessage {}
 
-    /** It has come from somebody else. */
+    /** The cancel message. */
     record Cancel(Block block) implements WireMessage {}
 
-    /** I will not give that (BEP 6). */
+    /** The reject-request message (BEP 6). */
     record Reject(Block block) implements WireMessage {}
 
     /**
-     * Here it is.
+     * The piece message, which carries one block.
      *
-     * @param bytes has the contents from {@code offset} to its end; not changed while anybody has this
+     * @param bytes holds the data from {@code offset} to its end; it must not be modified while the message is in use
      */
     record Data(int piece, int begin, byte[] bytes, int offset) implements WireMessage {
         public int length() {
@@ -50,19 +50,19 @@ public sealed interface WireMessage {
         }
     }
 
-    /** Where we hear datagrams of the distributed table (BEP 5). */
+    /** The port message, which advertises the sender's DHT port (BEP 5). */
     record DhtPort(int port) implements WireMessage {}
 
-    /** This piece would be cheap, or may be asked for while choked (BEP 6). */
+    /** The suggest-piece or allowed-fast message (BEP 6). */
     record Hint(int piece, boolean allowed) implements WireMessage {}
 
     /**
-     * A message that only some know (BEP 10).
+     * An extension message (BEP 10).
      *
-     * @param kind 0 for what each side knows, else the number that the receiver has given it
+     * @param kind 0 for the extension handshake, otherwise the id that the receiver has assigned
      */
     record Extended(int kind, Bytes body) implements WireMessage {}
 
-    /** One that we do not know, and go on without. */
+    /** A message of an unknown type, which is ignored. */
     record Other(int kind) implements WireMessage {}
 }

@@ -5,11 +5,11 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
-/** Cuts a stream into messages. The contents of a block are copied once. */
+/** Splits a byte stream into peer wire messages. A block's data is copied once. */
 public final class WireReader {
-    /** The pieces of the largest torrents, a bit each; metadata and blocks are shorter. */
+    /** The message size limit, which fits the bitfield of the largest torrents. */
     private static final int BODY_BYTES_MAX = 1 << 20;
-    /** Memory for more than a block is taken only as it is filled. */
+    /** The initial allocation. A longer message's buffer grows only as data arrives. */
     private static final int FIRST_BYTES = WireCodec.LONG_BLOCK_BYTES + WireCodec.DATA_HEAD_BYTES;
 
     private static final int LENGTH_BYTES = Integer.BYTES;
@@ -26,15 +26,20 @@ public final class WireReader {
         this(byte[]::new);
     }
 
-    /** @param arrays gives one of that length, with any content; a {@link WireMessage.Data} has it afterwards */
+    /**
+     * Creates a reader with an allocator.
+     *
+     * @param arrays returns an array of a given length with any content; a {@link WireMessage.Data} takes ownership of
+     *     it
+     */
     public WireReader(IntFunction<byte[]> arrays) {
         this.arrays = arrays;
     }
 
     /**
-     * Takes all of the bytes.
+     * Consumes all bytes and passes on each complete message.
      *
-     * @throws IllegalArgumentException for what is no message
+     * @throws IllegalArgumentException for an invalid message
      */
     public void feed(ByteBuffer data, Consumer<? super WireMessage> to) {
         while (data.hasRemaining()) {

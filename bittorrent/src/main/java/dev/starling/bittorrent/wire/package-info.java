@@ -1,9 +1,9 @@
 /**
- * What BitTorrent's peers say to each other on a stream (BEP 3, 6, 10).
+ * The BitTorrent peer wire protocol (BEP 3, 6, 10) and Message Stream Encryption.
  *
  * <pre>
- *  68 bytes: 19 "BitTorrent protocol" | flags 8 | info-hash 20 | peer id 20      both sides
- *  then     length u32 | kind u8 | …                                            length 0 keeps the stream alive
+ *  68 bytes: 19 "BitTorrent protocol" | flags 8 | info-hash 20 | peer id 20      from both sides
+ *  then     length u32 | type u8 | …                                            length 0 is a keep-alive
  * </pre>
  */
 @NullMarked

@@ -7,17 +7,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arrays in which blocks go from the connections to the disk, used again: a new one is cleared first, and is in no cache of the
- * processor. From any thread.
+ * A pool of the arrays that carry blocks from connections to the disk. Reuse avoids zeroing and cache misses.
+ * Thread-safe.
  */
 final class BlockArrays {
-    /** What the body of a message has beside its block. */
+    /** The bytes of a piece message's body before its block. */
     private static final int HEAD_BYTES = WireCodec.DATA_HEAD_BYTES - Integer.BYTES;
 
     private final Map<Integer, ArrayDeque<byte[]>> byLength = new HashMap<>();
     private final long keptBytes;
 
-    /** @param keptBytes so much of each length is kept at most while nobody needs it */
+    /**
+     * Creates a pool.
+     *
+     * @param keptBytes the limit on idle bytes for each array length
+     */
     BlockArrays(long keptBytes) {
         this.keptBytes = keptBytes;
     }
@@ -29,13 +33,13 @@ final class BlockArrays {
         return usual ? byLength.computeIfAbsent(length, _ -> new ArrayDeque<>()) : null;
     }
 
-    /** One of this length, with any content. */
+    /** Returns an array of this length with arbitrary content. */
     synchronized byte[] take(int length) {
         ArrayDeque<byte[]> spare = spare(length);
         return spare == null || spare.isEmpty() ? new byte[length] : spare.removeLast();
     }
 
-    /** Nobody uses it any more. */
+    /** Returns an array to the pool. */
     synchronized void giveBack(byte[] array) {
         ArrayDeque<byte[]> spare = spare(array.length);
         if (spare != null && (long) spare.size() * array.length < keptBytes) {
@@ -43,7 +47,7 @@ final class BlockArrays {
         }
     }
 
-    /** No more blocks will come. */
+    /** Empties the pool when the download is complete. */
     synchronized void clear() {
         byLength.clear();
     }

@@ -10,18 +10,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads blocks from the files, as the messages that give them. Long runs go through a few buffers outside the heap, which a file is read
- * into without a copy, and which are used again. From any thread.
+ * Reads blocks from disk into piece messages. Long runs use a few pooled direct buffers, into which files are read
+ * without a copy. Thread-safe.
  */
 final class BlockReader {
-    /** So many blocks and bytes are read together at most. */
+    /** The maximum number of blocks in one read. */
     static final int BLOCKS_MAX = 64;
 
     static final int BYTES_MAX = 1 << 20;
 
     private static final int BUFFER_BYTES = BYTES_MAX + BLOCKS_MAX * WireCodec.DATA_HEAD_BYTES;
     private static final int BUFFERS_MAX = 16;
-    /** Less is not worth one of them. */
+    /** The minimum size for which a pooled buffer is used. */
     private static final int LONG_BYTES = 32 << 10;
 
     private final Metainfo torrent;
@@ -37,21 +37,21 @@ final class BlockReader {
     }
 
     /**
-     * The messages, one behind the other; see {@link #release}.
+     * Returns consecutive piece messages. The caller must {@link #release} them.
      *
-     * @param blocks of one piece, each beginning where the one before ends
-     * @param bytes of all of them
-     * @throws dev.starling.peer.PeerException where they cannot be read
+     * @param blocks contiguous blocks of one piece
+     * @param bytes their total length
+     * @throws dev.starling.peer.PeerException if they cannot be read
      */
     ByteBuffer messages(List<WireMessage.Block> blocks, int bytes) {
         int heads = blocks.size() * WireCodec.DATA_HEAD_BYTES;
         WireMessage.Block first = blocks.getFirst();
         long position = (long) first.piece() * torrent.pieceBytes() + first.begin();
-        // Padding stays the zeros that a new buffer has.
+        // Padding needs the zeros of a new buffer.
         ByteBuffer all = bytes >= LONG_BYTES && !row.hasPadding(position, bytes) ? lent() : null;
         ByteBuffer into = all == null ? ByteBuffer.allocate(heads + bytes) : all.clear();
         row.of(position, bytes, (at, offset, count) -> files.read(at, into.slice(heads + offset, count)));
-        // Read behind the room for all heads, each block moves forward to its own.
+        // The data was read behind the space for all headers, and each block now moves forward to follow its own.
         int from = heads;
         for (WireMessage.Block block : blocks) {
             WireCodec.head(into, block);
@@ -62,7 +62,7 @@ final class BlockReader {
         return into.flip();
     }
 
-    /** Null while all are lent. */
+    /** Returns a pooled buffer, or null if all are in use. */
     private synchronized @Nullable ByteBuffer lent() {
         if (spare.isEmpty() && made < BUFFERS_MAX) {
             made++;
@@ -71,7 +71,7 @@ final class BlockReader {
         return spare.pollLast();
     }
 
-    /** What is to be run when nobody needs the messages any more. It keeps none of the heap alive. */
+    /** Returns the action that releases the messages. It does not retain a heap buffer. */
     Runnable release(ByteBuffer messages) {
         return messages.isDirect() ? () -> giveBack(messages) : () -> {};
     }

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 
-/** The port for datagrams: byte streams with those who cannot be reached otherwise, and this program's place in the distributed table. */
+/** The client's UDP port, which carries uTP streams and the DHT. */
 final class DatagramPort implements AutoCloseable {
     private static final int DATAGRAM_BYTES_MAX = 2_048;
 
@@ -33,7 +33,7 @@ final class DatagramPort implements AutoCloseable {
     private final BiConsumer<Bytes, List<Endpoint>> found;
     private final AtomicInteger answers = new AtomicInteger();
     private final AtomicInteger dialed = new AtomicInteger();
-    /** On the loop only. */
+    /** The uTP links. Confined to the loop. */
     private final Map<Integer, UtpLink> links = new HashMap<>();
 
     private final Map<Integer, Attempt> attempts = new HashMap<>();
@@ -41,11 +41,11 @@ final class DatagramPort implements AutoCloseable {
     private record Attempt(LinkAcceptor connected, Dialing.Failure failure) {}
 
     /**
-     * Opens it.
+     * Opens the port.
      *
-     * @param loop where its streams live
-     * @param accepted takes the streams of others
-     * @param found takes peers of a swarm that the table knows
+     * @param loop the event loop of its streams
+     * @param accepted receives inbound streams
+     * @param found receives the peers that the DHT finds for an info-hash
      */
     DatagramPort(
             World world,
@@ -91,12 +91,12 @@ final class DatagramPort implements AutoCloseable {
         run.command(new TorrentPort.Wish.Table(new DhtWish.Forget(infoHash)));
     }
 
-    /** How many nodes have answered the last search. */
+    /** Returns the number of nodes that responded to the last lookup. */
     int answers() {
         return answers.get();
     }
 
-    /** Connects; one of the two is called on the loop. */
+    /** Dials over uTP. Exactly one of the callbacks is called, on the loop. */
     void dial(Endpoint to, LinkAcceptor connected, Dialing.Failure failure) {
         loop.execute(() -> {
             int number = dialed.incrementAndGet();

@@ -18,54 +18,56 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** One connection with a peer. Sends from any thread, in order; all else happens on the link's loop. */
+/**
+ * One BitTorrent peer connection. Any thread may send, and order is preserved; everything else runs on the link's loop.
+ */
 final class PeerLink implements LinkHandler {
-    /** Whom it serves. */
+    /** The owner of a connection during its handshake. */
     interface Owner {
         /**
-         * The other side has said what it wants.
+         * Handles the remote handshake.
          *
-         * @return what we answer, or null for a torrent that we know nothing of
+         * @return the local handshake, or null for an unknown torrent
          */
         @Nullable
         WireHandshake greeted(PeerLink link, WireHandshake theirs);
 
-        /** The torrents that may be spoken of. */
+        /** Returns the info-hashes that MSE may select. */
         Collection<Bytes> infoHashes();
 
-        /** Handshakes are done; the owner from now on. */
+        /** Called when the handshake is complete. Returns the connection's new owner. */
         Swarm linked(PeerLink link, WireHandshake theirs);
 
-        /** It ended before that. */
+        /** Called if the connection closes during the handshake. */
         void failed(PeerLink link);
     }
 
-    /** The torrent that it belongs to. */
+    /** The torrent to which an established connection belongs. */
     interface Swarm {
-        /** Room for a message that comes: of this length, with any content. */
+        /** Returns a buffer of this length for an incoming message, with arbitrary content. */
         byte[] array(int length);
 
         void received(PeerLink link, WireMessage message);
 
-        /** So many bytes of contents have left. */
+        /** Reports payload bytes that have been sent. */
         void served(PeerLink link, int bytes);
 
-        /** Whether the disk is behind, so that nothing more should come for now; the link is resumed later. */
+        /** Tests whether reading must pause for the disk. If so, the swarm resumes the link later. */
         boolean isBehind(PeerLink link);
 
         void closed(PeerLink link);
     }
 
     private static final long HANDSHAKE_NS = 10_000_000_000L;
-    /** Of contents a quarter of that is on its way at most; the rest is for whoever asks for much else, and reads it. */
+    /** The limit on unsent bytes. Blocks use at most a quarter of it; the rest is for other responses. */
     private static final long UNREAD_BYTES_MAX = 4 << 20;
 
     private static final int SERVED_STEP_BYTES = 64 << 10;
 
-    /** Something to send, of which {@code contents} were asked for; {@code done} is run when the buffer is not needed any more. */
+    /** A queued write, of which {@code contents} bytes are block data. {@code done} runs when its buffer is free. */
     private record Leaving(int bytes, int contents, Runnable done) {}
 
-    /** The same with its bytes, until the link has them. */
+    /** A queued write with its buffer, until it is passed to the link. */
     private record Outgoing(ByteBuffer buffer, Leaving leaving) {}
 
     private final Link link;
@@ -83,18 +85,18 @@ final class PeerLink implements LinkHandler {
     private boolean heard;
     private boolean closed;
 
-    // What was written and has not left, to know when contents have.
+    // The writes that have not been sent, for reporting uploaded bytes.
     private final ArrayDeque<Leaving> leaving = new ArrayDeque<>();
     private int leftOfFirst;
-    /** Of its contents, so many count as served already. */
+    /** The payload bytes of the first write that have already been reported. */
     private int servedOfFirst;
 
-    /** Where the other side has connected. */
+    /** Wraps an inbound link. */
     static PeerLink accepted(Link link, Owner owner) {
         return new PeerLink(link, owner, null, /* disguised= */ false);
     }
 
-    /** Where we have, to begin with this. */
+    /** Wraps an outbound link and sends the handshake. */
     static PeerLink dialed(Link link, Owner owner, WireHandshake ours, boolean disguised) {
         return new PeerLink(link, owner, ours, disguised);
     }
@@ -122,16 +124,16 @@ final class PeerLink implements LinkHandler {
         return swarm == null ? new byte[length] : swarm.array(length);
     }
 
-    /** The bytes are given away. */
+    /** Sends bytes, taking ownership of the array. */
     void send(byte[] bytes) {
         send(ByteBuffer.wrap(bytes), 0, () -> {});
     }
 
     /**
-     * Who lets too many bytes wait is not talked to any more.
+     * Sends a buffer. A peer that lets too many bytes queue up is disconnected.
      *
-     * @param contents so many of them were asked for
-     * @param done run when the buffer is not needed any more, also where nothing is sent
+     * @param contents the bytes of block data in it
+     * @param done runs when the buffer is free, even if nothing was sent
      */
     void send(ByteBuffer bytes, int contents, Runnable done) {
         if (unreadBytes.addAndGet(bytes.remaining()) > UNREAD_BYTES_MAX) {
@@ -179,7 +181,7 @@ final class PeerLink implements LinkHandler {
         leaving.add(next);
     }
 
-    /** Whether the other side has said anything. */
+    /** Tests whether the remote peer has sent anything. */
     boolean hasHeard() {
         return heard;
     }
@@ -188,12 +190,12 @@ final class PeerLink implements LinkHandler {
         link.loop().execute(link::abort);
     }
 
-    /** On the link's loop. */
+    /** Resumes reading after a pause. Called on the link's loop. */
     void resumeAfter(Duration pause) {
         link.loop().timer(() -> link.reading(true)).at(link.loop().nowNs() + pause.toNanos());
     }
 
-    /** The disk has caught up. */
+    /** Resumes reading after the disk has caught up. */
     void resume() {
         link.loop().execute(() -> link.reading(true));
     }
@@ -229,7 +231,7 @@ final class PeerLink implements LinkHandler {
         } else {
             byte[] answer = known.received(data);
             if (answer.length > 0) {
-                // Not through the outbox, which enciphers what comes after this.
+                // This bypasses the outbox, which encrypts everything after the handshake.
                 link.write(ByteBuffer.wrap(answer));
                 link.flush();
                 unreadBytes.addAndGet(answer.length);
@@ -300,7 +302,8 @@ final class PeerLink implements LinkHandler {
                 leftOfFirst = leaving.isEmpty() ? 0 : leaving.getFirst().bytes();
             }
         }
-        // Bytes leave a link of uTP when they are acknowledged: it would run dry before the end of a long run is.
+        // A uTP link reports bytes only when they are acknowledged. Without partial reports it would run dry before a
+        // long write completes.
         int more = leaving.isEmpty() ? 0 : leaving.getFirst().contents() - leftOfFirst - servedOfFirst;
         if (more >= SERVED_STEP_BYTES) {
             servedOfFirst += more;

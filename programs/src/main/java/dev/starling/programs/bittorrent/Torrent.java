@@ -34,16 +34,21 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** One torrent that is fetched, or given to others. */
+/**
+ * One torrent that a {@link TorrentClient} downloads or seeds. Thread-safe. No method blocks; the results are
+ * {@link Pending}.
+ */
 public final class Torrent implements AutoCloseable {
     /**
-     * How far it is.
+     * A snapshot of a torrent's progress.
      *
-     * @param pieces in all; 0 while it is not known what the torrent is
-     * @param have those that are there and right
-     * @param looked at of what an earlier attempt has left
-     * @param haveBytes of contents that are there
-     * @param state as of the last second
+     * @param pieces the number of pieces, or 0 while the metadata is unknown
+     * @param have the number of verified pieces
+     * @param looked the number of existing pieces that the initial check has examined
+     * @param haveBytes the size of the verified pieces
+     * @param state the statistics, at most one second old
+     * @param wrong the number of pieces that failed verification
+     * @param banned the peers that were banned for sending corrupt pieces
      */
     public record Progress(
             int pieces,
@@ -54,7 +59,7 @@ public final class Torrent implements AutoCloseable {
             int wrong,
             List<Endpoint> banned) {}
 
-    /** While more messages wait for the machine, connections are held back. */
+    /** The number of queued inputs beyond which connections stop reading. */
     private static final int WAITING_MAX = 256;
 
     private static final Duration CATCHING_UP = Duration.ofMillis(1);
@@ -75,7 +80,7 @@ public final class Torrent implements AutoCloseable {
     private final Pending<String> complete;
     private final Pending<String> over;
     private final Pending<Boolean> announced;
-    /** Whether all was there at the beginning, which is no download that trackers would count. */
+    /** Whether the torrent was complete at the start, in which case trackers must not count a download. */
     private volatile boolean wholeBefore;
 
     private volatile long keptBytes;
@@ -98,23 +103,23 @@ public final class Torrent implements AutoCloseable {
     private final AtomicInteger wrong = new AtomicInteger();
     private final List<Endpoint> banned = new CopyOnWriteArrayList<>();
 
-    /** What connects it. */
+    /** The client's services for a torrent. */
     interface Dials {
         void dial(Torrent torrent, Endpoint at);
 
-        /** Somebody who takes part in the distributed table. */
+        /** Adds a DHT node that a peer has advertised. */
         void node(Endpoint at);
 
-        /** A part of what stands at an address of the web; waits for it. */
+        /** Fetches a byte range of a URL. It blocks. */
         byte[] fetch(String address, long begin, int bytes);
     }
 
     /**
-     * Takes part from now on.
+     * Joins the swarm.
      *
-     * @param opens makes room for the files, on a handler's thread
+     * @param opens opens the files, on a handler's thread
      * @param unwanted returns the pieces that are not downloaded
-     * @param completed told once when all is there
+     * @param completed called once when the download is complete
      */
     Torrent(
             World world,
@@ -145,7 +150,7 @@ public final class Torrent implements AutoCloseable {
         run.start("a swarm");
     }
 
-    /** As soon as what came before is written. */
+    /** Fetches from a web seed, after waiting for the disk to catch up. */
     private byte[] fetch(String address, long begin, int bytes) {
         TorrentDisk files = disk;
         while (files != null && files.isBehind() && !closed) {
@@ -154,9 +159,9 @@ public final class Torrent implements AutoCloseable {
         return dials.fetch(address, begin, bytes);
     }
 
-    // ---- what it is told
+    // ---- inputs
 
-    /** What the torrent is; its files are opened once, whoever else tells it. */
+    /** Sets the metadata and opens the files. Only the first call has an effect. */
     void describe(Metainfo known) {
         if (!opening.compareAndSet(false, true)) {
             return;
@@ -176,7 +181,7 @@ public final class Torrent implements AutoCloseable {
             throw new PeerException(
                     PeerException.Code.UNSUPPORTED,
                     "\"" + known.name()
-                            + "\" is a torrent of version 2 alone, whose hashes only its torrent file has, not a magnet link");
+                            + "\" is a version 2 torrent, whose piece hashes are not available through a magnet link; use its torrent file");
         }
         torrent = known;
         described.complete(known);
@@ -224,12 +229,16 @@ public final class Torrent implements AutoCloseable {
         over.fail(why);
     }
 
-    /** @param own whether the user has named them */
+    /**
+     * Adds the addresses of peers.
+     *
+     * @param own whether the user named them, which exempts them from the filter for private addresses
+     */
     public void found(List<Endpoint> peers, boolean own) {
         run.giveSurely(new TorrentInput.Found(peers, own));
     }
 
-    /** A tracker has been told, or could not be. */
+    /** Records that the first announce has completed or failed. */
     void announced() {
         announced.complete(true);
     }
@@ -239,7 +248,7 @@ public final class Torrent implements AutoCloseable {
         run.giveSurely(new TorrentInput.NotReached(at));
     }
 
-    /** A connection that speaks of this torrent. */
+    /** Adds a connection that has completed its handshake. */
     PeerLink.Swarm linked(PeerLink link, Endpoint at, boolean dialed, WireHandshake theirs) {
         int number = nextNumber.getAndIncrement();
         links.put(number, link);
@@ -306,7 +315,7 @@ public final class Torrent implements AutoCloseable {
         close();
     }
 
-    // ---- what the machine wants
+    // ---- the machine's outputs
 
     private void perform(TorrentOutput output) {
         TorrentDisk files = disk;
@@ -363,7 +372,8 @@ public final class Torrent implements AutoCloseable {
                 finished = true;
                 TorrentDisk files = disk;
                 if (files != null) {
-                    // Trackers count who has fetched it (BEP 3). First, since who waits for the end may close at once.
+                    // Trackers count completed downloads (BEP 3). They are notified first, because a caller that waits
+                    // for completion may close at once.
                     if (!wholeBefore && progress().have() == progress().pieces()) {
                         completed.accept(this);
                     }
@@ -381,7 +391,9 @@ public final class Torrent implements AutoCloseable {
         }
     }
 
-    /** Blocks that one peer gets: read by a handler of the world, so that a slow disk holds up nobody else. */
+    /**
+     * The queue of blocks for one peer. A separate task reads them, so that a slow disk does not block the event loop.
+     */
     private final class Serving {
         private final int peer;
         private final ArrayDeque<WireMessage.Block> blocks = new ArrayDeque<>();
@@ -401,7 +413,8 @@ public final class Torrent implements AutoCloseable {
             }
             PeerLink to = links.get(peer);
             if (to != null) {
-                // Behind what the loop is doing now: what was asked for together is read and sent together.
+                // The task starts after the loop's current work, so that requests that arrived together are read and
+                // sent together.
                 to.link().loop().execute(() -> world.spawn("serves a peer", this::work));
             } else {
                 servings.remove(peer);
@@ -419,7 +432,7 @@ public final class Torrent implements AutoCloseable {
             }
         }
 
-        /** Whether they are on their way. */
+        /** Sends blocks, and returns whether they were passed to the link. */
         private boolean send(List<WireMessage.Block> together, int bytes) {
             TorrentDisk files = disk;
             PeerLink to = links.get(peer);
@@ -436,7 +449,7 @@ public final class Torrent implements AutoCloseable {
             }
         }
 
-        /** The next block and those that go on from it; none where the work is done. */
+        /** Takes the next run of contiguous blocks, which is empty when the queue is. */
         private List<WireMessage.Block> take() {
             List<WireMessage.Block> taken = new ArrayList<>();
             synchronized (blocks) {
@@ -457,33 +470,43 @@ public final class Torrent implements AutoCloseable {
         }
     }
 
-    // ---- for people
+    // ---- public results
 
-    /** What it is; fails where peers tell nonsense, or there is no room for the files. */
+    /**
+     * Returns the metadata. It fails with PROTOCOL if the metadata from peers is invalid, and with UNSUPPORTED for a
+     * v2-only magnet link.
+     */
     public Pending<Metainfo> described() {
         return described;
     }
 
-    /** How many pieces were there at the beginning, once they have been looked at. */
+    /** Returns the number of valid pieces that were present at the start, once they have been verified. */
     public Pending<Integer> checked() {
         return checked;
     }
 
-    /** When all is there: where. */
+    /**
+     * Returns the location of the files, once the download is complete. It fails with STORAGE if they cannot be
+     * written.
+     */
     public Pending<String> complete() {
         return complete;
     }
 
-    /** Fails with the reason when it cannot go on, also after all was there: files that change are not given to anybody. */
+    /**
+     * Returns a result that fails with the reason when the torrent cannot continue. That can also happen while seeding,
+     * if a file changes.
+     */
     public Pending<String> over() {
         return over;
     }
 
-    /** Once others can learn of us from a tracker, or it has not answered, or there is none. */
+    /** Returns a result that completes when a tracker has responded or failed, or at once if there is no tracker. */
     public Pending<Boolean> known() {
         return announced;
     }
 
+    /** Returns a snapshot of the progress. */
     public Progress progress() {
         Metainfo known = torrent;
         int count;
@@ -500,7 +523,7 @@ public final class Torrent implements AutoCloseable {
                 List.copyOf(banned));
     }
 
-    /** What is known of it. */
+    /** Returns the metadata, if it is known. */
     public Optional<Metainfo> torrent() {
         return Optional.ofNullable(torrent);
     }

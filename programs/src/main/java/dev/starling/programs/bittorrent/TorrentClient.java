@@ -28,9 +28,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Takes part in the swarms of torrents, by one port. */
+/** A BitTorrent client that downloads and seeds any number of torrents on one port, over TCP and uTP. Thread-safe. */
 public final class TorrentClient implements AutoCloseable {
-    /** As other programs do, the first letters say which program it is. */
+    /** The peer id prefix that identifies the client (BEP 20). */
     private static final String PROGRAM = "-SG0100-";
 
     private static final int PEER_ID_BYTES = 20;
@@ -48,7 +48,7 @@ public final class TorrentClient implements AutoCloseable {
 
     private TorrentClient(World world, Multiaddr listen, TorrentConfig config) {
         this.world = world;
-        // What nobody else knows, and a simulation repeats.
+        // A secret that is unpredictable on the real network and reproducible in a simulation.
         byte[] secret = Hashes.sha256(world.newIdentity().peerId().bytes().toArray());
         random = new SplittableRandom(ByteBuffer.wrap(secret).getLong());
         peerId = Bytes.concat(Bytes.utf8(PROGRAM), Bytes.of(secret, 8, PEER_ID_BYTES - PROGRAM.length()));
@@ -76,7 +76,7 @@ public final class TorrentClient implements AutoCloseable {
         }
     }
 
-    /** The address that was asked for, also where it stands for all. */
+    /** Returns the requested listen address, which may be the wildcard. */
     private static IpAddress own(Multiaddr listen) {
         return listen.endpoint()
                 .map(Endpoint::ip)
@@ -84,34 +84,34 @@ public final class TorrentClient implements AutoCloseable {
     }
 
     /**
-     * Opens the port.
+     * Opens a client and binds its TCP and UDP port.
      *
-     * @param listen such as {@code /ip4/0.0.0.0/tcp/6881}
-     * @throws PeerException with CANNOT_BIND
+     * @param listen the address, such as {@code /ip4/0.0.0.0/tcp/6881}
+     * @throws PeerException with CANNOT_BIND if the port is not available
      */
     public static TorrentClient open(World world, Multiaddr listen, TorrentConfig config) {
         return new TorrentClient(world, listen, config);
     }
 
-    /** Where it is reached. */
+    /** Returns the address on which the client listens. */
     public Endpoint listening() {
         return listening;
     }
 
     /**
-     * Takes part in a swarm.
+     * Starts to download or seed a torrent, without blocking. If the client already has it, that instance is returned.
      *
-     * @param opens makes room for the files, or finds those that are there; on a handler's thread
+     * @param opens creates the files or opens the existing ones; it runs on a handler's thread
      */
     public Torrent add(Metainfo torrent, Function<Metainfo, Store.Part> opens) {
         Torrent made = add(torrent.infoHash(), opens, _ -> new BitSet(), torrent.trackers());
-        // Only then is it known whether we want something or have everything, which is what trackers ask.
+        // The announce reports the bytes left, which are known only after the check.
         made.checked().onValue(_ -> trackers.begin(made));
         made.describe(torrent);
         return made;
     }
 
-    /** The same with what only peers know in full. */
+    /** Starts to download a magnet link, whose metadata is fetched from peers. It does not block. */
     public Torrent add(Magnet magnet, Function<Metainfo, Store.Part> opens) {
         return add(magnet, List.of(), _ -> new BitSet(), opens);
     }
@@ -134,7 +134,7 @@ public final class TorrentClient implements AutoCloseable {
                 magnet.trackers().stream().map(List::of).toList());
         made.addWebSeeds(webSeeds);
         trackers.begin(made);
-        // Whoever wrote the link has named them, not the user.
+        // The link's author named these peers, not the user, so the address filter applies.
         made.found(magnet.peers(), false);
         if (config.dht()) {
             port.seek(magnet.infoHash(), 0);
@@ -156,7 +156,7 @@ public final class TorrentClient implements AutoCloseable {
         }
         trackers.follow(made, infoHash, peerId, config.port(), named);
         if (config.dht()) {
-            // A torrent that only its trackers may tell of is known as such only when it has been described.
+            // Only the metadata shows whether a torrent is private and must stay out of the DHT.
             made.described().onValue(known -> {
                 if (known.secret()) {
                     port.forget(infoHash);
@@ -168,12 +168,14 @@ public final class TorrentClient implements AutoCloseable {
         return made;
     }
 
-    /** Why trackers have not answered, the last reason of each; for people. */
+    /** Returns the latest human-readable error of each failing tracker, by URL. */
     public Map<String, String> trackerProblems() {
         return trackers.problems();
     }
 
-    /** Returns what each source of a torrent last answered: trackers, the DHT, web seeds and peers. It does not block. */
+    /**
+     * Returns the latest status of each source of a torrent: trackers, the DHT, web seeds and peers. It does not block.
+     */
     public List<TorrentSource> sources(Torrent torrent) {
         List<TorrentSource> all = new ArrayList<>(trackers.sources(torrent));
         boolean used = config.dht() && !torrent.torrent().map(Metainfo::secret).orElse(false);
@@ -211,19 +213,21 @@ public final class TorrentClient implements AutoCloseable {
         }
     }
 
-    /** Nodes of the distributed table to begin with. */
+    /** Adds bootstrap nodes for the DHT. It has no effect unless the configuration enables the DHT. */
     public void meet(List<Endpoint> nodes) {
         if (config.dht()) {
             port.meet(nodes);
         }
     }
 
-    /** From now on the distributed table is only asked: nobody is answered, and nobody keeps us in mind (BEP 43). */
+    /**
+     * Makes the DHT node read-only: it still queries, but does not respond and is not added to routing tables (BEP 43).
+     */
     public void onlyReadDht() {
         port.onlyRead();
     }
 
-    /** How many nodes of the distributed table have answered the last search. */
+    /** Returns the number of DHT nodes that responded to the last lookup. */
     public int dhtNodes() {
         return port.answers();
     }
@@ -246,12 +250,12 @@ public final class TorrentClient implements AutoCloseable {
                 .start(links, from, link -> dialed(link, torrent, at, infoHash, Way.PLAIN));
     }
 
-    /** How somebody is talked to: one after the other, as long as he does not answer. */
+    /** The ways to connect to a peer. They are tried in order while the peer does not respond. */
     private enum Way {
         PLAIN,
-        /** Some talk to nobody else. */
+        /** TCP with MSE, which some clients require. */
         DISGUISED,
-        /** Routers let datagrams in where they let no connection in. */
+        /** uTP, which passes some NATs that block TCP. */
         BY_DATAGRAMS
     }
 
@@ -297,7 +301,7 @@ public final class TorrentClient implements AutoCloseable {
         return PeerLink.dialed(link, owner, handshake(infoHash), way != Way.PLAIN);
     }
 
-    /** Somebody who has come to us. */
+    /** The owner of an inbound connection during its handshake. */
     private final class Visitor implements PeerLink.Owner {
         private @Nullable Torrent wanted;
 
@@ -326,7 +330,7 @@ public final class TorrentClient implements AutoCloseable {
         public void failed(PeerLink link) {}
     }
 
-    /** Says goodbye to trackers, and ends. */
+    /** Sends "stopped" to the trackers, waiting up to two seconds, and closes all torrents and the port. */
     @Override
     public void close() {
         trackers.close();

@@ -18,23 +18,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of a torrent. One handler of the world writes what comes, in order, and checks what is whole; a piece whose blocks came one after the other is hashed on
- * the way and not read again.
+ * The disk I/O of a torrent. One task writes the received blocks in order and verifies complete pieces. A piece whose
+ * blocks arrive in order is hashed as they arrive and not read again.
  */
 final class TorrentDisk implements AutoCloseable {
-    /** What waits to be written before connections are held back, and when they may go on. */
+    /** The size of the write queue at which connections stop reading. */
     static final long BEHIND_BYTES = 4 << 20;
 
     private static final long CAUGHT_UP_BYTES = 2 << 20;
     private static final int READ_BYTES = 1 << 20;
-    /** Blocks that follow each other go to the files together, up to so many bytes. */
+    /** The maximum size of one write that combines contiguous blocks. */
     private static final int TOGETHER_BYTES = WireCodec.LONG_BLOCK_BYTES;
 
-    /** Told on the handler's thread. */
+    /** Receives results on the disk task's thread. */
     interface Watch {
         void checked(int piece, boolean right);
 
-        /** Files cannot be written or read: the reason, for people. */
+        /** Reports that the files cannot be written or read. */
         void broken(PeerException why);
     }
 
@@ -45,17 +45,17 @@ final class TorrentDisk implements AutoCloseable {
     private final BlockReader reader;
     private final BlockArrays arrays;
     private final Watch watch;
-    /** What is to be done, in order. */
+    /** The queued operations, in order. */
     private final ArrayDeque<Runnable> jobs = new ArrayDeque<>();
 
     private boolean working;
     private long waitingBytes;
     private final List<PeerLink> heldBack = new ArrayList<>();
 
-    /** Hashes of pieces whose blocks came one after the other so far. */
+    /** The running hashes of the pieces whose blocks have arrived in order so far. */
     private final Map<Integer, Chain> chains = new HashMap<>();
 
-    /** Blocks that follow each other in the row and are not written yet; null until the first one comes. */
+    /** The contiguous blocks that have not been written yet. It is allocated for the first block. */
     private @Nullable ByteBuffer gathered;
 
     private long gatheredAt;
@@ -122,14 +122,14 @@ final class TorrentDisk implements AutoCloseable {
         further.forEach(PeerLink::resume);
     }
 
-    /** Whether more waits to be written than should. */
+    /** Tests whether the write queue is over its limit. */
     boolean isBehind() {
         synchronized (jobs) {
             return waitingBytes >= BEHIND_BYTES;
         }
     }
 
-    /** The same; the link is resumed later. */
+    /** Tests whether the write queue is over its limit, and if so resumes the link when it has drained. */
     boolean holdsBack(PeerLink link) {
         synchronized (jobs) {
             if (waitingBytes < BEHIND_BYTES) {
@@ -187,7 +187,7 @@ final class TorrentDisk implements AutoCloseable {
         }
     }
 
-    /** After all that was written before. */
+    /** Verifies a piece after the queued writes. */
     void check(int piece) {
         later(
                 () -> {
@@ -216,9 +216,9 @@ final class TorrentDisk implements AutoCloseable {
     }
 
     /**
-     * Looks at what an earlier attempt has left.
+     * Verifies the pieces that an earlier attempt recorded.
      *
-     * @param progress told of each piece that was looked at
+     * @param progress called for each piece
      */
     BitSet checkAll(Consumer<Integer> progress) {
         BitSet there = files.present();
@@ -239,12 +239,12 @@ final class TorrentDisk implements AutoCloseable {
         row.of(position, length, (at, from, count) -> files.read(at, into, offset + from, count));
     }
 
-    /** What reads blocks for others. */
+    /** Returns the reader for uploads. */
     BlockReader reader() {
         return reader;
     }
 
-    /** After all that was written before: the files take their names. */
+    /** Gives the files their final names after the queued writes. */
     void finish(Consumer<String> where) {
         later(arrays::clear, 0);
         later(() -> where.accept(files.finish()), 0);

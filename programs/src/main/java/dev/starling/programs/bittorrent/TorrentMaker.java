@@ -15,18 +15,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
-/** Makes torrents of files. */
+/** Creates the metainfo of a version 1 torrent from files. Thread-safe. */
 public final class TorrentMaker {
     private static final int PIECE_BYTES_MIN = 16 << 10;
     private static final int PIECE_BYTES_MAX = 16 << 20;
-    /** More pieces make a longer torrent, fewer ones take longer until they can be passed on. */
+    /** The target piece count. More pieces enlarge the torrent file, and fewer take longer to be passed on. */
     private static final int PIECES_WANTED = 1_500;
 
     private static final int READ_BYTES = 1 << 20;
 
     private TorrentMaker() {}
 
-    /** The length of pieces that suits so many bytes. */
+    /** Returns a suitable piece length for content of this size. */
     public static int pieceBytes(long bytes) {
         int piece = PIECE_BYTES_MIN;
         while (piece < PIECE_BYTES_MAX && bytes / piece > PIECES_WANTED) {
@@ -36,11 +36,11 @@ public final class TorrentMaker {
     }
 
     /**
-     * Reads all files.
+     * Hashes all files and returns the metainfo. It blocks while it reads.
      *
-     * @param pieceBytes a power of two from 16 KiB on, as other programs want it
-     * @param secret whether peers are to be learned from its trackers only
-     * @param progress told how many bytes have been read
+     * @param pieceBytes a power of two of at least 16 KiB, as other clients require
+     * @param secret whether the torrent is private (BEP 27)
+     * @param progress receives the number of bytes read so far
      * @throws PeerException with STORAGE if a file cannot be read or changes meanwhile
      */
     public static Metainfo make(

@@ -4,17 +4,21 @@ import dev.starling.bittorrent.Metainfo;
 import java.util.Arrays;
 import java.util.TreeMap;
 
-/** Where the bytes of a torrent are in its files: the same, but for padding, which is in no file. */
+/** Maps positions in a torrent to positions in its stored content, which omits the padding files. */
 final class TorrentRow {
-    /** What is read or written of the files. */
+    /** Receives one stored part of a range. */
     interface Each {
         void part(long position, int offset, int length);
     }
 
-    /** @param before the bytes of all paddings before it */
+    /**
+     * A padding file.
+     *
+     * @param before the total size of the padding before it
+     */
     private record Padding(long begin, long end, long before) {}
 
-    /** By their ends; the last one is empty, and stands behind everything. */
+    /** The padding files by end position. An empty sentinel comes last. */
     private final TreeMap<Long, Padding> paddings = new TreeMap<>();
 
     TorrentRow(Metainfo torrent) {
@@ -30,7 +34,7 @@ final class TorrentRow {
         paddings.put(Long.MAX_VALUE, new Padding(Long.MAX_VALUE, Long.MAX_VALUE, before));
     }
 
-    /** Calls for each stretch that is in files; {@code offset} counts from {@code position}. */
+    /** Calls the consumer for each stored part of a range. Its {@code offset} is relative to {@code position}. */
     void of(long position, int length, Each each) {
         long end = position + length;
         for (long at = position; at < end; ) {
@@ -42,12 +46,12 @@ final class TorrentRow {
         }
     }
 
-    /** Whether some of these bytes are in no file. */
+    /** Tests whether a range contains padding. */
     boolean hasPadding(long position, int length) {
         return paddings.higherEntry(position).getValue().begin < position + length;
     }
 
-    /** Zeros where there is no file. */
+    /** Fills a buffer with zeros, which padding then keeps. */
     static void clear(byte[] into, int offset, int length) {
         Arrays.fill(into, offset, offset + length, (byte) 0);
     }

@@ -28,14 +28,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/** A small tracker: tells the peers of swarms of each other, by HTTP and by datagrams at the same port. */
+/** A small BitTorrent tracker that serves HTTP and UDP on the same port. Thread-safe. */
 public final class TrackerServer implements AutoCloseable {
     private static final int SWARMS_MAX = 100_000;
     private static final int PEERS_MAX = 5_000;
     private static final int DATAGRAM_BYTES_MAX = 2_048;
     private static final int QUESTION_BYTES_MAX = 8 << 10;
     private static final int ASKING_MAX = 100_000;
-    /** From one address, which many may share. */
+    /** The rate limit for one address, which many clients may share. */
     private static final int QUESTIONS_PER_SECOND = 20;
 
     private static final int QUESTIONS_AT_ONCE = 500;
@@ -79,19 +79,20 @@ public final class TrackerServer implements AutoCloseable {
     }
 
     /**
-     * Opens the port.
+     * Starts a tracker.
      *
-     * @throws PeerException with CANNOT_BIND
+     * @throws PeerException with CANNOT_BIND if the port is not available
      */
     public static TrackerServer open(World world, Endpoint listen) {
         return new TrackerServer(world, listen);
     }
 
+    /** Returns the address on which the tracker listens. */
     public Endpoint listening() {
         return at;
     }
 
-    /** For people. */
+    /** Returns a human-readable summary of the swarms and announces. */
     public synchronized String status() {
         return table.swarms() + (table.swarms() == 1 ? " swarm, " : " swarms, ") + answered
                 + (answered == 1 ? " announcement answered, " : " announcements answered, ") + refused + " refused";
@@ -107,7 +108,7 @@ public final class TrackerServer implements AutoCloseable {
         return table.announce(asked, from.ip(), nowNs, random);
     }
 
-    /** What somebody is told who leaves them. */
+    /** Responds to a scrape. The counts come from "stopped" announces, which add no peer. */
     private byte[] sizes(List<Bytes> swarms, Endpoint from) {
         Map<Bytes, Announce.Answer> told = new LinkedHashMap<>();
         for (Bytes swarm : swarms) {

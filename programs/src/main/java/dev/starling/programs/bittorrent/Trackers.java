@@ -27,7 +27,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Predicate;
 
-/** Asks trackers for the peers of torrents, by HTTP and by datagrams. */
+/** Announces a client's torrents to their HTTP and UDP trackers. */
 final class Trackers implements AutoCloseable {
     private static final int WANTED = 100;
     private static final int ANSWER_BYTES_MAX = 1 << 20;
@@ -43,10 +43,10 @@ final class Trackers implements AutoCloseable {
 
     private final UdpTrackers udp;
     private final Map<Torrent, Followed> followed = new ConcurrentHashMap<>();
-    /** Announcements under way that say "completed" or "stopped": nobody would repeat them. */
+    /** The "completed" and "stopped" announces in flight, which closing waits for because they are not repeated. */
     private final Set<Pending<Boolean>> lastWords = new CopyOnWriteArraySet<>();
 
-    /** Both maps are keyed by the tracker's URL. */
+    /** The announce state of one torrent. Both maps are keyed by the tracker's URL. */
     private record Followed(
             Bytes infoHash,
             Bytes peerId,
@@ -55,7 +55,11 @@ final class Trackers implements AutoCloseable {
             Map<String, TorrentSource> statuses,
             Map<String, Bytes> trackerIds) {}
 
-    /** @param from where we are reached: trackers take the address that asks them for ours */
+    /**
+     * Creates the announcer.
+     *
+     * @param from the listening address; trackers register the source address of an announce
+     */
     Trackers(World world, LinkDriver links, IpAddress from, int key, boolean privateAddresses) {
         this.world = world;
         this.links = links;
@@ -65,7 +69,7 @@ final class Trackers implements AutoCloseable {
         udp = new UdpTrackers(world, links, from, key, allowed);
     }
 
-    /** Takes note of who is to be told of a torrent. */
+    /** Registers a torrent and its trackers. */
     void follow(Torrent torrent, Bytes infoHash, Bytes peerId, int port, List<List<String>> trackers) {
         if (trackers.isEmpty()) {
             torrent.announced();
@@ -84,7 +88,7 @@ final class Trackers implements AutoCloseable {
         run.start("trackers");
     }
 
-    /** Tells them from now on. */
+    /** Starts to announce a torrent. */
     void begin(Torrent torrent) {
         Followed one = followed.get(torrent);
         if (one != null) {
@@ -108,7 +112,7 @@ final class Trackers implements AutoCloseable {
         return problems;
     }
 
-    /** Returns the latest answer of each tracker that was asked about a torrent. */
+    /** Returns the latest status of each tracker that a torrent has been announced to. */
     List<TorrentSource> sources(Torrent torrent) {
         Followed one = followed.get(torrent);
         return one == null ? List.of() : List.copyOf(one.statuses().values());
@@ -194,12 +198,15 @@ final class Trackers implements AutoCloseable {
         return answer;
     }
 
-    /** For an address that stands in a torrent. */
+    /** Returns a request, with the address filter, for a URL from a torrent. */
     WebQuestion question(URI address, int bytesMax) {
         return new WebQuestion(address, allowed, bytesMax, from.isAny() ? Optional.empty() : Optional.of(from));
     }
 
-    /** The author of a torrent must not be able to make us contact machines in the user's own network. */
+    /**
+     * Tests whether an address is public. A torrent's author must not be able to direct requests into the user's
+     * network.
+     */
     private static boolean isPublic(IpAddress named) {
         IpAddress ip = named.leadsTo();
         return !(ip.isPrivate() || ip.isLoopback() || ip.isAny() || ip.isMulticastOrReserved());
@@ -214,11 +221,11 @@ final class Trackers implements AutoCloseable {
         }
     }
 
-    /** Says goodbye, and waits for that a little. */
+    /** Sends "stopped" to the trackers and waits briefly for the responses. */
     @Override
     public void close() {
         Duration began = world.elapsed();
-        // A "completed" that came after the goodbye would put us on the tracker's list again.
+        // A "completed" that arrived after "stopped" would register this peer again.
         awaitLastWords(began.plus(Duration.ofNanos(FAREWELL.toNanos() / 2)));
         followed.values().forEach(one -> one.run().give(new Announcer.Input.Stop()));
         awaitLastWords(began.plus(FAREWELL));

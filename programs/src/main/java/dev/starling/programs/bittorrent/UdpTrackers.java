@@ -51,7 +51,11 @@ final class UdpTrackers implements AutoCloseable {
     private final AtomicLong tokens = new AtomicLong();
     private final Map<Long, Request> requests = new ConcurrentHashMap<>();
 
-    /** @param remaining the number of addresses that have not failed yet */
+    /**
+     * An announce in flight.
+     *
+     * @param remaining the number of addresses that have not failed yet
+     */
     private record Request(Pending<Announce.Answer> answer, AtomicInteger remaining) {
         void failed(String reason) {
             if (remaining.decrementAndGet() == 0 || reason.startsWith(UdpTrackerMachine.REFUSAL)) {
@@ -145,7 +149,7 @@ final class UdpTrackers implements AutoCloseable {
                 .toList();
         if (usable.isEmpty()) {
             throw new IllegalArgumentException(
-                    all.getFirst().ip() + " is a private address, which is asked with --private only");
+                    all.getFirst().ip() + " is a private address, which is contacted only with --private");
         }
         return usable;
     }

@@ -10,7 +10,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** A stream of uTP as any other. On its loop only. */
+/** Adapts a uTP stream to the {@link Link} interface. Confined to its event loop. */
 final class UtpLink implements Link {
     private final DatagramPort port;
     private final LinkLoop loop;
@@ -64,7 +64,7 @@ final class UtpLink implements Link {
 
     private void say(UtpWish wish) {
         if (!port.say(wish)) {
-            // Some of the stream would be missing.
+            // A dropped command would leave a gap in the stream, so it is aborted.
             port.say(new UtpWish.Abort(number));
         }
     }
@@ -85,7 +85,7 @@ final class UtpLink implements Link {
         say(new UtpWish.Reading(number, wanted));
     }
 
-    // ---- what the stream tells
+    // ---- events of the stream
 
     void received(byte[] data) {
         if (handler != null) {

@@ -42,7 +42,7 @@ final class WebSeeds implements AutoCloseable {
     private final Map<Integer, Server> active = new ConcurrentHashMap<>();
     private final Map<String, TorrentSource> statuses = new ConcurrentSkipListMap<>();
     private final Queue<String> untried = new ConcurrentLinkedQueue<>();
-    /** Servers that made room after one failure. They get another turn when an active one is given up. */
+    /** The servers that were replaced after one failure. They get another turn when an active one is abandoned. */
     private final Queue<String> replaced = new ConcurrentLinkedQueue<>();
 
     private volatile @Nullable Metainfo torrent;

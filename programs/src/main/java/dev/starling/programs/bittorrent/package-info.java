@@ -1,12 +1,24 @@
 /**
- * A BitTorrent program in either world.
+ * A BitTorrent client and tracker that run on the real network or in the simulator.
  *
- * <pre>
- *  TorrentClient ── a port, and the torrents that it takes part in
- *     PeerLink ─── handshake, then messages of one connection ──►  Torrent ─ TorrentMachine
- *                                                                     │
- *     Trackers ── who takes part                                      TorrentDisk ─ Store.Part: writes, checks and reads
- * </pre>
+ * <p>Start with {@link dev.starling.programs.bittorrent.TorrentClient}, which owns a port and returns a {@link
+ * dev.starling.programs.bittorrent.Torrent} for each torrent file or magnet link. {@link
+ * dev.starling.programs.bittorrent.TorrentMaker} creates torrents, and {@link dev.starling.programs.bittorrent.TrackerServer} is a
+ * small tracker. This example seeds a folder:
+ *
+ * <pre>{@code
+ * Path folder = Path.of("photos");
+ * Multiaddr listen = Multiaddr.parse("/ip4/0.0.0.0/tcp/6881");
+ * try (FolderContents files = FolderContents.of(folder);
+ *         TorrentClient client = TorrentClient.open(world, listen, dev.starling.bittorrent.swarm.TorrentConfig.DEFAULT)) {
+ *     int pieceBytes = TorrentMaker.pieceBytes(files.listing().bytes());
+ *     var trackers = List.of(List.of("udp://tracker.example.org:6969"));
+ *     var metainfo = TorrentMaker.make(files, pieceBytes, trackers, false, bytesRead -> {});
+ *     Torrent torrent = client.add(metainfo, known -> GivenPart.of(folder, files.listing(), known.pieces()));
+ *     System.out.println(metainfo.magnet());
+ *     torrent.over().await(Duration.ofHours(1));
+ * }
+ * }</pre>
  */
 @NullMarked
 package dev.starling.programs.bittorrent;

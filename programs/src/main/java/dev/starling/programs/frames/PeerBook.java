@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The address table of one peer: machines know others by number, the wire by address. Number 0 is the peer itself. A number
- * is never given to another peer. Safe to use from any thread.
+ * Maps the peer numbers that state machines use to the addresses on the wire. Number 0 is the local peer, and numbers
+ * are never reused. Thread-safe.
  */
 public final class PeerBook {
     public static final int SELF = 0;
@@ -18,15 +18,19 @@ public final class PeerBook {
     private final List<Multiaddr> addresses = new ArrayList<>();
     private final Map<PeerId, Integer> numbers = new HashMap<>();
 
-    /** @param self with the peer id, as all addresses here */
+    /**
+     * Creates the table.
+     *
+     * @param self the local address, which like all addresses here includes the peer id
+     */
     public PeerBook(Multiaddr self) {
         number(self);
     }
 
     /**
-     * The number of a peer, a new one where it was unknown.
+     * Returns a peer's number, assigning one if the peer is new.
      *
-     * @throws IllegalArgumentException for an address without a peer id, and when too many are known
+     * @throws IllegalArgumentException if the address has no peer id or the table is full
      */
     public synchronized int number(Multiaddr address) {
         PeerId id = address.peerId()
@@ -44,7 +48,7 @@ public final class PeerBook {
         return addresses.size() - 1;
     }
 
-    /** Where to reach a peer. */
+    /** Returns a peer's address. */
     public synchronized Multiaddr address(int number) {
         return addresses.get(number);
     }

@@ -22,27 +22,27 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frames to and from other peers, by number, over libp2p streams of one protocol: one for each direction, opened with the
- * first frame and finished after a while without any. A stream begins with a frame that holds its opener's address; each frame
- * has its length before it (u32, big-endian). Safe to use from any thread.
+ * Sends and receives frames over libp2p streams of one protocol. Each direction has its own stream, which is opened for
+ * the first frame and closed when idle. The first frame holds the opener's address, and each frame has a big-endian u32
+ * length prefix. Thread-safe.
  */
 public final class StreamLinks implements AutoCloseable {
-    /** Who takes what comes. */
+    /** Receives frames and link failures. */
     public interface Receiver {
         /**
-         * A frame.
+         * Receives a frame.
          *
-         * @throws IllegalArgumentException for what no honest peer sends: the stream is given up
+         * @throws IllegalArgumentException for a protocol violation, which resets the stream
          */
         void received(int from, byte[] frame);
 
-        /** Nothing reaches this peer any more, or a stream with it broke. */
+        /** Reports that a peer is unreachable or that a stream with it has failed. */
         void down(int peer);
     }
 
     private static final int FRAME_BYTES_MAX = 64 << 10;
     private static final Duration CONNECT = Duration.ofSeconds(5);
-    /** What is kept for a slow reader; more is lost, as overlays expect of a link. */
+    /** The number of frames queued for a slow reader. Further ones are dropped, which the overlays tolerate. */
     private static final int QUEUE_MAX = 1024;
 
     private final World world;
@@ -53,12 +53,16 @@ public final class StreamLinks implements AutoCloseable {
     private final Receiver receiver;
     private final Map<Integer, Outgoing> outgoing = new TreeMap<>();
     private final Map<Integer, Integer> incoming = new TreeMap<>();
-    /** Every stream that is open, to be given up at the end. */
+    /** All open streams, which are reset on close. */
     private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
 
     private volatile boolean closed;
 
-    /** @param idle an outgoing stream without frames for that long is finished */
+    /**
+     * Registers the protocol.
+     *
+     * @param idle the time after which an unused outbound stream is closed
+     */
     public StreamLinks(World world, Peer peer, String protocol, PeerBook book, Duration idle, Receiver receiver) {
         this.world = world;
         this.peer = peer;
@@ -69,7 +73,7 @@ public final class StreamLinks implements AutoCloseable {
         peer.handle(protocol, this::serve);
     }
 
-    /** Sends a frame, connecting where needed. Never blocks; a frame may be lost. */
+    /** Sends a frame, dialing if necessary. It never blocks, and the frame may be lost. */
     public void send(int to, byte[] frame) {
         Outgoing fresh = null;
         Pending<Boolean> woken = null;
@@ -101,7 +105,7 @@ public final class StreamLinks implements AutoCloseable {
             track(stream);
             Multiaddr address = Multiaddr.of(Bytes.wrap(read(stream)));
             if (!address.peerId().equals(Optional.of(stream.connection().remote()))) {
-                throw new IllegalArgumentException("somebody else's address: " + address);
+                throw new IllegalArgumentException("the address belongs to another peer: " + address);
             }
             from = book.number(address);
             opened(from, 1);
@@ -149,7 +153,7 @@ public final class StreamLinks implements AutoCloseable {
                 .array();
     }
 
-    /** How many bytes a frame has with its length. */
+    /** Returns the size of a frame with its length prefix. */
     public static int sizeOf(byte[] frame) {
         return Integer.BYTES + frame.length;
     }
@@ -179,7 +183,7 @@ public final class StreamLinks implements AutoCloseable {
         receiver.down(number);
     }
 
-    /** Gives up all streams at once: the other sides learn it as they learn of a socket that closes. */
+    /** Resets all streams, which the remote peers observe like a closed socket. */
     @Override
     public void close() {
         List<Pending<Boolean>> sleeping = new ArrayList<>();
@@ -196,7 +200,7 @@ public final class StreamLinks implements AutoCloseable {
         streams.forEach(Stream::reset);
     }
 
-    /** What goes to one peer; its handler ends when there has been nothing to send for a while. */
+    /** The outbound queue for one peer. Its task ends when the queue has been idle. */
     private final class Outgoing {
         final ArrayDeque<byte[]> queue = new ArrayDeque<>();
         private final int to;
@@ -226,7 +230,10 @@ public final class StreamLinks implements AutoCloseable {
             }
         }
 
-        /** A connection that the other side is about to close takes no new streams: then a second one is made. */
+        /**
+         * Opens the stream. A connection that the remote peer is closing accepts no streams, so a new one is dialed
+         * then.
+         */
         private Stream open() {
             Multiaddr address = book.address(to);
             Connection connection = peer.connect(List.of(address), CONNECT);
@@ -242,7 +249,7 @@ public final class StreamLinks implements AutoCloseable {
             }
         }
 
-        /** The next frame; null when the stream is to be finished. */
+        /** Waits for the next frame. Returns null when the stream should be closed. */
         private byte @Nullable [] next() {
             while (true) {
                 Pending<Boolean> woken = world.pending();

@@ -1,7 +1,4 @@
-/**
- * Frames between peers, over libp2p streams that are opened when there is something to say: for machines that know each other by
- * number.
- */
+/** Carries frames between numbered peers over libp2p streams that are opened on demand. */
 @NullMarked
 package dev.starling.programs.frames;
 

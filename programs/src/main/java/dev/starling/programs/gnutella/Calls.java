@@ -22,10 +22,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Connections made by the one who has a file, because nobody can connect to it: asked for, and made. */
+/**
+ * Gnutella push connections, which a firewalled uploader opens to the downloader. This class both requests and opens
+ * them.
+ */
 final class Calls {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
-    /** Strangers name the addresses: at no time are there more than so many of these connections on their way. */
+    /** The limit on concurrent push dials, because untrusted peers choose the addresses. */
     private static final int AT_ONCE = 8;
 
     private static final Pattern WORDS = Pattern.compile("GIV \\d{1,10}:([0-9a-fA-F]{32})/.*", Pattern.DOTALL);
@@ -37,7 +40,11 @@ final class Calls {
     private final Map<String, Way.Caller> waiting = new ConcurrentHashMap<>();
     private final AtomicInteger calling = new AtomicInteger();
 
-    /** @param permitted whom we connect to on a stranger's word */
+    /**
+     * Creates the handler.
+     *
+     * @param permitted the filter for addresses that untrusted peers supply
+     */
     Calls(LinkDriver links, Guid self, OwnFiles files, Predicate<Endpoint> permitted) {
         this.links = links;
         this.self = self;
@@ -46,9 +53,10 @@ final class Calls {
     }
 
     /**
-     * Reaches who has answered: it is connected to where it says that this can be done, otherwise, or in vain, asked to connect to us.
+     * Returns a connector for a query hit. It dials the responder unless that is firewalled, and otherwise, or on
+     * failure, requests a push.
      *
-     * @param ask sends that question
+     * @param ask sends the Push message
      */
     Way way(QueryHit hit, LongConsumer ask, long index) {
         return caller -> {
@@ -88,14 +96,17 @@ final class Calls {
         ask.accept(index);
     }
 
-    /** Somebody has connected and says who it is; null where it was not asked to. */
+    /** Handles the GIV line of an inbound connection. Returns null if no push was requested from that servent. */
     ByteLink.@Nullable Talk called(String words) {
         Matcher who = WORDS.matcher(words);
         Way.Caller caller = who.matches() ? waiting.remove(who.group(1).toLowerCase(Locale.ROOT)) : null;
         return caller == null ? null : caller.talk(true);
     }
 
-    /** Somebody wants a file and asks us to connect. Which one it says then: the number may stand for any, as where it knows the digest. */
+    /**
+     * Handles a Push request by dialing the requester. The index may be arbitrary, because the HTTP request that
+     * follows names the file.
+     */
     void asked(long index, Endpoint address) {
         if (files.offered().isEmpty() || !permitted.test(address)) {
             return;

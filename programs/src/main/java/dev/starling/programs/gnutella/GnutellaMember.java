@@ -20,17 +20,17 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** Somebody who takes part in Gnutella: shares a folder, searches, and gets files that can be fetched. */
+/** A Gnutella client that shares a folder, searches the network and reports the files that it can download. */
 public final class GnutellaMember implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
-    /** What it is in the network. */
+    /** The client's role in the network. */
     public enum Position {
-        /** Has some ultrapeers, and relays nothing. */
+        /** A leaf connects to a few ultrapeers and relays nothing. */
         LEAF(Role.LEAF),
-        /** Relays for others. */
+        /** An ultrapeer relays for others. */
         ULTRAPEER(Role.ULTRAPEER),
-        /** Speaks protocol 0.4. */
+        /** A servent uses protocol 0.4. */
         SERVENT(Role.SERVENT);
 
         private final Role role;
@@ -53,33 +53,33 @@ public final class GnutellaMember implements AutoCloseable {
         }
     }
 
-    /** Somebody whom it is connected with. */
+    /** A connected neighbour. */
     public record Neighbour(Endpoint address, Position position, String program) {
         private static Neighbour of(Servent.Contact contact) {
             return new Neighbour(contact.address(), Position.of(contact.role()), contact.program());
         }
     }
 
-    /** What it tells; on any thread. */
+    /** Receives the client's events, on any thread. */
     public interface Watch {
-        /** An answer to the latest search. */
+        /** Reports a result of the latest search. */
         void found(FoundFile file);
 
         void met(Neighbour neighbour);
 
         void lost(Neighbour neighbour);
 
-        /** Somebody whom it has tried is not there, or does not want it. */
+        /** Reports that a dial has failed or was rejected. */
         void refused(Endpoint other, String why);
     }
 
     /**
-     * How it takes part.
+     * The client's settings.
      *
-     * @param listen where others connect
-     * @param first who is in the network already
-     * @param firewalled whether nobody can connect to it
-     * @param nearby whether strangers may name private addresses
+     * @param listen the listen address
+     * @param first the bootstrap servents
+     * @param firewalled whether the client accepts no inbound connections
+     * @param nearby whether to dial private addresses that other servents supply
      */
     public record Plan(Position position, Multiaddr listen, List<Endpoint> first, boolean firewalled, boolean nearby) {}
 
@@ -88,7 +88,7 @@ public final class GnutellaMember implements AutoCloseable {
     private final Servent servent;
     private volatile Guid asked = new Guid(0, 0);
 
-    /** One that listens; see {@link #join}. */
+    /** Starts listening. {@link #join} connects to the network. */
     public GnutellaMember(World world, Plan plan, Optional<SharedFiles> shared, SplittableRandom random, Watch watch) {
         this.watch = watch;
         this.random = random;
@@ -106,7 +106,7 @@ public final class GnutellaMember implements AutoCloseable {
                 new Told());
     }
 
-    /** Looks for neighbours, now and whenever it has too few. */
+    /** Connects to neighbours, now and whenever there are too few. */
     public void join() {
         servent.join();
     }
@@ -119,7 +119,7 @@ public final class GnutellaMember implements AutoCloseable {
         return servent.neighbours().stream().map(Neighbour::of).toList();
     }
 
-    /** Asks the network; answers to an earlier question are no longer told. */
+    /** Starts a search. Results of earlier searches are no longer reported. */
     public synchronized void search(String words) {
         Guid guid = Guid.random(random);
         asked = guid;

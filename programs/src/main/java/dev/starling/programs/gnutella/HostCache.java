@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** The addresses that a servent knows, and those it is connected with or trying. Used under its servent's lock. */
+/** A servent's known addresses, and those that it is dialing or connected to. Guarded by the servent's lock. */
 final class HostCache {
     private static final int KNOWN_MAX = 200;
     private static final int SOME = 10;
@@ -29,7 +29,7 @@ final class HostCache {
         }
     }
 
-    /** One to try, drawn from all; it is not given again until it is {@link #left}. */
+    /** Takes a random address to dial. It is not returned again before {@link #left}. */
     Optional<Endpoint> next(RandomGenerator random) {
         if (known.isEmpty()) {
             bootstrap.get().forEach(this::add);
@@ -43,7 +43,7 @@ final class HostCache {
         return Optional.of(chosen);
     }
 
-    /** Not connected with any more, or not reached: it is forgotten, and may be learned anew. */
+    /** Forgets an address after a failed dial or a disconnect. It may be learned again. */
     void left(Endpoint host) {
         taken.remove(host);
     }

@@ -45,62 +45,63 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One Gnutella program on a host of its own: a port for neighbours and for downloads, connections that it keeps at a number
- * by the addresses it learns from pongs, and its files.
+ * A Gnutella servent. It has one port for neighbours and downloads, maintains its number of connections with addresses
+ * from pongs, and serves its files.
  */
 public final class Servent implements AutoCloseable {
-    /** What it tells. */
+    /** Receives the servent's events. */
     public interface Watch {
         void hit(Servent servent, GnutellaMessage.QueryHit hit);
 
-        /** Somebody is a neighbour now: the next search reaches it. */
+        /** Reports a new neighbour, which the next search will reach. */
         default void met(Contact neighbour) {}
 
-        /** Somebody is no longer. */
+        /** Reports that a neighbour has disconnected. */
         default void lost(Contact neighbour) {}
 
-        /** Somebody whom it has tried is not there, or does not want it. */
+        /** Reports that a dial has failed or was rejected. */
         default void refused(Endpoint other, String why) {}
     }
 
     /**
      * A neighbour.
      *
-     * @param address where its connection comes from, or where it was reached
-     * @param program what it calls itself
-     * @param deflated whether what it gets is compressed
+     * @param address the remote address of its connection
+     * @param program its User-Agent
+     * @param deflated whether the data sent to it is compressed
      */
     public record Contact(Endpoint address, Role role, String program, boolean deflated) {}
 
     /**
-     * How it behaves towards others.
+     * A servent's network settings.
      *
-     * @param listen where it takes connections
-     * @param modern whether links are compressed where the other side can, and ultrapeers have many neighbours and ask them in turn
-     * @param nearby whether strangers may name private addresses; else only that of a neighbour
-     * @param firewalled whether it says that nobody can connect to it
-     * @param pause before it tries others, where somebody was not there
+     * @param listen the listen address
+     * @param modern whether to compress links where possible and, as an ultrapeer, to have many neighbours and use
+     *     dynamic querying
+     * @param nearby whether to dial any private address that other servents supply, and not only a neighbour's
+     * @param firewalled whether to advertise that it accepts no inbound connections
+     * @param pause the backoff after a failed dial
      */
     public record Manners(Multiaddr listen, boolean modern, boolean nearby, boolean firewalled, Duration pause) {
         private boolean isEverywhere() {
             return listen.endpoint().map(at -> at.ip().isAny()).orElse(false);
         }
 
-        /** As programs of protocol 0.4, among friends. */
+        /** Returns the settings of a protocol 0.4 servent on a trusted network. */
         static Manners plain(String listenHost) {
             return new Manners(Multiaddr.parse("/ip4/" + listenHost + "/tcp/0"), false, true, false, Duration.ZERO);
         }
     }
 
     /**
-     * How many connections it keeps.
+     * The connection targets of a role.
      *
-     * @param wanted makes connections while it has fewer
-     * @param equalsMax takes no more, of servents or of ultrapeers
-     * @param leavesMax takes no more
+     * @param wanted the number of connections up to which it dials
+     * @param equalsMax the limit on connections with servents or ultrapeers
+     * @param leavesMax the limit on leaves
      */
     record Degree(int wanted, int equalsMax, int leavesMax) {
-        /** What today's programs expect of an ultrapeer. */
+        /** The numbers that current clients expect of an ultrapeer. */
         static final Degree MODERN = new Degree(6, 32, 100);
 
         static Degree of(Role role) {
@@ -112,7 +113,7 @@ public final class Servent implements AutoCloseable {
         }
     }
 
-    /** Below it, servers of other kinds listen. */
+    /** The lowest private port that is dialed, to protect other services. */
     private static final int PORT_MIN = 1024;
 
     private static final Duration AGAIN = Duration.ofSeconds(1);
@@ -125,7 +126,7 @@ public final class Servent implements AutoCloseable {
     private final Endpoint address;
     private final Manners manners;
     private final Calls calls;
-    /** What others are told: they know it better where it listens at all addresses. */
+    /** The advertised address. With a wildcard listener, it is learned from neighbours. */
     private volatile Endpoint told;
 
     private final OwnFiles files;
@@ -136,10 +137,10 @@ public final class Servent implements AutoCloseable {
     private final MachineRun<
                     OverlayInput<GnutellaMessage, GnutellaCommand>, OverlayOutput<GnutellaMessage, GnutellaEvent>>
             run;
-    /** The connections that passed the handshake, by the numbers that the machine knows them by. */
+    /** The connections that have completed the handshake, by the machine's link numbers. */
     private final Map<Integer, Neighbour> neighbours = new TreeMap<>();
 
-    /** Those of them that the machine has been told of: a search that is begun earlier does not reach them. */
+    /** The neighbours that the machine already knows, and that a search therefore reaches. */
     private final Set<Integer> met = new TreeSet<>();
 
     private int dialing;
@@ -157,11 +158,11 @@ public final class Servent implements AutoCloseable {
     }
 
     /**
-     * A servent that listens and knows nobody.
+     * Starts a servent without neighbours.
      *
-     * @param library what it finds for those who search
-     * @param files what it gives to those who found it
-     * @param bootstrap addresses of servents that are up, whenever it knows none: what host caches on the web gave
+     * @param library the index that answers queries
+     * @param files the files that it serves
+     * @param bootstrap supplies addresses whenever the host cache is empty, as a GWebCache did
      */
     public Servent(
             World world,
@@ -177,7 +178,7 @@ public final class Servent implements AutoCloseable {
         this(world, number, role, Manners.plain(listenHost), library, files, random, traffic, bootstrap, watch);
     }
 
-    /** The same with manners of its own. */
+    /** Starts a servent with the given settings. */
     public Servent(
             World world,
             int number,
@@ -221,7 +222,7 @@ public final class Servent implements AutoCloseable {
         };
     }
 
-    /** The machine, with its duplicates counted where all others are. */
+    /** Wraps the machine so that its duplicates are added to the shared counter. */
     private Machine<OverlayInput<GnutellaMessage, GnutellaCommand>, OverlayOutput<GnutellaMessage, GnutellaEvent>>
             counted(GnutellaMachine machine) {
         return new Machine<>() {
@@ -245,7 +246,7 @@ public final class Servent implements AutoCloseable {
         return address;
     }
 
-    /** Those it is connected with, and whom the next search reaches. */
+    /** Returns the neighbours that the next search reaches. */
     public synchronized List<Contact> neighbours() {
         return neighbours.entrySet().stream()
                 .filter(one -> met.contains(one.getKey()))
@@ -253,12 +254,12 @@ public final class Servent implements AutoCloseable {
                 .toList();
     }
 
-    /** Where others are told to connect to. */
+    /** Returns the advertised address. */
     public Endpoint told() {
         return told;
     }
 
-    /** How to get a file that was found. */
+    /** Returns a connector for downloading a file from a query hit. */
     public Way way(GnutellaMessage.QueryHit hit, long index) {
         return calls.way(
                 hit,
@@ -267,13 +268,13 @@ public final class Servent implements AutoCloseable {
                 index);
     }
 
-    /** Whether a stranger's word is enough to connect there. */
+    /** Tests whether an address from an untrusted source may be dialed. */
     private boolean mayConnect(Endpoint other) {
         IpAddress ip = other.ip().leadsTo();
         if (ip.isAny() || ip.isMulticastOrReserved() || other.port() == 0 || other.equals(told)) {
             return false;
         }
-        // A neighbour next door passes on what the whole internet says.
+        // A neighbour on the local network relays addresses from the whole internet, so only its own is trusted.
         return manners.nearby || !(ip.isPrivate() || ip.isLoopback()) || (other.port() >= PORT_MIN && isNeighbour(ip));
     }
 
@@ -299,24 +300,28 @@ public final class Servent implements AutoCloseable {
         }
     }
 
-    /** How many neighbours a search reaches. */
+    /** Returns the number of neighbours that a search reaches. */
     public synchronized int degree() {
         return met.size();
     }
 
-    /** The servents that it has made its connections to; the others have made theirs to it. */
+    /** Returns the neighbours that this servent has dialed. */
     public synchronized Set<Endpoint> dialed() {
         return neighbours.values().stream()
                 .flatMap(one -> one.dialed().stream())
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Looks for neighbours, now and whenever it has too few. */
+    /** Connects to neighbours, now and whenever there are too few. */
     public void join() {
         links.home().execute(this::seek);
     }
 
-    /** @throws IllegalArgumentException for more text than a query may have */
+    /**
+     * Starts a search.
+     *
+     * @throws IllegalArgumentException if the text is too long for a query
+     */
     public void search(Guid guid, String text) {
         Bytes words = Bytes.utf8(text);
         if (words.length() > GnutellaCodec.QUERY_TEXT_BYTES_MAX) {
@@ -348,7 +353,7 @@ public final class Servent implements AutoCloseable {
         }
     }
 
-    /** An attempt came to nothing, or a connection is gone. */
+    /** Handles a failed dial or a closed connection. */
     private void over(Endpoint other, String why) {
         synchronized (this) {
             dialing--;
@@ -364,7 +369,7 @@ public final class Servent implements AutoCloseable {
         });
     }
 
-    /** One connection's view of its owner. */
+    /** The servent as the owner of one connection. */
     private final class Own implements ServentLink.Owner {
         private final Optional<Endpoint> dialed;
         private String refusal = "it closed the connection";
@@ -379,8 +384,8 @@ public final class Servent implements AutoCloseable {
                 int leaves = (int) neighbours.values().stream()
                         .filter(one -> one.role() == Role.LEAF)
                         .count();
-                // Who is an ultrapeer is its owner's choice: each says that further ones are needed, so that none steps
-                // down.
+                // The user chooses the role, so the servent always reports that more ultrapeers are needed and none is
+                // demoted.
                 return new Standing(
                         role,
                         told,
@@ -410,7 +415,7 @@ public final class Servent implements AutoCloseable {
             return calls.called(words);
         }
 
-        /** Who listens everywhere learns where that is from those whom it has chosen itself. */
+        /** Learns the advertised address of a wildcard listener, but only from servents that it has dialed. */
         private void learn(ByteLink link, Agreed agreed) {
             if (dialed.isPresent() && manners.isEverywhere()) {
                 Optional<IpAddress> seen = agreed.head()
@@ -537,7 +542,7 @@ public final class Servent implements AutoCloseable {
         }
     }
 
-    /** Ends as a killed process does: its sockets close. */
+    /** Closes all sockets without notice, as if the process had been killed. */
     @Override
     public void close() {
         synchronized (this) {

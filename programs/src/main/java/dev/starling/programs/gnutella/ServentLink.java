@@ -23,47 +23,47 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What is talked on one Gnutella connection: who the other side is, a handshake, messages. */
+/** The phases of one Gnutella connection: protocol detection, the handshake, and messages. */
 final class ServentLink {
-    /** Whose link it is. */
+    /** The servent that owns a connection. */
     interface Owner {
-        /** What the owner is just now. */
+        /** Returns the servent's current role and load. */
         Standing standing();
 
-        /** What the handshake offers beside that. */
+        /** Returns the options that the handshake offers. */
         HandshakeMachine.Manners manners(Optional<IpAddress> remote);
 
         /**
-         * The handshake is done: messages may be sent, and come. Returns the link's number.
+         * Called when the handshake is complete. Returns the link's number.
          *
-         * @param program what the other side calls itself
-         * @param deflated compresses what is sent; null where nothing is to be
+         * @param program the remote User-Agent
+         * @param deflated the compressor for outbound messages, or null
          */
         int agreed(ByteLink link, Agreed agreed, String program, @Nullable DeflatedMessages deflated);
 
-        /** There will be no handshake. */
+        /** Called when the handshake has failed. */
         void refused(String why, List<Endpoint> tries);
 
-        /** Somebody has connected because it was asked to, and says so; null where it was not. */
+        /** Handles the GIV line of a push connection. Returns null if none was requested. */
         ByteLink.@Nullable Talk called(String words);
 
         void received(int number, GnutellaMessage message);
 
-        /** The link is gone; the number is empty where no handshake was done. */
+        /** Called when the link has closed. The number is empty if the handshake did not complete. */
         void gone(ByteLink link, Optional<Integer> number);
 
-        /** What a request for a file is answered with. */
+        /** Returns the handler for a file request. */
         ByteLink.Talk upload();
     }
 
     private ServentLink() {}
 
-    /** On a connection that was taken: a Gnutella handshake, or a request for a file, as its first bytes say. */
+    /** Returns the handler for an inbound connection, whose first bytes select a handshake or a file transfer. */
     static ByteLink.Talk taken(Owner owner) {
         return new FirstBytes(owner);
     }
 
-    /** On a connection that was made. */
+    /** Returns the handler for an outbound connection. */
     static ByteLink.Talk made(Owner owner, Multiaddr remote) {
         return new Handshake(owner, true, remote);
     }
@@ -98,7 +98,7 @@ final class ServentLink {
         }
     }
 
-    /** {@code GIV INDEX:SERVENT/NAME} and an empty line; the requests of who has asked for it follow. */
+    /** Reads {@code GIV INDEX:SERVENT/NAME} and an empty line. The downloader's requests follow. */
     private record Called(Owner owner) implements ByteLink.Talk {
         private static final int WORDS_MAX = 1_024;
 
@@ -198,11 +198,11 @@ final class ServentLink {
                     link.send(bytes);
                 }
                 case LayerOutput.Ready<Agreed> o -> link.become(agreed(link, o.result()));
-                // Messages behind the handshake are still in the buffer, and the next talk's.
+                // Messages after the handshake remain in the buffer for the next handler.
                 case LayerOutput.Up<Agreed> o -> {}
                 case LayerOutput.End<Agreed> o -> {}
                 case LayerOutput.Fail<Agreed> o -> {
-                    // After the refusal, which the other side has some time to read.
+                    // The link stays open briefly, so that the remote side can read the rejection.
                     failed = true;
                     owner.refused(o.reason(), machine.tries());
                     link.finish();
@@ -211,7 +211,11 @@ final class ServentLink {
         }
     }
 
-    /** @param stream null where nothing is compressed */
+    /**
+     * The message phase.
+     *
+     * @param stream the compression state, or null if neither direction is compressed
+     */
     private record Messages(
             Owner owner, int number, @Nullable DeflatedMessages stream, boolean inflates) implements ByteLink.Talk {
         @Override

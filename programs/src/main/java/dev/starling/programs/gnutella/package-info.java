@@ -1,6 +1,4 @@
-/**
- * A Gnutella program: neighbours, searches, and the files that it gives.
- */
+/** A Gnutella servent, with its connections, searches and shared files. */
 @NullMarked
 package dev.starling.programs.gnutella;
 

@@ -26,26 +26,26 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The cores of this computer, and for whom they compute. Safe to use from any thread. */
+/** Schedules the units of all jobs onto this machine's cores. Thread-safe. */
 final class Bench implements AutoCloseable {
     /** One unit of one job. */
     private record Task(int employer, int unit) {}
 
-    /** A place where a job's program runs, or has run a moment ago. */
+    /** A worker process that holds a job's program. */
     private record Place(int employer, Running running) {}
 
-    /** A unit on its way through a place, which may be stopped before it has one. */
+    /** One execution of a unit, which may be stopped before it has a process. */
     private static final class Turn {
         private @Nullable Running running;
         private boolean stopped;
 
-        /** False when it is not wanted any more. */
+        /** Assigns a process. Returns false if the execution was stopped. */
         synchronized boolean begins(Running at) {
             running = at;
             return !stopped;
         }
 
-        /** The place is for others from now on; false when the unit was not wanted to its end. */
+        /** Releases the process. Returns false if the execution was stopped. */
         synchronized boolean ends() {
             running = null;
             return !stopped;
@@ -59,11 +59,11 @@ final class Bench implements AutoCloseable {
         }
     }
 
-    /** Bytes of results that wait for their submitters; what comes to more is not begun. */
+    /** The limit on result bytes that await their submitters. Beyond it, computing pauses. */
     private static final long KEPT_MAX = 256L << 20;
 
     private static final Duration SOON = Duration.ofMillis(100);
-    /** So long a result waits for its place. */
+    /** The number of polls for which a result waits for room. */
     private static final int LOOKS = 600;
 
     private final ProtocolHost host;
@@ -85,34 +85,34 @@ final class Bench implements AutoCloseable {
         run = new LoopRun<>(host.home(), new WorkerMachine(), new OverlayInput.Tick<>(), this::perform);
     }
 
-    /** How many units run at once from now on; 0 gives back what there is. */
+    /** Sets the number of concurrent units. With 0, all units are returned to their submitters. */
     void cores(int count) {
         cores = count;
         run.give(new OverlayInput.Command<>(new WorkCommand.Cores(count)));
         if (count == 0) {
-            // Whoever needs the computer needs its memory, too.
+            // A user who needs the cores also needs the memory.
             closeIdle(place -> true);
         }
     }
 
-    /** A number for a job, under which it may be away and come back. */
+    /** Allocates a job's number, which stays valid across reconnections. */
     int number() {
         return numbers.getAndIncrement();
     }
 
-    /** The job is there, or there again. */
+    /** Registers a job that has connected or reconnected. */
     void join(int number, Employer employer) {
         employers.put(number, employer);
         run.give(new OverlayInput.LinkUp<>(number));
     }
 
-    /** It is away: what runs for it goes on. */
+    /** Records that a job has disconnected. Its running units continue. */
     void away(int number) {
         run.give(new OverlayInput.LinkDown<>(number));
         closeIdle(place -> place.employer() == number);
     }
 
-    /** It is over: nobody needs anything of it any more. */
+    /** Removes a job that is over, with all its state. */
     void leave(int number) {
         run.give(new OverlayInput.Command<>(new WorkCommand.Over(number)));
         host.home().execute(() -> {
@@ -134,7 +134,7 @@ final class Bench implements AutoCloseable {
         run.give(new OverlayInput.Received<>(number, message));
     }
 
-    /** The same, with something to be done right before it is heard. */
+    /** Passes on a message, and runs an action on the loop just before it is handled. */
     void heard(int number, WorkMessage message, Runnable before) {
         run.give(before, new OverlayInput.Received<>(number, message));
     }
@@ -143,7 +143,7 @@ final class Bench implements AutoCloseable {
         return busy.size();
     }
 
-    // ---- on the home loop
+    // ---- on the host's event loop
 
     private void perform(OverlayOutput<WorkMessage, WorkEvent> output) {
         switch (output) {
@@ -192,7 +192,7 @@ final class Bench implements AutoCloseable {
         }
     }
 
-    // ---- beside it
+    // ---- on worker threads
 
     private void compute(Task task, Turn turn) {
         Employer employer = employers.get(task.employer());
@@ -213,7 +213,7 @@ final class Bench implements AutoCloseable {
             }
             Outcome outcome = running.run(input);
             boolean wanted = turn.ends();
-            // Before it is told, since then the next one begins.
+            // The process is released first, because reporting the result starts the next unit.
             leave(new Place(task.employer(), wanted ? running : running.another()));
             if (wanted) {
                 tell(task, turn, employer, outcome);
@@ -242,7 +242,7 @@ final class Bench implements AutoCloseable {
         }
     }
 
-    /** Results may come faster than the network takes them: then computing waits. */
+    /** Waits until the result fits into memory, since results can be produced faster than the network takes them. */
     private boolean hasRoom(Task task, Employer employer, Outcome outcome) {
         for (int i = 0; i < LOOKS && !closed; i++) {
             long all = 0;
@@ -276,7 +276,9 @@ final class Bench implements AutoCloseable {
         }
     }
 
-    /** All but what a program said to people: that may be cut on its way. */
+    /**
+     * Returns the digest by which results are compared. It excludes standard error, which may be truncated in transit.
+     */
     static Answer answer(Outcome outcome) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
@@ -290,7 +292,7 @@ final class Bench implements AutoCloseable {
         }
     }
 
-    /** Null when the program has gone with its submitter. */
+    /** Returns a process for a job. Returns null if the program was discarded when its submitter disconnected. */
     private @Nullable Running place(int number, Employer employer) {
         Place other = null;
         synchronized (idle) {
@@ -322,7 +324,7 @@ final class Bench implements AutoCloseable {
         place.running().close();
     }
 
-    /** Ends all processes. */
+    /** Kills all processes. */
     @Override
     public void close() {
         closed = true;

@@ -6,35 +6,35 @@ import dev.starling.work.WorkMessage;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** A job as those see it who compute for it. */
+/** A job from the viewpoint of the machine that computes its units. */
 interface Employer {
     byte[] program();
 
     Limits limits();
 
-    /** May wait. */
+    /** Returns a unit's input. It may block. */
     byte[] input(int unit) throws IOException;
 
     /**
-     * A unit is no longer held here.
+     * Reports that a unit is no longer held here.
      *
-     * @param taken whether its result was
+     * @param taken whether its result was accepted
      */
     default void over(int unit, boolean taken) {}
 
-    /** A unit came to nothing on this computer. */
+    /** Reports that a unit has failed on this machine. */
     default void failed(int unit, String why) {}
 
-    /** Its program has passed the gate, but cannot be compiled. */
+    /** Reports that the program passed validation but cannot be compiled. */
     default void refused(String why) {}
 
-    /** Whether it is connected. */
+    /** Tests whether the submitter is connected. */
     boolean isHere();
 
     /**
-     * Never waits.
+     * Sends a message to the submitter without blocking.
      *
-     * @param outcome that of a result, null for everything else
+     * @param outcome the outcome of a result message, otherwise null
      */
     void say(WorkMessage message, @Nullable Outcome outcome);
 }

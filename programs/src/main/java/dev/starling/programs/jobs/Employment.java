@@ -3,12 +3,13 @@ package dev.starling.programs.jobs;
 import dev.starling.encoding.PeerId;
 
 /**
- * A job that one computes for, or has computed for.
+ * A volunteer's view of a job that it computes or has computed. Immutable.
  *
- * @param name as its submitter says
+ * @param submitter the peer that submitted the job
+ * @param name the name that the submitter gave it
  * @param here whether the submitter is connected
- * @param done results that it has taken
- * @param credit the steps that it has accepted
- * @param refused why one does not compute for it; empty where one does
+ * @param done the number of results that the submitter has taken
+ * @param credit the fuel of the accepted results
+ * @param refused the reason why the volunteer declines the job, or the empty string
  */
 public record Employment(PeerId submitter, String name, boolean here, long done, long credit, String refused) {}

@@ -38,13 +38,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A program that is run for many inputs by whoever helps. Safe to use from any thread. */
+/** A submitted job: one program that this machine and volunteers run on many inputs. Thread-safe. */
 public final class Job implements AutoCloseable {
-    /** This computer, where workers are named. */
+    /** The worker name of this machine. */
     public static final String OWN = "here";
 
     private static final int OWN_NUMBER = 0;
-    /** No network has such a number. */
+    /** A flag that no network prefix has, which gives a worker a network of its own. */
     private static final long ALONE = 1L << 62;
 
     private static final long UNKEPT_MAX = 128 << 20;
@@ -52,10 +52,10 @@ public final class Job implements AutoCloseable {
     private static final Duration FAREWELL = Duration.ofMillis(300);
     private static final Duration LOOKED = Duration.ofSeconds(5);
 
-    /** A result on its way to its unit. */
+    /** The key of a received result that the machine has not processed yet. */
     private record Arriving(int worker, int unit) {}
 
-    /** Something to be done for whoever has submitted the job, in order. */
+    /** A callback to {@link JobUnits}. They run in order. */
     private interface Step {
         void run() throws IOException;
     }
@@ -78,17 +78,17 @@ public final class Job implements AutoCloseable {
     private final Map<Integer, Long> places = new ConcurrentHashMap<>();
     private final Set<Integer> welcomed = ConcurrentHashMap.newKeySet();
 
-    /** Bytes of results that are not yet where they belong. */
+    /** The size of the results that have not been stored yet. */
     private final AtomicLong unkept = new AtomicLong();
 
-    /** Why a unit is given up that has no problem of its own. */
-    private volatile String commonProblem = "nobody came to an end with it";
+    /** The reason for giving up a unit that has no specific problem. */
+    private volatile String commonProblem = "no worker could complete it";
 
     private volatile boolean begun;
     private volatile boolean suspended;
     private volatile boolean released;
 
-    /** Guards what follows. */
+    /** Guards the fields below. */
     private final Object lock = new Object();
 
     private final Map<String, Integer> numbers = new TreeMap<>();
@@ -99,7 +99,11 @@ public final class Job implements AutoCloseable {
     private int disputes;
     private long computations;
 
-    /** @throws ProgramRefused with the reason */
+    /**
+     * Validates the program and prepares the job.
+     *
+     * @throws ProgramRefused with the reason
+     */
     Job(ProtocolHost host, Programs programs, byte[] program, JobUnits units, JobOptions options) {
         programs.open(program, options.limits()).close();
         this.host = host;
@@ -124,7 +128,7 @@ public final class Job implements AutoCloseable {
         }
     }
 
-    /** What the machine knows of those who talk to us. */
+    /** Describes the workers to the machine. */
     private final class Known implements Workers {
         @Override
         public boolean isOwn(int worker) {
@@ -138,11 +142,11 @@ public final class Job implements AutoCloseable {
     }
 
     /**
-     * A unit was settled before a restart; to be said before {@link #begin}.
+     * Restores a unit that was settled before a restart. It must be called before {@link #begin}.
      *
-     * @param answer of {@link SettledUnit#answer}; empty where this computer alone has computed it
-     * @param workers of {@link SettledUnit}
-     * @throws IllegalArgumentException for what is no answer
+     * @param answer the value of {@link SettledUnit#answer}, or the empty string if only this machine computed it
+     * @param workers the workers of the {@link SettledUnit}
+     * @throws IllegalArgumentException if the answer is malformed
      */
     public void recall(int unit, String answer, Iterable<String> workers) {
         List<Integer> who = new ArrayList<>();
@@ -153,7 +157,10 @@ public final class Job implements AutoCloseable {
         run.give(new OverlayInput.Command<>(new WorkCommand.Recall(unit, SettledUnit.answer(answer), who)));
     }
 
-    /** Takes a note of {@link JobUnits#unsettled} from before a restart; in their order, before {@link #distrust}. */
+    /**
+     * Restores a note from {@link JobUnits#unsettled} after a restart. Notes must be passed in their order, and before
+     * {@link #distrust}.
+     */
     public void recallUnsettled(int unit, String note) {
         UnitNote before = UnitNote.of(note, options.limits());
         if (before == null) {
@@ -165,12 +172,15 @@ public final class Job implements AutoCloseable {
         run.give(new OverlayInput.Command<>(new WorkCommand.Unsettled(unit, worker, before.answer())));
     }
 
-    /** This worker was caught before a restart; after what was settled. */
+    /**
+     * Restores the ban of a worker that was caught before a restart. It must be called after the settled units are
+     * restored.
+     */
     public void distrust(String worker) {
         run.give(new OverlayInput.Command<>(new WorkCommand.Distrust(numberOf(worker))));
     }
 
-    /** Begins, here and with all who come; once. */
+    /** Starts the job on this machine and for volunteers. It must be called once, and does not block. */
     public void begin() {
         begun = true;
         host.apart("results", this::keep);
@@ -250,9 +260,9 @@ public final class Job implements AutoCloseable {
         }
     }
 
-    // ---- others
+    // ---- volunteers
 
-    /** Somebody who helps; returns when he goes. */
+    /** Serves a volunteer's stream until it ends. */
     void serve(Stream stream) {
         PeerId who = stream.connection().remote();
         int number = numberOf(who.toString());
@@ -293,7 +303,7 @@ public final class Job implements AutoCloseable {
         }
     }
 
-    /** Two in the same public network, or behind the same relay, may be one person. */
+    /** Returns a worker's public network. Two workers in the same network or behind the same relay may collude. */
     private static Optional<Long> place(Stream stream) {
         return stream.connection()
                 .remoteAddress()
@@ -311,7 +321,7 @@ public final class Job implements AutoCloseable {
                     throw new IllegalArgumentException("there is no unit " + result.unit());
                 }
                 while (unkept.get() > UNKEPT_MAX && !isOver()) {
-                    // A disk may be slower than all who help.
+                    // The disk may be slower than the volunteers.
                     host.pending().await(SOON);
                 }
                 came(number, new WorkMessage.Result(result.unit(), Bench.answer(result.outcome())), result.outcome());
@@ -324,16 +334,16 @@ public final class Job implements AutoCloseable {
                     came(number, said.message(), null);
                 }
             }
-            // Answered already.
+            // The caller has already handled it.
             case WorkFrame.Want f -> {}
-            // What a submitter says.
+            // Only a submitter sends these.
             case WorkFrame.Begin f -> {}
             case WorkFrame.Program f -> {}
             case WorkFrame.Lend f -> {}
         }
     }
 
-    // ---- on the home loop
+    // ---- on the host's event loop
 
     private void perform(OverlayOutput<WorkMessage, WorkEvent> output) {
         switch (output) {
@@ -345,7 +355,7 @@ public final class Job implements AutoCloseable {
     private void say(int worker, WorkMessage message) {
         if (message instanceof WorkMessage.Thanks thanks) {
             Outcome outcome = arriving.remove(new Arriving(worker, thanks.unit()));
-            // A result that nobody has asked for is thanked for as well, but not counted.
+            // An unrequested result is acknowledged but not counted.
             boolean counted = machine.computations() > computations;
             if (outcome != null && counted && machine.stage(thanks.unit()) == JobMachine.Stage.ANSWERED) {
                 note(worker, thanks.unit(), Bench.answer(outcome));
@@ -382,7 +392,7 @@ public final class Job implements AutoCloseable {
             problems.put(
                     unit, "its input has " + input.length + " bytes, and others get up to " + WorkCodec.CONTENT_MAX);
         } catch (IOException unreadable) {
-            // Its reason is kept; this computer tries as well.
+            // The reason has been recorded, and this machine tries the unit too.
         }
         run.give(new OverlayInput.Received<>(worker, new WorkMessage.Return(unit, Why.NO_RESULT)));
         return null;
@@ -440,7 +450,7 @@ public final class Job implements AutoCloseable {
                 steps.put(() -> units.caught(name));
             }
             case WorkEvent.Finished e -> steps.put(this::finish);
-            // What a worker tells.
+            // Only a worker's machine emits these.
             case WorkEvent.Begin e -> {}
             case WorkEvent.Stop e -> {}
             case WorkEvent.Credited e -> {}
@@ -466,7 +476,7 @@ public final class Job implements AutoCloseable {
         throw new IllegalStateException("unit " + event.unit() + " is settled without a result at hand");
     }
 
-    /** Who answered first has its credit only now that another agrees. */
+    /** Credits the first responder, now that another worker has confirmed its result. */
     private void credit(int worker, int unit) {
         helper(worker, machine.credit(worker));
         Talk talk = talks.get(worker);
@@ -483,7 +493,7 @@ public final class Job implements AutoCloseable {
         }
     }
 
-    // ---- for whoever has submitted it
+    // ---- callbacks for the application
 
     private void keep() {
         try {
@@ -505,7 +515,7 @@ public final class Job implements AutoCloseable {
     }
 
     private void finish() {
-        // Whoever waits may close the peer at once, and the last thanks are still on their way.
+        // The waiting caller may close the peer at once, while the last acknowledgements are in flight.
         if (!talks.isEmpty()) {
             host.pending().await(FAREWELL);
         }
@@ -513,7 +523,7 @@ public final class Job implements AutoCloseable {
         steps.close();
     }
 
-    /** Ends the processes, and lets those who help go on to other jobs. */
+    /** Kills the processes and releases the volunteers for other jobs. */
     private void release() {
         released = true;
         bench.close();
@@ -521,7 +531,10 @@ public final class Job implements AutoCloseable {
         steps.close();
     }
 
-    /** A volunteer forgets a job whose stream ends in order, and keeps what it has when the stream breaks. */
+    /**
+     * Ends a volunteer's stream. A volunteer forgets a job whose stream closes cleanly, and keeps its results after a
+     * reset.
+     */
     private void dismiss(Talk talk) {
         if (suspended) {
             talk.reset();
@@ -531,15 +544,15 @@ public final class Job implements AutoCloseable {
     }
 
     /**
-     * Waits until every unit has an answer or is given up, and whoever wanted to know has been told; false when the time is over first.
+     * Blocks until every unit is settled or given up and {@link JobUnits} has been notified. Returns false on timeout.
      *
-     * @throws PeerException when a result could not be kept
+     * @throws PeerException with STORAGE if a result could not be stored
      */
     public boolean await(Duration timeout) {
         return finished.await(timeout).orElse(false);
     }
 
-    /** How far it is. */
+    /** Returns a snapshot of the progress. */
     public JobStatus status() {
         synchronized (lock) {
             return new JobStatus(units.count(), done, givenUp, computations, disputes, List.copyOf(helpers.values()));
@@ -547,18 +560,18 @@ public final class Job implements AutoCloseable {
     }
 
     /**
-     * How it looks; empty when its peer is closed.
+     * Returns a detailed snapshot for display, or empty if the peer is closed. It blocks briefly.
      *
-     * @param places for units, which share them where there are more
+     * @param places the number of cells; several units share a cell if there are more units
      */
     public Optional<JobPicture> picture(int places) {
         return onLoop(() -> view.picture(status(), places, host.home().nowNs()));
     }
 
     /**
-     * How one of its units looks; empty when its peer is closed.
+     * Returns the details of one unit, or empty if the peer is closed. It blocks briefly.
      *
-     * @throws IndexOutOfBoundsException when there is no such unit
+     * @throws IndexOutOfBoundsException if there is no such unit
      */
     public Optional<JobPicture.Closely> closely(int unit) {
         Objects.checkIndex(unit, units.count());
@@ -583,13 +596,16 @@ public final class Job implements AutoCloseable {
         return released || finished.isDone();
     }
 
-    /** Ends it for now: volunteers finish the units that run, and keep their results until this peer has the same job again. */
+    /**
+     * Suspends the job. Volunteers finish their running units and keep the results until this peer submits the same job
+     * again.
+     */
     public void suspend() {
         suspended = true;
         close();
     }
 
-    /** Ends it, done or not; those who help are told by the end of their streams. */
+    /** Ends the job, whether or not it is complete. Volunteers discard it. */
     @Override
     public void close() {
         run.close();

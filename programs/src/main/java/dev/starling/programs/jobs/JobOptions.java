@@ -4,15 +4,15 @@ import dev.starling.compute.Limits;
 import dev.starling.work.WorkRules;
 
 /**
- * How a job is computed.
+ * The settings of a job. Immutable.
  *
- * @param name for those who lend their computers
- * @param limits of a unit
- * @param rules by which results are believed
- * @param cores of this computer that take part; 0 for none, then others decide where two differ
+ * @param name the name that volunteers see
+ * @param limits the limits of one unit
+ * @param rules the rules by which results are accepted
+ * @param cores the number of this machine's cores that take part; with 0, volunteers also resolve disputes
  */
 public record JobOptions(String name, Limits limits, WorkRules rules, int cores) {
-    /** With all cores of this computer. */
+    /** Returns the default options, which use all cores of this machine. */
     public static JobOptions of(String name) {
         return new JobOptions(
                 name, Limits.DEFAULT, WorkRules.DEFAULT, Runtime.getRuntime().availableProcessors());
@@ -24,20 +24,21 @@ public record JobOptions(String name, Limits limits, WorkRules rules, int cores)
         }
     }
 
-    /** With other limits of a unit. */
+    /** Returns a copy with other limits for each unit. */
     public JobOptions limits(Limits value) {
         return new JobOptions(name, value, rules, cores);
     }
 
-    /** With so many cores of this computer. */
+    /** Returns a copy that uses this many local cores. */
     public JobOptions cores(int value) {
         return new JobOptions(name, limits, rules, value);
     }
 
     /**
-     * So many results have to agree, whoever gives them; 1 believes everybody. Without it two have to, or one who was right often.
+     * Returns a copy in which this many results must agree, regardless of the workers' records; 1 trusts every worker.
+     * By default two must agree, or one from a worker that has often been right.
      *
-     * @throws IllegalArgumentException for less than 1 or more than 9
+     * @throws IllegalArgumentException unless the value is 1 to 9
      */
     public JobOptions copies(int value) {
         return new JobOptions(name, limits, WorkRules.always(value), cores);

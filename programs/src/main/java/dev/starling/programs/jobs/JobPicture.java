@@ -5,12 +5,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A job as it was a moment ago, for those who look on.
+ * A snapshot of a job for display. Immutable.
  *
- * @param each how many units a place of {@code stages} stands for; the last one may have fewer
- * @param stages the least far of these units each, what is in dispute first
- * @param held who has what, the longest first; not all where thousands are out
- * @param incidents the latest last
+ * @param status the totals
+ * @param each the number of units per entry of {@code stages}; the last entry may have fewer
+ * @param stages the least advanced stage in each group of units, with disputes taking precedence
+ * @param held the current leases, oldest first, up to 2,000
+ * @param incidents the recent incidents, oldest first
  */
 public record JobPicture(JobStatus status, int each, List<Stage> stages, List<Held> held, List<Incident> incidents) {
     public JobPicture {
@@ -19,50 +20,50 @@ public record JobPicture(JobStatus status, int each, List<Stage> stages, List<He
         incidents = List.copyOf(incidents);
     }
 
-    /** Whether answers wait to be confirmed while nobody computes. */
+    /** Tests whether results await confirmation while no worker is computing. */
     public boolean lacksOpinions() {
         return held.isEmpty() && (stages.contains(Stage.ANSWERED) || stages.contains(Stage.DISPUTED));
     }
 
     /**
-     * A unit that somebody has.
+     * A unit that is leased to a worker.
      *
-     * @param seconds since when
+     * @param seconds the age of the lease
      */
     public record Held(int unit, String worker, long seconds) {}
 
-    /** What makes an answer doubtful, or a worker. */
+    /** The kinds of incident. */
     public enum What {
-        /** Two say something else. */
+        /** Two workers disagree. */
         DISPUTED,
-        /** A worker was wrong. */
+        /** A worker has given a wrong result. */
         CAUGHT,
-        /** An answer does not count any more. */
+        /** An accepted result was withdrawn. */
         REOPENED,
         GIVEN_UP
     }
 
     /**
-     * Something that went wrong.
+     * An incident.
      *
-     * @param unit that it is about; −1 for none
-     * @param worker who it is about; empty for nobody
+     * @param unit the unit concerned, or −1
+     * @param worker the worker concerned, or the empty string
      */
     public record Incident(What what, int unit, String worker) {}
 
     /**
-     * One unit, looked at closely.
+     * The details of one unit.
      *
-     * @param holders who has it
-     * @param answers who has said what it comes to
-     * @param problem why there is no result; empty for no reason
+     * @param holders the workers that hold a lease on it
+     * @param answers the workers that have returned a result
+     * @param problem the reason why there is no result, or the empty string
      */
     public record Closely(int unit, Stage stage, List<String> holders, List<Said> answers, String problem) {}
 
     /**
-     * An answer.
+     * One worker's result.
      *
-     * @param accepted whether it is the one that counts; empty while none does
+     * @param accepted whether it matches the accepted result; empty while none is accepted
      */
     public record Said(String worker, Optional<Boolean> accepted) {}
 }

@@ -3,13 +3,14 @@ package dev.starling.programs.jobs;
 import java.util.List;
 
 /**
- * A job at one moment.
+ * The progress of a job. Immutable.
  *
- * @param done units with an answer
- * @param givenUp units that nobody has one for
- * @param computations answers that came
- * @param disputes units of which two workers said something else
- * @param workers who takes part, or did
+ * @param units the number of units
+ * @param done the settled units
+ * @param givenUp the units that no worker could complete
+ * @param computations the results received
+ * @param disputes the units on which two workers disagreed
+ * @param workers the current and former workers
  */
 public record JobStatus(int units, int done, int givenUp, long computations, int disputes, List<Helper> workers) {
     public JobStatus {
@@ -17,13 +18,13 @@ public record JobStatus(int units, int done, int givenUp, long computations, int
     }
 
     /**
-     * Somebody who computes.
+     * A worker of the job.
      *
-     * @param peer its id, or {@link Job#OWN}
+     * @param peer its peer id, or {@link Job#OWN}
      * @param here whether it is connected
-     * @param credit the steps that were accepted
-     * @param trusted whether most of what it says needs no second one
-     * @param caught whether it was wrong, and gets nothing more
+     * @param credit the fuel of its accepted results
+     * @param trusted whether most of its results are accepted without confirmation
+     * @param caught whether it gave a wrong result and gets no more units
      */
     public record Helper(String peer, boolean here, long credit, boolean trusted, boolean caught) {}
 }

@@ -2,37 +2,43 @@ package dev.starling.programs.jobs;
 
 import java.io.IOException;
 
-/** What is to be computed, by number from 0 on, and where results go. Called on threads of the job's own. */
+/**
+ * The inputs of a job, numbered from 0, and the destination of its results. The job calls it on its own threads:
+ * {@link #input} concurrently, and the callbacks one at a time. An IOException from a callback suspends the job.
+ */
 public interface JobUnits {
+    /** Returns the number of units. */
     int count();
 
     /**
-     * Changes when a number stands for another input: by it those who help know whether what they have from before a restart is still wanted. Up to 100
-     * characters.
+     * Returns a version of the inputs, of up to 100 characters. It must change when a unit's input changes, so that
+     * volunteers discard results from before a restart.
      */
     String edition();
 
+    /** Returns a unit's input, which the program reads from standard input. It may block. */
     byte[] input(int unit) throws IOException;
 
-    /** A unit has come to this, as far as is known; one at a time. It may come again, after {@link #reopened}. */
+    /** Stores a unit's accepted result. It may be called again for the same unit after {@link #reopened}. */
     void settled(SettledUnit unit) throws IOException;
 
-    /** What was said of a unit rested on the word of somebody who was wrong. */
+    /** Withdraws a unit's result, because it rested on a worker that was caught. */
     void reopened(int unit) throws IOException;
 
-    /** Nobody has a result, and no more is tried. */
+    /** Reports that a unit has no result and is not tried again. */
     void givenUp(int unit, String reason) throws IOException;
 
     /**
-     * A worker has taken a unit, or has given an answer that is not yet confirmed.
+     * Reports that a worker has leased a unit or returned an unconfirmed result.
      *
-     * @param note one word, for {@link Job#recallUnsettled} after a restart; of no use once the unit is settled or has another input
+     * @param note a token without spaces for {@link Job#recallUnsettled} after a restart; it is obsolete once the unit
+     *     is settled or its input changes
      */
     default void unsettled(int unit, String note) throws IOException {}
 
-    /** This worker has offered to compute, for the first time. */
+    /** Reports a worker's first offer to compute. */
     default void helps(String worker) throws IOException {}
 
-    /** This worker was wrong; its results count no more, now or after a restart. */
+    /** Reports a worker that gave a wrong result. Its results no longer count, even after a restart. */
     default void caught(String worker) throws IOException {}
 }

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
-/** Makes pictures of a job, on the loop of its machine. */
+/** Builds the snapshots of a job, on its machine's loop. */
 final class JobView {
     private static final int HELD_MAX = 2_000;
     private static final int INCIDENTS_MAX = 100;
-    /** Of several units that share a place, the first that one of them is at. */
+    /** The order of precedence among the stages of units that share a cell. */
     private static final List<Stage> SEEN =
             List.of(Stage.DISPUTED, Stage.LENT, Stage.ANSWERED, Stage.WAITING, Stage.GIVEN_UP, Stage.DONE);
 
@@ -37,7 +37,11 @@ final class JobView {
         incidents.add(new Incident(what, unit, worker));
     }
 
-    /** @param places for units, at most */
+    /**
+     * Returns a snapshot.
+     *
+     * @param places the maximum number of cells
+     */
     JobPicture picture(JobStatus status, int places, long nowNs) {
         int each = Math.max(1, Math.ceilDiv(units, places));
         List<Stage> stages = new ArrayList<>(Math.ceilDiv(units, each));

@@ -14,19 +14,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The jobs of a peer, for which others compute. Safe to use from any thread. */
+/** The entry point for submitting a peer's jobs to volunteers. Thread-safe. */
 public final class Jobs implements AutoCloseable {
-    /** A larger program is not sent to anybody. */
+    /** The size limit, in bytes, of a program that can be sent to volunteers. */
     public static final int PROGRAM_BYTES_MAX = WorkCodec.CONTENT_MAX;
 
-    /** Which volunteers look for. */
+    /** The protocol id by which volunteers recognize a submitter. */
     static final String PROTOCOL = "/starling/work/1.0.0";
-    /** Where those meet who need computers and those who have them. */
+    /** The topic on which submitters announce their jobs. */
     static final String TOPIC = "starling-jobs";
 
     private static final Duration CALL_EVERY = Duration.ofSeconds(30);
 
-    /** By which the jobs of a peer are found again. */
+    /** Attaches the instance to its host, so that it is found again. */
     private record Mark(Jobs jobs) implements HostProtocol {}
 
     private final ProtocolHost host;
@@ -42,12 +42,15 @@ public final class Jobs implements AutoCloseable {
         topic = Gossip.on(peer).topic(TOPIC);
     }
 
-    /** The jobs of this peer, whose programs run in processes of their own. */
+    /** Returns the jobs of a peer. Programs run in child processes. */
     public static Jobs on(Peer peer) {
         return on(peer, Programs.IN_PROCESSES);
     }
 
-    /** With something else to run them; where there are jobs already, with what those have. */
+    /**
+     * Returns the jobs of a peer, with another runtime for programs. If the peer already has an instance, that one is
+     * returned unchanged.
+     */
     public static Jobs on(Peer peer, Programs programs) {
         ProtocolHost host = ProtocolHost.of(peer);
         Optional<Mark> present = host.joined(Mark.class);
@@ -62,9 +65,11 @@ public final class Jobs implements AutoCloseable {
     }
 
     /**
-     * Computes it, here and with all who help.
+     * Starts a job on this machine and on all volunteers that join. It validates the program and returns without
+     * waiting for results.
      *
-     * @param program WebAssembly for {@code wasm32-wasi}: reads one input on stdin and writes its result to stdout
+     * @param program a WebAssembly module for {@code wasm32-wasi} that reads one input from stdin and writes its result
+     *     to stdout
      * @throws dev.starling.compute.ProgramRefused with the reason
      */
     public Job submit(byte[] program, JobUnits units, JobOptions options) {
@@ -73,14 +78,14 @@ public final class Jobs implements AutoCloseable {
         return job;
     }
 
-    /** The same, not begun: for one that goes on after a restart. */
+    /** Creates a job without starting it, so that state from before a restart can be restored first. */
     public Job prepare(byte[] program, JobUnits units, JobOptions options) {
         Job job = new Job(host, programs, program, units, options);
         running.add(job);
         return job;
     }
 
-    /** Whoever comes helps the job with the fewest others. */
+    /** Assigns a volunteer to the job with the fewest volunteers. */
     private void serve(Stream stream) {
         running.removeIf(Job::isOver);
         running.stream()
@@ -89,7 +94,7 @@ public final class Jobs implements AutoCloseable {
                 .ifPresent(job -> job.serve(stream));
     }
 
-    /** Volunteers who have no connection with this peer learn of it here. */
+    /** Announces the jobs periodically, for volunteers that are not connected to this peer. */
     private void call() {
         try {
             while (!closed) {
@@ -104,7 +109,7 @@ public final class Jobs implements AutoCloseable {
         }
     }
 
-    /** Ends all jobs, done or not. */
+    /** Ends all jobs, whether or not they are complete. */
     @Override
     public void close() {
         closed = true;

@@ -6,7 +6,7 @@ import dev.starling.peer.link.LoopEnv;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
-/** A machine on the home loop of a host. Inputs come from any thread. */
+/** Runs a state machine on a host's event loop. Any thread may submit inputs. */
 final class LoopRun<I, O> {
     private final LinkLoop loop;
     private final Machine<I, O> machine;
@@ -16,7 +16,11 @@ final class LoopRun<I, O> {
     private final LinkLoop.Timer timer;
     private volatile boolean closed;
 
-    /** @param performed takes its outputs after each input, on the loop; must not block */
+    /**
+     * Creates the runner.
+     *
+     * @param performed receives the outputs after each input, on the loop; it must not block
+     */
     LoopRun(LinkLoop loop, Machine<I, O> machine, I tick, Consumer<? super O> performed) {
         this.loop = loop;
         this.machine = machine;
@@ -29,7 +33,7 @@ final class LoopRun<I, O> {
         loop.execute(() -> handle(input));
     }
 
-    /** The same, with something to be done right before it. */
+    /** Submits an input, and runs an action on the loop just before it is handled. */
     void give(Runnable before, I input) {
         loop.execute(() -> {
             before.run();

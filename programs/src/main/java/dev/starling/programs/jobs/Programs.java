@@ -4,28 +4,28 @@ import dev.starling.compute.Limits;
 import dev.starling.compute.Outcome;
 import dev.starling.compute.Worker;
 
-/** What runs programs; the real one has a process for each core. */
+/** The runtime for the programs of jobs. Simulations and tests substitute their own. It must be thread-safe. */
 @FunctionalInterface
 public interface Programs {
-    /** WebAssembly in processes of their own. */
+    /** The default runtime, which runs WebAssembly in one child process per core. */
     Programs IN_PROCESSES = (program, limits) -> running(Worker.of(program, limits));
 
     /**
-     * Looks at a program.
+     * Validates a program and returns an executor for it.
      *
      * @throws dev.starling.compute.ProgramRefused with the reason
      */
     Running open(byte[] program, Limits limits);
 
-    /** One place where a program runs, for one input after another. */
+    /** An executor that runs one program on successive inputs. */
     interface Running extends AutoCloseable {
-        /** Waits for it. */
+        /** Runs the program and blocks until it ends. */
         Outcome run(byte[] input);
 
-        /** Another one for the same program. */
+        /** Returns another executor for the same program. */
         Running another();
 
-        /** Ends what runs, from any thread, and for good. */
+        /** Stops the current run and prevents further ones. Any thread may call this. */
         @Override
         void close();
     }

@@ -6,16 +6,18 @@ import dev.starling.work.Answer;
 import java.util.List;
 
 /**
- * What a unit has come to, by the word of those who agree on it.
+ * The accepted result of a unit. Immutable.
  *
- * @param workers their peer ids, or {@link Job#OWN}
+ * @param unit the unit's number
+ * @param outcome the result
+ * @param workers the peer ids of the workers that agree on it, or {@link Job#OWN}
  */
 public record SettledUnit(int unit, Outcome outcome, List<String> workers) {
     public SettledUnit {
         workers = List.copyOf(workers);
     }
 
-    /** By which others are compared with it, for {@link Job#recall}: digest and steps. */
+    /** Returns the result's digest and fuel in the form that {@link Job#recall} takes. */
     public String answer() {
         Answer answer = Bench.answer(outcome);
         return answer.digest().hex() + ":" + answer.fuel();

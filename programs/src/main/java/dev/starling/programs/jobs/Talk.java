@@ -8,18 +8,21 @@ import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Frames on one stream, each with its length before it (u32, big-endian): those to be written wait their turn, those that come are read by whoever asks. */
+/**
+ * Reads and writes the frames of one stream, each with a big-endian u32 length prefix. Writes are queued for a separate
+ * thread, and the caller reads.
+ */
 final class Talk implements AutoCloseable {
-    /** Whoever does not read what he has asked for is no longer talked to. */
+    /** The capacity of the write queue. A peer that lets it overflow is disconnected. */
     private static final int WAITING_MAX = 50_000;
 
-    /** A frame that is made when its turn has come; null says nothing. */
+    /** A queued frame, which is built when its turn comes. A null frame is skipped. */
     private record Letter(Supplier<@Nullable WorkFrame> frame, Runnable written) {}
 
     private final Stream stream;
     private final MessageQueue<Letter> waiting;
 
-    /** Writes from now on, on a thread of its own. */
+    /** Starts the writer thread. */
     Talk(ProtocolHost host, Stream stream) {
         this.stream = stream;
         waiting = new MessageQueue<>(host);
@@ -30,12 +33,14 @@ final class Talk implements AutoCloseable {
         say(frame, () -> {});
     }
 
-    /** The same; tells when it is written. */
+    /** Queues a frame, and runs a callback when it has been written. */
     void say(WorkFrame frame, Runnable written) {
         put(new Letter(() -> frame, written));
     }
 
-    /** One that is made when its turn has come: inputs are not to wait in memory. Null says nothing. */
+    /**
+     * Queues a frame that is built when its turn comes, so that inputs do not wait in memory. A null frame is skipped.
+     */
     void sayLater(Supplier<@Nullable WorkFrame> frame) {
         put(new Letter(frame, () -> {}));
     }
@@ -60,16 +65,16 @@ final class Talk implements AutoCloseable {
                 next.written.run();
             }
         } catch (PeerException gone) {
-            // Whoever reads is told.
+            // The reader gets the same error.
             waiting.close();
         }
     }
 
     /**
-     * Waits for the next frame; null at the end.
+     * Blocks for the next frame. Returns null at the end of the stream.
      *
-     * @throws IllegalArgumentException for what no honest peer sends
-     * @throws PeerException when the stream breaks
+     * @throws IllegalArgumentException for a protocol violation
+     * @throws PeerException if the stream fails
      */
     @Nullable
     WorkFrame read() {
@@ -85,7 +90,7 @@ final class Talk implements AutoCloseable {
         return WorkCodec.decode(stream.readExactly((int) length));
     }
 
-    /** What is waiting still goes out. */
+    /** Closes the stream after the queued frames have been written. */
     @Override
     public void close() {
         waiting.close();

@@ -5,16 +5,16 @@ import dev.starling.work.Answer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is kept of an unsettled unit for a restart: a worker has it, or has answered.
+ * The persisted state of an unsettled unit: a worker holds it or has returned a result.
  *
- * @param place the worker's public network; null where it has none
- * @param answer null while the worker computes
+ * @param place the worker's public network, or null
+ * @param answer the result, or null while the worker computes
  */
 record UnitNote(
         String worker, @Nullable Long place, @Nullable Answer answer) {
     private static final String NONE = "-";
 
-    /** One word. */
+    /** Encodes the note as a token without spaces. */
     String text(Limits limits) {
         return String.join(
                 ",",
@@ -24,7 +24,10 @@ record UnitNote(
                 answer == null ? NONE : answer.digest().hex() + ":" + answer.fuel());
     }
 
-    /** Null when it is damaged or was made with other limits, with which honest workers may answer differently. */
+    /**
+     * Parses a note. Returns null if it is damaged or was written under other limits, with which honest workers may
+     * produce other results.
+     */
     static @Nullable UnitNote of(String text, Limits limits) {
         String[] parts = text.split(",", -1);
         if (parts.length != 4 || !parts[0].equals(word(limits))) {

@@ -28,12 +28,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A peer that computes for others who are connected, or call in the topic. Safe to use from any thread. */
+/**
+ * Computes the jobs of other peers, which it finds through its connections and through announcements on a topic.
+ * Thread-safe.
+ */
 public final class Volunteer implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(2);
     private static final Duration PAUSE_MAX = Duration.ofMinutes(5);
     private static final int JOBS_MAX = 1000;
-    /** Bytes of inputs that a job may have waiting here. */
+    /** The limit on one job's queued input bytes. */
     private static final long INPUTS_MAX = 64L << 20;
 
     private final Peer peer;
@@ -48,7 +51,7 @@ public final class Volunteer implements AutoCloseable {
     private @Nullable Subscription calls;
     private volatile boolean closed;
 
-    /** Guarded by itself: jobs by submitter and program. */
+    /** The jobs by submitter and program. Guarded by itself. */
     private final Map<String, RemoteJob> jobs = new TreeMap<>();
 
     private Volunteer(Peer peer, Programs programs, VolunteerOptions options, Consumer<? super Employment> news) {
@@ -62,15 +65,15 @@ public final class Volunteer implements AutoCloseable {
     }
 
     /**
-     * Computes from now on.
+     * Starts to compute for other peers, without blocking.
      *
-     * @param news told when something changes with a job, one at a time; must not block
+     * @param news receives each change of a job, one at a time; it must not block
      */
     public static Volunteer on(Peer peer, VolunteerOptions options, Consumer<? super Employment> news) {
         return on(peer, Programs.IN_PROCESSES, options, news);
     }
 
-    /** The same with something else to run programs. */
+    /** Starts to compute, with another runtime for programs. */
     public static Volunteer on(
             Peer peer, Programs programs, VolunteerOptions options, Consumer<? super Employment> news) {
         Volunteer made = new Volunteer(peer, programs, options, news);
@@ -80,24 +83,24 @@ public final class Volunteer implements AutoCloseable {
         return made;
     }
 
-    /** How many units run at once from now on; with 0 all is given back at once. */
+    /** Sets the number of concurrent units. With 0, all units are returned to their submitters at once. */
     public void cores(int count) {
         bench.cores(count);
     }
 
-    /** Units that run now. */
+    /** Returns the number of running units. */
     public int running() {
         return bench.running();
     }
 
-    /** For whom, in any order. */
+    /** Returns the jobs that this volunteer knows. */
     public List<Employment> employments() {
         synchronized (jobs) {
             return jobs.values().stream().map(RemoteJob::employment).toList();
         }
     }
 
-    /** Who is connected and has jobs. */
+    /** Detects connected peers that offer jobs. */
     private final class Ears implements HostProtocol {
         @Override
         public void connected(PeerId other) {
@@ -119,7 +122,7 @@ public final class Volunteer implements AutoCloseable {
     private void called(TopicMessage message) {
         message.from().filter(from -> !asking.contains(from)).ifPresent(from -> {
             try {
-                // Whoever is connected says what it serves, and that is all that is needed.
+                // Opening a stream connects the peer, and identify then does the rest.
                 peer.open(from, Jobs.PROTOCOL).close();
             } catch (PeerException unreachable) {
                 host.count("work-unreachable");
@@ -127,7 +130,7 @@ public final class Volunteer implements AutoCloseable {
         });
     }
 
-    /** For as long as it is connected. */
+    /** Serves a submitter's jobs while it stays connected, with backoff. */
     private void ask(PeerId submitter) {
         Duration pause = PAUSE;
         try {
@@ -137,7 +140,7 @@ public final class Volunteer implements AutoCloseable {
                 } catch (PeerException gone) {
                     if (host.connections().stream()
                             .noneMatch(connection -> connection.remote().equals(submitter))) {
-                        // We are told of it again when it is back.
+                        // Identify reports the submitter again when it reconnects.
                         return;
                     }
                     pause = longer(pause);
@@ -156,7 +159,7 @@ public final class Volunteer implements AutoCloseable {
         return twice.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : twice;
     }
 
-    /** Whether there was a job. */
+    /** Serves one stream, and returns whether it had a job that ran to its end. */
     private boolean serve(PeerId submitter, Stream stream) {
         Talk talk = new Talk(host, stream);
         try {
@@ -175,7 +178,7 @@ public final class Volunteer implements AutoCloseable {
     }
 
     private @Nullable RemoteJob job(PeerId submitter, WorkFrame.Begin begin, Talk talk) {
-        // With other limits or inputs it is another job: its results would be others.
+        // Other limits or inputs make it another job, because the results would differ.
         String key = submitter + " " + begin.program().hex() + " " + begin.limits() + " " + begin.edition() + " "
                 + begin.name();
         RemoteJob job;
@@ -208,7 +211,7 @@ public final class Volunteer implements AutoCloseable {
         return job.refused.isEmpty() ? job : null;
     }
 
-    /** Why nothing is computed with such limits, or empty. */
+    /** Returns the reason for declining these limits, or the empty string. */
     private String objection(Limits wanted) {
         if (wanted.memoryBytes() > options.memoryBytes()) {
             return "it wants " + (wanted.memoryBytes() >> 20) + " MiB for each core, and gets up to "
@@ -220,18 +223,18 @@ public final class Volunteer implements AutoCloseable {
                 : "";
     }
 
-    /** A job of somebody else. */
+    /** Another peer's job. */
     private final class RemoteJob implements Employer {
         private final PeerId submitter;
         private final WorkFrame.Begin begin;
         private final Limits limits;
         private final int number = bench.number();
         private final Map<Integer, byte[]> inputs = new ConcurrentHashMap<>();
-        /** Bytes of inputs that wait. */
+        /** The size of the queued inputs. */
         private final AtomicLong waiting = new AtomicLong();
-        /** Units whose results are on their way. */
+        /** The units whose results are queued for sending. */
         private final Set<Integer> sending = ConcurrentHashMap.newKeySet();
-        /** There while the submitter is. */
+        /** The program, which is held only while the submitter is connected. */
         private volatile byte[] program = {};
 
         private volatile String refused = "";
@@ -264,7 +267,7 @@ public final class Volunteer implements AutoCloseable {
             return true;
         }
 
-        /** Until it is over, which is true, or the stream breaks. */
+        /** Handles the job's frames. Returns true when the job is over, and throws if the stream fails. */
         boolean hear(Talk now) {
             talk = now;
             here = true;
@@ -293,7 +296,7 @@ public final class Volunteer implements AutoCloseable {
                     }
                     bench.heard(number, said.message());
                 }
-                // What a volunteer says, or what was said at the beginning.
+                // These frames come from a volunteer or belong to the start of the stream.
                 case WorkFrame.Begin f -> {}
                 case WorkFrame.Program f -> {}
                 case WorkFrame.Want f -> {}
@@ -367,13 +370,13 @@ public final class Volunteer implements AutoCloseable {
             if (!(message instanceof WorkMessage.Result result) || outcome == null) {
                 now.say(new WorkFrame.Said(message));
             } else if (sending.add(result.unit())) {
-                // It is said again until there are thanks, but not while a slow line still has it.
+                // A result is repeated until it is acknowledged, but not while an earlier copy is still queued.
                 now.say(new WorkFrame.Came(result.unit(), outcome), () -> sending.remove(result.unit()));
             }
         }
     }
 
-    /** Gives all back and ends the processes. */
+    /** Returns all units to their submitters and kills the processes. */
     @Override
     public void close() {
         closed = true;

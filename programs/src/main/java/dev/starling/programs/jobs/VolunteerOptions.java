@@ -3,21 +3,22 @@ package dev.starling.programs.jobs;
 import java.time.Duration;
 
 /**
- * What somebody lends.
+ * The resources that a volunteer offers. Immutable.
  *
- * @param cores units at once
- * @param memoryBytes that a program may have for each; jobs that want more are refused
- * @param time after which a unit is ended
+ * @param cores the number of concurrent units
+ * @param memoryBytes the memory limit of each unit; jobs that need more are declined
+ * @param time the time after which a unit is killed
  */
 public record VolunteerOptions(int cores, long memoryBytes, Duration time) {
-    /** Every core; 256 MiB for each, and an hour. */
+    /** The defaults: all cores, 256 MiB for each, and one hour per unit. */
     public static final VolunteerOptions DEFAULT =
             new VolunteerOptions(Runtime.getRuntime().availableProcessors(), 256L << 20, Duration.ofHours(1));
 
     public VolunteerOptions {
         if (cores < 0 || memoryBytes < 1 || !time.isPositive()) {
-            throw new IllegalArgumentException("one lends cores from 0 on, memory and time, not " + cores + ", "
-                    + memoryBytes + " bytes, " + time);
+            throw new IllegalArgumentException(
+                    "a volunteer needs zero or more cores, and positive memory and time, not " + cores + ", "
+                            + memoryBytes + " bytes, " + time);
         }
     }
 }

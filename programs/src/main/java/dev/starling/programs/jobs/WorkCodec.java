@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Frames as protobuf messages (docs/protocol/work.md): one field whose number is the type. */
+/** Encodes frames as protobuf messages with a single field, whose number is the frame type (docs/protocol/work.md). */
 final class WorkCodec {
-    /** Of an input, a result or a program. */
+    /** The size limit of an input, a result or a program. */
     static final int CONTENT_MAX = 16 << 20;
 
     static final int FRAME_MAX = CONTENT_MAX + (64 << 10);
@@ -64,7 +64,7 @@ final class WorkCodec {
     }
 
     private static String shortened(String said) {
-        // Why a program has given up stands at the end.
+        // A failing program gives its reason at the end.
         return said.length() <= TEXT_MAX / 4 ? said : said.substring(said.length() - TEXT_MAX / 4);
     }
 
@@ -89,9 +89,9 @@ final class WorkCodec {
     }
 
     /**
-     * Reads a frame.
+     * Decodes a frame.
      *
-     * @throws IllegalArgumentException for what no honest peer sends
+     * @throws IllegalArgumentException if it is malformed
      */
     static WorkFrame decode(byte[] frame) {
         ProtoReader in = ProtoReader.of(frame);
@@ -121,7 +121,7 @@ final class WorkCodec {
         return all[ordinal];
     }
 
-    /** The fields of a frame: up to six numbers, two of bytes, a text, and units. */
+    /** The decoded fields of any frame type. */
     private static final class Content {
         final long[] numbers = new long[6];
         final List<Integer> held = new ArrayList<>();
@@ -164,12 +164,12 @@ final class WorkCodec {
 
         private static int small(long number) {
             if (number < 0 || number > Integer.MAX_VALUE) {
-                throw new IllegalArgumentException(number + " is no number that belongs here");
+                throw new IllegalArgumentException(number + " is out of range");
             }
             return (int) number;
         }
 
-        /** How long a run may take is the volunteer's business. */
+        /** Builds a Begin frame. The volunteer applies its own time limit. */
         WorkFrame begin() {
             if (second.length() != DIGEST_BYTES) {
                 throw new IllegalArgumentException("a program's digest of " + second.length() + " bytes");

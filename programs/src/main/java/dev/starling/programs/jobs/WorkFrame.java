@@ -5,17 +5,17 @@ import dev.starling.compute.Outcome;
 import dev.starling.core.Bytes;
 import dev.starling.work.WorkMessage;
 
-/** What is said on a stream between a volunteer, who opens it, and a submitter. */
+/** A frame on the stream that a volunteer opens to a submitter. */
 sealed interface WorkFrame {
     /**
-     * From the submitter, first of all.
+     * The submitter's first frame, which describes the job.
      *
-     * @param program its SHA-256
-     * @param edition of the inputs
+     * @param program the SHA-256 hash of the program
+     * @param edition the version of the inputs
      */
     record Begin(String name, Bytes program, int units, Limits limits, String edition) implements WorkFrame {}
 
-    /** From the volunteer: the program, please. */
+    /** The volunteer's request for the program. */
     record Want() implements WorkFrame {}
 
     record Program(Bytes bytes) implements WorkFrame {}
@@ -23,9 +23,9 @@ sealed interface WorkFrame {
     /** A lease with its input. */
     record Lend(int unit, Bytes input) implements WorkFrame {}
 
-    /** A result as it is. */
+    /** A unit's result. */
     record Came(int unit, Outcome outcome) implements WorkFrame {}
 
-    /** All that needs nothing beside it: here, return, drop, thanks. */
+    /** A message without payload: Here, Return, Drop or Thanks. */
     record Said(WorkMessage message) implements WorkFrame {}
 }

@@ -1,10 +1,15 @@
 /**
- * Programs that strangers compute for each other: {@link dev.starling.work} on streams, with {@link dev.starling.compute} below it.
+ * Distributed computing: volunteers run a WebAssembly program on a submitter's inputs, and the submitter compares their results.
  *
- * <pre>
- *   Job job = Jobs.on(peer).submit(program, units, options);   job.await(…)
- *   Volunteer.on(peer, options);                               until it is closed
- * </pre>
+ * <p>A submitter starts a {@link dev.starling.programs.jobs.Job} through {@link dev.starling.programs.jobs.Jobs}, and implements {@link
+ * dev.starling.programs.jobs.JobUnits} to supply the inputs and store the results. A {@link dev.starling.programs.jobs.Volunteer}
+ * computes for the submitters that its peer finds:
+ *
+ * <pre>{@code
+ * try (Volunteer volunteer = Volunteer.on(peer, VolunteerOptions.DEFAULT, job -> System.out.println(job.name()))) {
+ *     world.sleep(Duration.ofHours(1));
+ * }
+ * }</pre>
  */
 @NullMarked
 package dev.starling.programs.jobs;

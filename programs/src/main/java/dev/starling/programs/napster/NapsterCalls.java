@@ -23,11 +23,14 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The connections between two clients: who can be reached is connected to, who cannot connects itself. */
+/**
+ * The transfer connections between Napster clients. A downloader dials the uploader; a firewalled uploader dials the
+ * downloader instead.
+ */
 final class NapsterCalls {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /** Nothing ends the size but a pause: it is whole when it is that of the file. */
+    /** The SEND line. Its size field has no terminator, so the line is complete when the size equals the file's. */
     private static final Pattern BRINGS = Pattern.compile("SEND ?([^\\s\"]{1,64}) \"([^\"]{1,512})\" (\\d{1,18})\\s*");
 
     private static final int BRINGS_MAX = 2_048;
@@ -39,7 +42,7 @@ final class NapsterCalls {
     private final Endpoint server;
     private final OwnFiles files;
     private final Consumer<NapsterMessage> say;
-    /** Who wants what, by file and owner. */
+    /** The pending downloads, by file and owner. */
     private final Map<String, Awaited> wanted = new ConcurrentHashMap<>();
 
     NapsterCalls(
@@ -55,7 +58,11 @@ final class NapsterCalls {
         return file + "\n" + nick;
     }
 
-    /** @param ask asks the server where the owner is */
+    /**
+     * Returns a connector for a file.
+     *
+     * @param ask asks the server for the owner's address
+     */
     Way way(String nick, String file, long bytes, Runnable ask) {
         return caller -> {
             Awaited mine = new Awaited(caller, bytes);
@@ -75,7 +82,7 @@ final class NapsterCalls {
         };
     }
 
-    /** The server says where an owner is; whether somebody here has asked. */
+    /** Handles the server's response with an owner's address. Returns whether a download was waiting for it. */
     boolean accepted(DownloadAccepted where) {
         String key = key(where.nick(), where.file());
         if (where.port() == 0) {
@@ -100,7 +107,7 @@ final class NapsterCalls {
         if (!mayConnect(owner)) {
             mine.caller.unreachable(where.nick() + " is at the private address " + owner
                     + (owner.ip().isLoopback()
-                            ? ": he has to name the server by the address that others use"
+                            ? ": that user must connect to the server by the address that others use"
                             : ", which is connected to with --private only"));
             return true;
         }
@@ -112,7 +119,7 @@ final class NapsterCalls {
         return true;
     }
 
-    /** What was wanted is not to be had. */
+    /** Fails the pending downloads of a file. */
     void failed(String file, String why) {
         for (String key : List.copyOf(wanted.keySet())) {
             Awaited gone = key.startsWith(file + "\n") ? wanted.remove(key) : null;
@@ -122,7 +129,7 @@ final class NapsterCalls {
         }
     }
 
-    /** Whether the server asks us to bring somebody a file, which is done then. */
+    /** Handles the server's request to push a file. Returns false for any other message. */
     boolean asked(NapsterMessage.Other message) {
         return NapsterCodec.callAsked(message)
                 .map(where -> {
@@ -146,7 +153,10 @@ final class NapsterCalls {
                 (code, reason) -> {});
     }
 
-    /** A server of the internet is not to send us into our own network, nor one of that network to this machine. */
+    /**
+     * Tests whether an address may be dialed. A public server must not direct connections into the local network, nor a
+     * local server to loopback.
+     */
     private boolean mayConnect(Endpoint other) {
         IpAddress ip = other.ip().leadsTo();
         boolean near = ip.isPrivate() || ip.isLoopback();
@@ -154,7 +164,7 @@ final class NapsterCalls {
         return !ip.isAny() && !ip.isMulticastOrReserved() && (!near || serverNear || self.nearby());
     }
 
-    /** On a connection that somebody has made: it wants a file, or brings one. */
+    /** Returns the handler for an inbound connection, which requests or delivers a file. */
     ByteLink.Talk taken() {
         return new Greeting();
     }

@@ -23,11 +23,11 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The Napster server on a host of its own. */
+/** Runs a Napster server in a world. */
 public final class NapsterHub implements AutoCloseable {
     private static final IpAddress NOWHERE = IpAddress.parse("0.0.0.0");
 
-    /** Who has not logged in by then does not keep a connection. */
+    /** The time within which a client must log in. */
     private static final Duration LOGIN = Duration.ofSeconds(30);
 
     private final LinkDriver links;
@@ -42,7 +42,7 @@ public final class NapsterHub implements AutoCloseable {
         this(world, Multiaddr.parse("/ip4/" + listenHost + "/tcp/0"), random, traffic);
     }
 
-    /** The same at a port of its own. */
+    /** Starts a server on a given address. */
     public NapsterHub(World world, Multiaddr listen, SplittableRandom random, Traffic traffic) {
         this.traffic = traffic;
         NapsterServer server = new NapsterServer(NapsterConfig.DEFAULT, this::addressOf);
@@ -72,7 +72,7 @@ public final class NapsterHub implements AutoCloseable {
         return made;
     }
 
-    /** Where a client's connection comes from: what others are told to fetch its files from. */
+    /** Returns a client's remote address, from which others download its files. */
     private IpAddress addressOf(int client) {
         ByteLink link = clients.get(client);
         return link == null

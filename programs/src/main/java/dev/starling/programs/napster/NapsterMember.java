@@ -21,32 +21,35 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Somebody at a Napster server: shares a folder, searches, gets files that can be fetched, and comes back when the server does. */
+/** A user's session with a Napster server. It shares a folder, searches, and reconnects when the server returns. */
 public final class NapsterMember implements AutoCloseable {
     private static final Duration AGAIN = Duration.ofSeconds(5);
 
-    /** Offers get no answer. A question behind them does, and says that they were read: the speed of our own line. */
+    /**
+     * The request for a user's link speed. Share messages get no response, so the response to this one shows that they
+     * were processed.
+     */
     private static final int LINK = 600;
 
     private static final int LINK_TOLD = 601;
 
-    /** What it tells; on any thread. */
+    /** Receives the session's events, on any thread. */
     public interface Watch {
         void found(FoundFile file);
 
-        /** The latest search is over. */
+        /** Reports that the latest search is complete. */
         void searched();
 
-        /** The server has let it in, and has taken so many of its files: whoever searches from now on finds them. */
+        /** Reports a successful login and the number of files that the server has indexed. */
         void joined(int files);
 
-        /** Before that, where the server has not taken all files, or does not say; for people. */
+        /** Reports, before {@link #joined}, that the server has rejected some files or has not confirmed them. */
         default void notTaken(String why) {}
 
-        /** The server is not there; told once until it is. */
+        /** Reports that the server is unreachable, once per outage. */
         void alone(String why);
 
-        /** The server does not want it. */
+        /** Reports that the server has rejected the login. */
         void refused(String why);
     }
 
@@ -57,10 +60,10 @@ public final class NapsterMember implements AutoCloseable {
     private volatile boolean over;
     private volatile boolean told;
     private volatile boolean joined;
-    /** While the server reads the offers. */
+    /** The share messages that the server is still processing. */
     private final AtomicReference<@Nullable Offers> offers = new AtomicReference<>();
 
-    /** What the server says against the files of one login. */
+    /** The server's rejections of the files of one login. */
     private static final class Offers {
         final AtomicInteger refused = new AtomicInteger();
         volatile String why = "";
@@ -69,9 +72,9 @@ public final class NapsterMember implements AutoCloseable {
     private volatile boolean taken;
 
     /**
-     * One that has not logged in.
+     * Creates a session without logging in.
      *
-     * @param unsaid told which files have no name there, for people
+     * @param unsaid receives a message for each file that Napster cannot name
      */
     public NapsterMember(
             World world,
@@ -106,7 +109,7 @@ public final class NapsterMember implements AutoCloseable {
     }
 
     public void search(String words) {
-        // A quote would end the words, and nobody's file has one.
+        // A quote would end the query, and no shared name contains one.
         peer.search(words.replace('"', ' '));
     }
 
@@ -136,7 +139,7 @@ public final class NapsterMember implements AutoCloseable {
 
         @Override
         public void accepted(NapsterPeer who, NapsterMessage.DownloadAccepted where) {
-            // Of something that nobody waits for any longer.
+            // No download is waiting for this response any more.
         }
 
         @Override
@@ -204,7 +207,7 @@ public final class NapsterMember implements AutoCloseable {
         @Override
         public void failed(NapsterPeer who, String what, String why) {
             if (what.equals("login") && joined) {
-                // Our last connection may still count there.
+                // The server may still count the previous connection as logged in.
                 who.leave();
             } else if (what.equals("login")) {
                 over = true;

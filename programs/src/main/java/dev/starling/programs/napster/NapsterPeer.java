@@ -23,41 +23,41 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** A Napster client on a host of its own: a connection to the server, a port for who fetches its files. */
+/** Runs a Napster client in a world, with a connection to the server and a port for transfers. */
 public final class NapsterPeer implements AutoCloseable {
-    /** What the machine calls the server. */
+    /** The link number of the server. */
     private static final int SERVER = 0;
 
     private static final int CABLE = 8;
 
-    /** What it tells; on any thread. */
+    /** Receives the client's events, on any thread. */
     public interface Watch {
-        /** A search is over; its results may be none. */
+        /** Reports the results of a search, which may be empty. */
         void found(NapsterPeer peer, NapsterEvent.Found found);
 
-        /** The uploader agreed to a download. */
+        /** Reports that the uploader has accepted a download. */
         void accepted(NapsterPeer peer, NapsterMessage.DownloadAccepted where);
 
-        /** The server has let it in. */
+        /** Reports a successful login. */
         default void loggedIn(NapsterPeer peer) {}
 
-        /** Something that the server has said, before anything is made of it. */
+        /** Reports each message from the server before it is handled. */
         default void heard(NapsterPeer peer, NapsterMessage message) {}
 
-        /** The server is gone, or was not there. */
+        /** Reports that the server is unreachable or has disconnected. */
         default void alone(NapsterPeer peer, String why) {}
 
-        /** A login, a search or a download came to nothing. */
+        /** Reports a failed login, search or download. */
         default void failed(NapsterPeer peer, String what, String why) {}
     }
 
     /**
-     * Who it is.
+     * A client's identity and network settings.
      *
-     * @param nick without blanks
-     * @param listen where others fetch its files
-     * @param firewalled whether nobody can connect there: it connects to those who want its files
-     * @param nearby whether it does so at private addresses, too, that the server names
+     * @param nick the nickname, without spaces
+     * @param listen the address for transfers
+     * @param firewalled whether it accepts no connections and pushes its files instead
+     * @param nearby whether to dial private addresses that the server supplies
      */
     public record Self(String nick, Multiaddr listen, boolean firewalled, boolean nearby) {}
 
@@ -76,10 +76,10 @@ public final class NapsterPeer implements AutoCloseable {
             run;
 
     /**
-     * A client that has not logged in.
+     * Creates a client with a generated nickname, without logging in.
      *
-     * @param tunes what it tells the server that it has
-     * @param files what it gives to those who found it
+     * @param tunes the files that it announces to the server
+     * @param files the files that it serves
      */
     public NapsterPeer(
             World world,
@@ -103,7 +103,7 @@ public final class NapsterPeer implements AutoCloseable {
                 watch);
     }
 
-    /** The same by its own name. */
+    /** Creates a client with a given identity. */
     public NapsterPeer(
             World world,
             int number,
@@ -140,7 +140,7 @@ public final class NapsterPeer implements AutoCloseable {
         return self.nick;
     }
 
-    /** How to get a file that was found at somebody. */
+    /** Returns a connector for downloading a file from its owner. */
     public Way way(String nick, String file, long bytes) {
         return calls.way(nick, file, bytes, () -> fetch(nick, file));
     }
@@ -149,7 +149,7 @@ public final class NapsterPeer implements AutoCloseable {
         return loggedIn.get();
     }
 
-    /** Connects to the server, logs in, and says what it shares. */
+    /** Connects to the server, logs in and announces the shared files. */
     public void join() {
         TimelyDial.begin(
                 links,
@@ -167,7 +167,7 @@ public final class NapsterPeer implements AutoCloseable {
                 (code, reason) -> serverGone(reason));
     }
 
-    /** Ends the connection to the server, which is told as if that had done it. */
+    /** Disconnects from the server, which is reported like a disconnect by the server. */
     public void leave() {
         ByteLink gone = up.get();
         if (gone != null) {
@@ -189,7 +189,11 @@ public final class NapsterPeer implements AutoCloseable {
         watch.alone(this, why);
     }
 
-    /** @throws IllegalArgumentException for words that no message can say: too many, or with a quote */
+    /**
+     * Starts a search.
+     *
+     * @throws IllegalArgumentException if the query is too long or contains a quote
+     */
     public void search(String words) {
         NapsterCodec.encode(new NapsterMessage.Search(words, 1, List.of()));
         run.give(new OverlayInput.Command<>(new NapsterCommand.Find(words)));
@@ -219,7 +223,7 @@ public final class NapsterPeer implements AutoCloseable {
     private void told(NapsterEvent event) {
         switch (event) {
             case NapsterEvent.LoggedIn e -> {
-                // At once, so that what is said from now on comes behind them.
+                // The files are announced at once, so that later messages follow them.
                 tunes.forEach(tune -> say(new NapsterMessage.Share(tune)));
                 loggedIn.set(true);
                 watch.loggedIn(this);
@@ -234,13 +238,13 @@ public final class NapsterPeer implements AutoCloseable {
                 calls.failed(e.what(), e.reason());
                 watch.failed(this, e.what(), e.reason());
             }
-            // Who wants a file connects, and is served.
+            // The downloader connects and is then served.
             case NapsterEvent.Wanted e -> {}
             case NapsterEvent.Served e -> {}
         }
     }
 
-    /** Ends as a killed process does: its sockets close. */
+    /** Closes all sockets without notice, as if the process had been killed. */
     @Override
     public void close() {
         run.close();

@@ -7,9 +7,9 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
- * Napster's messages on one link.
+ * Decodes the Napster messages of one link.
  *
- * @param gone told when the link is
+ * @param gone called when the link has closed
  */
 record NapsterTalk(Consumer<? super NapsterMessage> received, Runnable gone) implements ByteLink.Talk {
     @Override

@@ -1,6 +1,4 @@
-/**
- * The Napster server, and its clients.
- */
+/** A Napster server and client. */
 @NullMarked
 package dev.starling.programs.napster;
 

@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Frames as protobuf messages (docs/protocol/spread.md): one field whose number is the type. Peers are multiaddrs with their
- * ids on the wire, and numbers of the {@link PeerBook} inside.
+ * Encodes frames as protobuf messages with a single field, whose number is the frame type (docs/protocol/spread.md).
+ * Peers are multiaddrs on the wire and {@link PeerBook} numbers in the machines.
  */
 final class SpreadCodec {
     private static final int PAYLOAD_BYTES_MAX = 32 << 10;
@@ -121,9 +121,9 @@ final class SpreadCodec {
     }
 
     /**
-     * Reads a frame.
+     * Decodes a frame.
      *
-     * @throws IllegalArgumentException for what no honest peer sends
+     * @throws IllegalArgumentException if it is malformed
      */
     SpreadFrame decode(byte[] frame) {
         ProtoReader in = ProtoReader.of(frame);
@@ -152,7 +152,7 @@ final class SpreadCodec {
         };
     }
 
-    /** The fields of a frame: ids, a number or flag, a payload, a peer, and peers. */
+    /** The decoded fields of any frame type. */
     private final class Content {
         private final List<Long> ids = new ArrayList<>();
         private final List<Bytes> payloads = new ArrayList<>();
@@ -205,19 +205,19 @@ final class SpreadCodec {
             return wanted;
         }
 
-        /** The last, as of any field that is to come once. */
+        /** Returns the numeric field. As in protobuf, the last occurrence wins. */
         int small() {
             return numbers.isEmpty() ? 0 : numbers.getLast();
         }
 
         private static int small(long number) {
             if (number < 0 || number > Integer.MAX_VALUE) {
-                throw new IllegalArgumentException(number + " is no number that belongs here");
+                throw new IllegalArgumentException(number + " is out of range");
             }
             return (int) number;
         }
 
-        /** One for each id. */
+        /** Returns the hop count of each id. */
         int[] hops() {
             if (numbers.size() != ids.size()) {
                 throw new IllegalArgumentException(numbers.size() + " distances for " + ids.size() + " ids");

@@ -4,7 +4,7 @@ import dev.starling.epidemic.gossip.GossipMessage;
 import dev.starling.membership.hyparview.HyParViewMessage;
 import dev.starling.tree.plumtree.PlumtreeMessage;
 
-/** One message on a stream between two peers: of the membership protocol, or of what spreads over its links. */
+/** A message between two peers, of either the membership or the broadcast protocol. */
 sealed interface SpreadFrame {
     record Overlay(HyParViewMessage message) implements SpreadFrame {}
 

@@ -16,23 +16,22 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * HyParView, and over its links something that brings items to everybody: who is a neighbour of the one is a neighbour of the
- * other.
+ * Composes HyParView with a broadcast protocol that uses HyParView's neighbours as its links.
  *
- * @param <M> what the latter says
- * @param <E> what it tells
+ * @param <M> the broadcast protocol's messages
+ * @param <E> its events
  */
 final class SpreadMachine<M, E extends EpidemicEvent>
         implements Machine<
                 OverlayInput<SpreadFrame, SpreadMachine.Order>, OverlayOutput<SpreadFrame, SpreadMachine.Told>> {
-    /** What a peer is told to do. */
+    /** A command for the machine. */
     sealed interface Order {
         record Member(MembershipCommand command) implements Order {}
 
         record Spread(Publish publish) implements Order {}
     }
 
-    /** What a peer tells. */
+    /** An event from the machine. */
     sealed interface Told {
         record Linked(MembershipEvent change) implements Told {}
 
@@ -40,10 +39,10 @@ final class SpreadMachine<M, E extends EpidemicEvent>
     }
 
     /**
-     * What items spread by.
+     * A broadcast protocol.
      *
-     * @param framed what goes on the wire for a message
-     * @param unframed empty for a frame of another protocol
+     * @param framed wraps a message in a frame
+     * @param unframed unwraps a frame, or returns empty if it belongs to another protocol
      */
     record Spreading<M, E extends EpidemicEvent>(
             Machine<OverlayInput<M, Publish>, OverlayOutput<M, E>> machine,
@@ -83,13 +82,13 @@ final class SpreadMachine<M, E extends EpidemicEvent>
                 }
             }
             case OverlayInput.Tick<SpreadFrame, Order> in -> tick(env);
-            // A link is made by HyParView's agreement, not by a stream.
+            // Links come from HyParView's handshake, not from streams.
             case OverlayInput.LinkUp<SpreadFrame, Order> in -> {}
             case OverlayInput.LinkDown<SpreadFrame, Order> in -> members(new OverlayInput.LinkDown<>(in.peer()), env);
         }
     }
 
-    /** A tick is for the one whose deadline has come: a round of gossip happens at every tick it gets. */
+    /** Ticks only the machine whose deadline has passed, because gossip runs a round on every tick. */
     private void tick(Env<? super OverlayOutput<SpreadFrame, Told>> env) {
         if (members.deadlineNs() <= env.nowNs()) {
             members(new OverlayInput.Tick<>(), env);

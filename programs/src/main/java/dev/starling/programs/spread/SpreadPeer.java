@@ -40,22 +40,22 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
-/** One peer of gossip or Plumtree: a libp2p host, HyParView on its streams, and what spreads over HyParView's links. */
+/** One broadcast peer: a libp2p host that runs HyParView, with gossip or Plumtree over its links. */
 public final class SpreadPeer implements AutoCloseable {
-    /** Of all peers together: each may make a connection, which is what a peer's time mostly goes into. */
+    /** The total shuffle rate of all peers. Each shuffle may open a connection, which dominates the CPU time. */
     private static final int SHUFFLES_PER_SECOND = 20;
 
     private static final int BRINGERS_MAX = 64;
     private static final Duration PERIOD_MIN = Duration.ofSeconds(2);
-    /** Ten rounds a second; an item is hot for a second, and asked for as long as it is kept. */
+    /** Ten rounds per second. An item is pushed for one second, and can be pulled while it is stored. */
     private static final GossipConfig GOSSIP = new GossipConfig(
             GossipConfig.Mode.PUSH_PULL, 1, 10, Duration.ofMillis(100).toNanos(), 32, 1024);
 
-    /** What brings items to everybody. */
+    /** The broadcast protocol. */
     public enum Way {
         /** Push–pull gossip. */
         GOSSIP,
-        /** The tree that a flood leaves when it prunes itself. */
+        /** Plumtree, which prunes a flood to a spanning tree. */
         PLUMTREE;
 
         @Override
@@ -65,9 +65,9 @@ public final class SpreadPeer implements AutoCloseable {
     }
 
     /**
-     * What a peer is to know before it begins.
+     * A peer's settings.
      *
-     * @param peers about how many there will be, which says how often each of them shuffles
+     * @param peers the expected number of peers, which determines the shuffle period
      * @param listenHost the address to bind
      */
     public record Settings(Way way, int peers, String listenHost) {}
@@ -87,7 +87,7 @@ public final class SpreadPeer implements AutoCloseable {
     private final List<Multiaddr> contacts;
     private final Duration period;
     private final AtomicBoolean alone = new AtomicBoolean();
-    /** The neighbour that brought each of the latest items first. */
+    /** The neighbour that first delivered each recent item. */
     private final Map<Long, Integer> bringers = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1;
 
@@ -100,11 +100,11 @@ public final class SpreadPeer implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * A peer that is no member yet.
+     * Creates a peer that has not joined yet.
      *
-     * @param contacts where it begins anew when it has lost all neighbours before it has heard of others
-     * @param random of its own
-     * @param delivered told of each item that comes to it first, on any thread; must not block
+     * @param contacts the peers through which it rejoins if it loses all neighbours
+     * @param random this peer's own generator
+     * @param delivered receives each new item, on any thread; it must not block
      */
     public SpreadPeer(
             World world,
@@ -156,7 +156,10 @@ public final class SpreadPeer implements AutoCloseable {
         run.start("peer " + number);
     }
 
-    /** Between keep-alives and shuffles; a stream that idles for two and a half of them is no neighbour's. */
+    /**
+     * Returns the period of keep-alives and shuffles. A stream that is idle for 2.5 periods does not belong to a
+     * neighbour.
+     */
     private static Duration period(int peers) {
         Duration period = Duration.ofSeconds(1).multipliedBy(peers).dividedBy(SHUFFLES_PER_SECOND);
         return period.compareTo(PERIOD_MIN) < 0 ? PERIOD_MIN : period;
@@ -164,7 +167,7 @@ public final class SpreadPeer implements AutoCloseable {
 
     private static SpreadMachine.Spreading<GossipMessage, EpidemicEvent> gossip(
             View view, Duration now, SplittableRandom random) {
-        // Rounds of different peers begin at different moments, as in any network that nobody synchronizes.
+        // The rounds of different peers start at different times, as in a real network.
         long firstNs = now.toNanos() + 1 + random.nextLong(GOSSIP.periodNs());
         return new SpreadMachine.Spreading<>(
                 new GossipMachine(GOSSIP, view, firstNs),
@@ -179,12 +182,12 @@ public final class SpreadPeer implements AutoCloseable {
                 frame -> frame instanceof SpreadFrame.Tree tree ? Optional.of(tree.message()) : Optional.empty());
     }
 
-    /** Where others reach it, with its id. */
+    /** Returns the peer's address with its peer id. */
     public Multiaddr address() {
         return book.address(PeerBook.SELF);
     }
 
-    /** Becomes a member through one that is; through itself as the first of all. */
+    /** Joins the overlay through a member. The first peer passes its own address. */
     public void join(Multiaddr contact) {
         run.give(new OverlayInput.Command<>(
                 new SpreadMachine.Order.Member(new MembershipCommand.Join(book.number(contact)))));
@@ -194,7 +197,7 @@ public final class SpreadPeer implements AutoCloseable {
         run.give(new OverlayInput.Command<>(new SpreadMachine.Order.Spread(new Publish(item))));
     }
 
-    /** HyParView's neighbours. */
+    /** Returns the peers in HyParView's active view. */
     public Set<PeerId> neighbours() {
         return neighbours.stream()
                 .map(book::address)
@@ -204,7 +207,7 @@ public final class SpreadPeer implements AutoCloseable {
 
     private void received(int from, SpreadFrame frame) {
         item(frame).ifPresent(item -> {
-            // Taken back when it turns out to be new.
+            // The count is corrected if the item turns out to be new.
             traffic.again(1);
             synchronized (bringers) {
                 bringers.putIfAbsent(item.id(), from);
@@ -227,7 +230,7 @@ public final class SpreadPeer implements AutoCloseable {
         };
     }
 
-    /** Who brought one of the latest items first; empty where it was published here. */
+    /** Returns the neighbour that first delivered a recent item, or empty if it was published here. */
     public Optional<PeerId> bringer(long item) {
         synchronized (bringers) {
             return Optional.ofNullable(bringers.get(item))
@@ -273,7 +276,7 @@ public final class SpreadPeer implements AutoCloseable {
         }
     }
 
-    /** HyParView asks those whom it has in reserve; who has come a moment ago has nobody there. */
+    /** Rejoins through the contacts. HyParView would use its passive view, which is empty for a new peer. */
     private void beginAnew() {
         try {
             for (int i = 0; !closed; i++) {
@@ -284,21 +287,21 @@ public final class SpreadPeer implements AutoCloseable {
                 join(contacts.get(i % contacts.size()));
             }
         } catch (PeerException worldIsOver) {
-            // Nobody needs neighbours any more.
+            // The world is closed.
             return;
         }
         alone.set(false);
-        // The last neighbour may have gone since they were looked at.
+        // The last neighbour may have left since the check.
         beginAnewIfAlone();
     }
 
-    /** Ends as a killed process does, at once: nobody is told but by streams that break and sockets that close. */
+    /** Stops at once, as if the process had been killed. Other peers notice only the failed streams. */
     @Override
     public void close() {
         closed = true;
         run.close();
         links.close();
-        // Beside the caller: it takes its time over connections, and the dead have none.
+        // Closing the host waits for its connections, so it runs in a separate task.
         world.spawn("closing peer " + number, peer::close);
     }
 }

@@ -1,6 +1,4 @@
-/**
- * Peers that bring items to everybody: a membership, and gossip or a tree over its links.
- */
+/** Broadcast peers: HyParView for membership, with gossip or Plumtree over its links. */
 @NullMarked
 package dev.starling.programs.spread;
 

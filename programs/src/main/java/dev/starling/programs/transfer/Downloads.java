@@ -19,26 +19,26 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
- * Downloads, and what became of them. One goes on from the next who has the file where its source dies; with none left it has
- * failed. Safe to use from any thread.
+ * Runs downloads and counts their outcomes. When a source fails, a download resumes from the next one, and it fails
+ * when none is left. Thread-safe.
  */
 public final class Downloads {
-    /** What these programs call themselves. */
+    /** The User-Agent of these programs. */
     public static final String USER_AGENT = "Starling/0.1";
 
     /**
-     * A file that somebody else has.
+     * A remote file.
      *
-     * @param number what its source calls it
+     * @param number its index at the source
      */
     public record Wanted(long number, String name, long bytes) {}
 
-    /** Takes what comes. */
+    /** Receives the downloaded data. */
     public interface Sink {
         /**
-         * A part of a file, on the loop of its link: must not block.
+         * Receives a part of a file on its link's loop, so it must not block.
          *
-         * @throws IllegalArgumentException for what cannot be of this file: its source is given up
+         * @throws IllegalArgumentException if the data is invalid, which abandons the source
          */
         void take(Wanted file, long offset, ByteBuffer data);
     }
@@ -48,7 +48,11 @@ public final class Downloads {
     private final AtomicInteger done = new AtomicInteger();
     private final AtomicInteger failed = new AtomicInteger();
 
-    /** @param sink gets the content of all files */
+    /**
+     * Creates the manager.
+     *
+     * @param sink receives the content of all files
+     */
     public Downloads(Sink sink) {
         this.sink = sink;
     }
@@ -57,7 +61,7 @@ public final class Downloads {
         return live.size();
     }
 
-    /** Complete: the sink has taken each byte. */
+    /** Returns the number of completed downloads. */
     public int done() {
         return done.get();
     }
@@ -67,31 +71,31 @@ public final class Downloads {
     }
 
     /**
-     * What a file is asked for with on one connection.
+     * The state machine that downloads a file on one connection.
      *
-     * @param offset how much of the file is there
+     * @param offset returns the number of bytes received
      */
     public record Client(Machine<TransferInput, TransferOutput> machine, LongSupplier offset) {}
 
-    /** How a file is asked for. */
+    /** A download protocol. */
     public interface Protocol {
-        /** What asks for the rest of a file behind the offset. */
+        /** Returns a client that requests a file from an offset. */
         Client client(Endpoint source, Wanted file, long offset);
 
-        /** The same on a connection that the source has made, since it cannot be reached. */
+        /** Returns a client for a push connection, which the source has opened. */
         default Client called(Endpoint source, Wanted file, long offset) {
             return client(source, file, offset);
         }
     }
 
-    /** By HTTP, with the number of the file. */
+    /** Returns a Gnutella client, which requests a file over HTTP by its index. */
     public static Client gnutella(Endpoint source, Wanted file, long offset) {
         DownloadMachine machine =
                 new DownloadMachine(source.toString(), file.number(), file.name(), file.bytes(), offset, USER_AGENT);
         return new Client(machine, machine::offset);
     }
 
-    /** As Napster's clients ask each other. */
+    /** Returns Napster's download protocol. */
     public static Protocol napster(String nick) {
         return new Protocol() {
             @Override
@@ -111,10 +115,10 @@ public final class Downloads {
     }
 
     /**
-     * Begins a download.
+     * Starts a download.
      *
-     * @param links the host that wants the file
-     * @param source a host that has it
+     * @param links the downloader's link driver
+     * @param source a peer that has the file
      */
     public Download begin(LinkDriver links, Wanted file, Endpoint source, Protocol protocol) {
         Download download = new Download(links, file, protocol);
@@ -124,18 +128,18 @@ public final class Downloads {
         return download;
     }
 
-    /** Who wanted these is gone: they count as neither done nor failed. */
+    /** Drops the downloads of a departed peer, without counting them as done or failed. */
     public void abandon(LinkDriver links) {
         live.removeIf(download -> download.links.equals(links));
     }
 
-    /** One file on its way to one peer. */
+    /** One download. */
     public final class Download implements FetchTalk.Owner {
         private final LinkDriver links;
         private final Wanted file;
         private final Protocol protocol;
         private final Queue<Endpoint> sources = new ConcurrentLinkedQueue<>();
-        /** Written by one link after another. */
+        /** The number of bytes received. Only one link at a time writes it. */
         private volatile long offset;
 
         private Download(LinkDriver links, Wanted file, Protocol protocol) {
@@ -144,7 +148,7 @@ public final class Downloads {
             this.file = file;
         }
 
-        /** Somebody else has the file, too: fetched from when those before are gone. */
+        /** Adds a fallback source. */
         public void also(Endpoint source) {
             sources.add(source);
         }

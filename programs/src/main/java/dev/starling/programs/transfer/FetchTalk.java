@@ -10,30 +10,30 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Fetches the rest of a file on one link, as its protocol's machine asks for it. */
+/** Downloads the rest of a file on one link by driving its protocol's state machine. */
 final class FetchTalk implements ByteLink.Talk {
-    /** Who wants the file. */
+    /** The download that owns the link. */
     interface Owner {
         /**
-         * A part has come; the buffer is lent.
+         * Receives data. The buffer is valid only during the call.
          *
-         * @throws IllegalArgumentException for what cannot be of this file: the link is given up
+         * @throws IllegalArgumentException if the data is invalid, which aborts the link
          */
         void content(ByteLink link, long offset, ByteBuffer data);
 
-        /** The link is gone, and so much of the file is there. */
+        /** Reports that the link has closed, with the number of bytes received. */
         void over(Ending ending, long offset);
     }
 
-    /** How it ended. */
+    /** The outcome of one connection. */
     sealed interface Ending {
-        /** The file is there. */
+        /** The file is complete. */
         record Complete() implements Ending {}
 
-        /** The other side wants to be asked again after so many seconds. */
+        /** The source is busy and asks for a retry after this many seconds. */
         record Busy(int retrySeconds) implements Ending {}
 
-        /** For people. */
+        /** The transfer failed, for a human-readable reason. */
         record Broken(String why) implements Ending {}
     }
 
@@ -43,7 +43,11 @@ final class FetchTalk implements ByteLink.Talk {
     private Ending ending = new Ending.Broken("the connection broke");
     private LinkLoop.@Nullable Timer timer;
 
-    /** @param patience with a side that sends nothing; zero for any */
+    /**
+     * Creates the handler.
+     *
+     * @param patience the idle timeout, or zero for none
+     */
     FetchTalk(Downloads.Client client, Owner owner, Duration patience) {
         this.client = client;
         this.owner = owner;
@@ -54,7 +58,8 @@ final class FetchTalk implements ByteLink.Talk {
     public void begin(ByteLink link) {
         if (patience.isPositive()) {
             timer = link.loop()
-                    .timer(() -> end(link, new Ending.Broken("nothing came for " + patience.toSeconds() + " s")));
+                    .timer(() ->
+                            end(link, new Ending.Broken("nothing was received for " + patience.toSeconds() + " s")));
         }
         wait(link);
         handle(link, new TransferInput.Begin());

@@ -21,33 +21,33 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One file on its way to the disk: from one source after another, from where the last one broke off, until it is whole. Nothing is written on the loop of a link;
- * where the disk is slower than the network, the other side is held back.
+ * Downloads one file to disk, resuming from successive sources until it is complete. It never writes on a link's loop,
+ * and applies backpressure if the disk is slower than the network.
  */
 public final class FileFetch implements FetchTalk.Owner, AutoCloseable {
     /**
-     * Somebody who has the file.
+     * A peer that has the file.
      *
-     * @param file what it calls it
+     * @param file the file as that peer names it
      */
     public record Source(Endpoint address, Wanted file, Way way) {}
 
     /**
-     * What is known of it.
+     * The description of a download.
      *
-     * @param pieceBytes in which the part remembers what is there
-     * @param sha1 of the whole; empty where nobody has told, and then nothing is checked
+     * @param pieceBytes the granularity at which progress is recorded
+     * @param sha1 the hash of the whole file, or empty if it is unknown and cannot be verified
      */
     public record Plan(Wanted file, int pieceBytes, Optional<Bytes> sha1, Protocol protocol) {}
 
-    private static final String WRONG = "what came is not the file that was found: its digest is another";
+    private static final String WRONG = "the downloaded data does not match the file's SHA-1 hash";
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration AGAIN = Duration.ofSeconds(2);
     private static final int BUSY_SECONDS_MAX = 60;
-    /** So long one waits where all places are taken. */
+    /** The total time to wait for a source whose upload slots are full. */
     private static final Duration TURN = Duration.ofMinutes(15);
-    /** So often all sources may fail one after another without a new byte. */
+    /** The number of times that all sources may fail in turn without progress. */
     private static final int ROUNDS = 3;
 
     private static final int UNWRITTEN_MAX = 8 << 20;
@@ -64,7 +64,7 @@ public final class FileFetch implements FetchTalk.Owner, AutoCloseable {
     private boolean writing;
     private @Nullable ByteLink held;
     private @Nullable ByteLink present;
-    /** What has come, and what of it is on the disk. */
+    /** The number of bytes received. */
     private long offset;
 
     private long written;
@@ -89,9 +89,9 @@ public final class FileFetch implements FetchTalk.Owner, AutoCloseable {
     }
 
     /**
-     * Begins, or goes on with what the part has.
+     * Starts or resumes a download.
      *
-     * @param part closed when it is over
+     * @param part the destination, which is closed at the end
      */
     public static FileFetch begin(World world, Plan plan, Store.Part part, List<Source> sources) {
         FileFetch fetch = new FileFetch(world, plan, part, sources);
@@ -103,12 +103,12 @@ public final class FileFetch implements FetchTalk.Owner, AutoCloseable {
         return fetch;
     }
 
-    /** Where the file is when it is there; fails with the reason. */
+    /** Returns the file's location once it is complete, or fails with the reason. */
     public Pending<String> complete() {
         return complete;
     }
 
-    /** How much an earlier attempt had left. */
+    /** Returns the number of bytes that an earlier attempt left. */
     public synchronized long kept() {
         return kept;
     }
@@ -118,7 +118,7 @@ public final class FileFetch implements FetchTalk.Owner, AutoCloseable {
                 plan.file.bytes(),
                 offset,
                 kept,
-                present == null ? (waited.isZero() ? "" : "waits for a place") : "from " + source().address,
+                present == null ? (waited.isZero() ? "" : "waiting for an upload slot") : "from " + source().address,
                 1,
                 0);
     }
@@ -155,7 +155,7 @@ public final class FileFetch implements FetchTalk.Owner, AutoCloseable {
         });
     }
 
-    /** Asks the next source, at once unless all have been asked. */
+    /** Moves on to the next source, after a pause if all have been tried. */
     private void again(String why, Duration wait) {
         Duration pause = wait;
         synchronized (this) {
@@ -210,10 +210,10 @@ public final class FileFetch implements FetchTalk.Owner, AutoCloseable {
                 Duration wait = Duration.ofSeconds(Math.clamp(seconds, 1, BUSY_SECONDS_MAX));
                 synchronized (this) {
                     waited = waited.plus(wait);
-                    // Who has a queue is no broken source.
+                    // A source with a queue has not failed.
                     vain -= waited.compareTo(TURN) < 0 ? 1 : 0;
                 }
-                again("all its places are taken", wait);
+                again("all its upload slots are in use", wait);
             }
             case FetchTalk.Ending.Broken(String why) -> again(why, Duration.ZERO);
         }
@@ -269,7 +269,7 @@ public final class FileFetch implements FetchTalk.Owner, AutoCloseable {
         return null;
     }
 
-    /** Everything has come and is written. */
+    /** Verifies and publishes the file after all data has been written. */
     private void finish() {
         if (written % plan.pieceBytes != 0) {
             part.has((int) (written / plan.pieceBytes));
@@ -297,7 +297,7 @@ public final class FileFetch implements FetchTalk.Owner, AutoCloseable {
             offset = 0;
             kept = 0;
         }
-        // From the beginning, since nobody can tell which part is wrong.
+        // The download restarts, because the corrupt part is unknown.
         again(WRONG, Duration.ZERO);
     }
 
@@ -331,7 +331,7 @@ public final class FileFetch implements FetchTalk.Owner, AutoCloseable {
         part.close();
     }
 
-    /** Ends it; what has come stays for a later attempt. */
+    /** Stops the download. The received data remains for a later attempt. */
     @Override
     public synchronized void close() {
         if (!closed) {

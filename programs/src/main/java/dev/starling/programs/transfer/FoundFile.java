@@ -4,14 +4,14 @@ import dev.starling.core.Bytes;
 import java.util.Optional;
 
 /**
- * A file that somebody has.
+ * A search result.
  *
- * @param name without a path
- * @param owner for people
- * @param sha1 of the whole; empty where nobody tells
+ * @param name the file's name without a path
+ * @param owner a human-readable name of the source
+ * @param sha1 the file's hash, or empty if it is unknown
  */
 public record FoundFile(String name, long bytes, String owner, Optional<Bytes> sha1, FileFetch.Source source) {
-    /** Says the same whenever the file is found again. */
+    /** Returns a key that is equal whenever the same file is found again. */
     public String key() {
         return owner + "/" + source.file().number() + "/" + source.file().name();
     }

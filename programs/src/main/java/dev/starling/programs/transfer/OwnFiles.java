@@ -5,9 +5,9 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
-/** The files that a program gives to others. */
+/** The files that a Gnutella or Napster peer serves. */
 public interface OwnFiles {
-    /** Of somebody who shares nothing. */
+    /** No files. */
     OwnFiles NONE = new OwnFiles() {
         @Override
         public Map<Long, Offered> offered() {
@@ -25,38 +25,38 @@ public interface OwnFiles {
         }
     };
 
-    /** Their names and sizes, by number. */
+    /** Returns the files' names and sizes by index. */
     Map<Long, Offered> offered();
 
-    /** A part of one of them. Called on the loop of a link: must not block. */
+    /** Returns a part of a file. It is called on a link's loop and must not block. */
     byte[] content(long file, long from, int length);
 
-    /** How fast each upload may go; 0 for as fast as the link takes it. */
+    /** Returns the rate limit of each upload, or 0 for none. */
     int bytesPerSecond();
 
     /**
-     * Reads a part for somebody who cannot wait.
+     * Reads a part asynchronously.
      *
-     * @param taker gets it on any thread, once, unless it cannot be read
-     * @param failed told that instead
+     * @param taker receives the data once, on any thread
+     * @param failed called instead if the file cannot be read
      */
     default void read(long file, long from, int length, Consumer<byte[]> taker, Runnable failed) {
         taker.accept(content(file, from, length));
     }
 
-    /** The number of the file that {@code urn:sha1:…} names; empty where that is not known. */
+    /** Returns the index of the file that a {@code urn:sha1:…} names, if it is known. */
     default OptionalLong named(String urn) {
         return OptionalLong.empty();
     }
 
-    /** Whether whoever comes now is to come again later. */
+    /** Tests whether new requests should be told to retry later. */
     default boolean isBusy() {
         return false;
     }
 
-    /** Somebody gets a file from there on. */
+    /** Reports the start of an upload from an offset. */
     default void begins(long file, long from) {}
 
-    /** So much of what somebody wanted of a file has left; {@code whole} if that is all. */
+    /** Reports the end of an upload, with the bytes sent and whether the request was served completely. */
     default void gave(long file, long bytes, boolean whole) {}
 }

@@ -24,14 +24,14 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * A folder's files, given to whoever asks: found by the words of their names, read from the disk as links take them. Their digests are made one after another
- * while others search already.
+ * Shares a folder's files: it indexes the words of their names and reads them from disk on demand. Hashes are computed
+ * in the background while searches are already served.
  */
 public final class SharedFiles implements OwnFiles, Library, AutoCloseable {
-    /** What a hit can say. */
+    /** The largest size that a query hit can express. */
     private static final long BYTES_MAX = 0xffff_ffffL;
 
-    /** What a message of Napster can name. */
+    /** The longest name that fits a Napster message. */
     private static final int NAPSTER_NAME_MAX = 512;
 
     private static final String NO_DIGEST = "0".repeat(32);
@@ -50,24 +50,27 @@ public final class SharedFiles implements OwnFiles, Library, AutoCloseable {
     private final Map<Long, String> urns = new ConcurrentHashMap<>();
     private final Map<String, Long> numbers = new ConcurrentHashMap<>();
     private final AtomicInteger uploads = new AtomicInteger();
-    /** What has left of each file since somebody last had all of it. */
+    /** The bytes sent of each file since its last complete upload. */
     private final Map<Long, Long> left = new ConcurrentHashMap<>();
-    /** Those of which it was said that they cannot be read. */
+    /** The files whose read error has been reported. */
     private final Set<Long> unreadable = ConcurrentHashMap.newKeySet();
 
     private volatile boolean closed;
 
     /**
-     * Shares all files of a folder, or one file.
+     * Shares a folder or a single file.
      *
-     * @param contents closed with this
-     * @param given told for people what somebody has fetched; on any thread
+     * @param contents the files, which are closed with this object
+     * @param given receives human-readable reports of uploads, on any thread
      */
     public SharedFiles(World world, Contents contents, Consumer<String> given) {
         this(world, contents, given, SharedFiles::name);
     }
 
-    /** The same for Napster, where a name has its folders before it: two files may be called alike, as the first songs of two albums are. */
+    /**
+     * Shares files for Napster, whose names include their folders, since files in different folders may have the same
+     * name.
+     */
     public static SharedFiles napster(World world, Contents contents, Consumer<String> given) {
         return new SharedFiles(world, contents, given, path -> path.replace('/', '\\'));
     }
@@ -92,7 +95,7 @@ public final class SharedFiles implements OwnFiles, Library, AutoCloseable {
             }
             position += entry.bytes();
         }
-        // Each connection keeps it as it is.
+        // The map is immutable, because each connection retains it.
         offered = Map.copyOf(named);
         names = Library.of(named.entrySet().stream()
                 .map(file -> new Result(
@@ -107,12 +110,12 @@ public final class SharedFiles implements OwnFiles, Library, AutoCloseable {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
-    /** What is there and is not shared, and why, for people. */
+    /** Returns a human-readable reason for each file that is not shared. */
     public List<String> leftOut() {
         return List.copyOf(leftOut);
     }
 
-    /** Makes the digests, by which others check what they get. */
+    /** Starts to compute the hashes by which downloaders verify the files. */
     public SharedFiles digesting() {
         world.spawn("digests of shared files", () -> {
             for (Map.Entry<Long, Place> file : places.entrySet()) {
@@ -140,13 +143,15 @@ public final class SharedFiles implements OwnFiles, Library, AutoCloseable {
                 urns.put(number, urn);
             }
         } catch (PeerException unreadable) {
-            // Found without a digest; whoever fetches it is told.
+            // The file is offered without a hash, and its upload reports the error.
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("each JVM has SHA-1", e);
         }
     }
 
-    /** The files as Napster names them; those whose names cannot be said are left out, and {@code unsaid} is told. */
+    /**
+     * Returns the files for Napster. Those whose names it cannot express are omitted and reported to {@code unsaid}.
+     */
     public List<Tune> tunes(Consumer<String> unsaid) {
         List<Tune> tunes = new ArrayList<>();
         Set<String> said = ConcurrentHashMap.newKeySet();
@@ -162,7 +167,7 @@ public final class SharedFiles implements OwnFiles, Library, AutoCloseable {
         return tunes;
     }
 
-    // ---- for whoever searches
+    // ---- searching
 
     @Override
     public int files() {
@@ -201,7 +206,7 @@ public final class SharedFiles implements OwnFiles, Library, AutoCloseable {
         return urn == null ? plain : new Result(plain.index(), plain.size(), plain.name(), Bytes.utf8(urn));
     }
 
-    // ---- for whoever fetches
+    // ---- uploading
 
     @Override
     public Map<Long, Offered> offered() {
@@ -259,10 +264,10 @@ public final class SharedFiles implements OwnFiles, Library, AutoCloseable {
     public void gave(long file, long bytes, boolean whole) {
         uploads.decrementAndGet();
         Offered gone = offered.get(file);
-        // Many programs ask for a file part by part.
+        // Many clients request a file in parts.
         if (gone != null && left.merge(file, bytes, Long::sum) >= gone.size()) {
             left.remove(file);
-            given.accept("somebody has fetched " + gone.name());
+            given.accept("a peer has downloaded " + gone.name());
         }
     }
 

@@ -13,12 +13,12 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Gives files on one link: so many bytes a second, or as many as the link takes. */
+/** Serves files on one link, at a fixed rate or as fast as the link allows. */
 public final class UploadTalk implements ByteLink.Talk {
     private static final Duration PIECE_EVERY = Duration.ofMillis(125);
     private static final int PIECE_BYTES = 128 << 10;
     private static final int RETRY_SECONDS = 5;
-    /** Who asks for nothing for so long does not keep a connection. */
+    /** The idle timeout of a connection. */
     private static final Duration IDLE = Duration.ofMinutes(2);
 
     private final Machine<TransferInput, TransferOutput> machine;
@@ -39,17 +39,17 @@ public final class UploadTalk implements ByteLink.Talk {
         pieceBytes = paced ? (int) Math.max(1, files.bytesPerSecond() * PIECE_EVERY.toMillis() / 1000) : PIECE_BYTES;
     }
 
-    /** As Gnutella's programs give files: by HTTP. */
+    /** Returns a handler for Gnutella's HTTP uploads. */
     public static UploadTalk gnutella(OwnFiles files) {
         return new UploadTalk(new UploadMachine(files.offered(), files::named, files.isBusy(), RETRY_SECONDS), files);
     }
 
-    /** As Napster's clients do. */
+    /** Returns a handler for Napster's uploads. */
     public static UploadTalk napster(OwnFiles files) {
         return new UploadTalk(new NapsterUpload(files.offered()), files);
     }
 
-    /** The same in other words: to somebody who was greeted, or whom we have called. */
+    /** Returns a handler for a Napster upload that is already past the greeting, or that this side has dialed. */
     public static UploadTalk napster(OwnFiles files, NapsterUpload machine) {
         return new UploadTalk(machine, files);
     }
@@ -144,7 +144,7 @@ public final class UploadTalk implements ByteLink.Talk {
         }
     }
 
-    /** Reads the next piece where there is room for it: one at a time. */
+    /** Reads the next piece if the link has room, one read at a time. */
     private void stream(ByteLink link) {
         if (left == 0 || reading || link.unsent() > ByteLink.ROOM) {
             return;

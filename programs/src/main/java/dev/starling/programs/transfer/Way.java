@@ -2,17 +2,17 @@ package dev.starling.programs.transfer;
 
 import dev.starling.programs.ByteLink;
 
-/** How somebody is reached who has a file: by a connection to it, or by asking it for one. */
+/** Obtains a connection to the source of a file, by dialing it or by requesting a push. */
 public interface Way {
-    /** Who wants to reach it. */
+    /** The party that needs the connection. */
     interface Caller {
-        /** What is talked on the connection; {@code called} if the other side has made it. */
+        /** Returns the connection's handler. {@code called} is true if the source has opened it. */
         ByteLink.Talk talk(boolean called);
 
-        /** There will be none, and why, for people. */
+        /** Reports that there will be no connection, with a human-readable reason. */
         void unreachable(String why);
     }
 
-    /** Brings the caller a connection, or tells that there is none: once. */
+    /** Obtains a connection or reports the failure, exactly once. */
     void reach(Caller caller);
 }

@@ -1,6 +1,4 @@
-/**
- * Files from one host to another, as Gnutella and Napster asked for them.
- */
+/** The file transfers of Gnutella and Napster. */
 @NullMarked
 package dev.starling.programs.transfer;
 

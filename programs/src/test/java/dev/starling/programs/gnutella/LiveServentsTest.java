@@ -101,7 +101,7 @@ class LiveServentsTest {
         assertThat(fetch.complete().await(Duration.ofMinutes(1))).contains("copy");
         assertThat(copy.bytes).isEqualTo(original.bytes);
         assertThat(copy.present().cardinality()).isEqualTo(Math.ceilDiv(BYTES, MemoryShare.PIECE_BYTES));
-        assertThat(given).containsExactly("somebody has fetched moonlight.ogg");
+        assertThat(given).containsExactly("a peer has downloaded moonlight.ogg");
         assertThat(ultrapeer.neighbours()).hasSize(2).allMatch(Servent.Contact::deflated);
     }
 
@@ -258,7 +258,7 @@ class LiveServentsTest {
         FileFetch other = fetch(
                 seeker, hit, never, Optional.of(MemoryShare.filled("other", 5).sha1()));
         assertThatThrownBy(() -> other.complete().await(Duration.ofMinutes(2)))
-                .hasMessageContaining("its digest is another");
+                .hasMessageContaining("does not match the file's SHA-1 hash");
         assertThat(never.isFinished()).isFalse();
     }
 
