@@ -24,7 +24,7 @@ public final class Answers {
 
     private Answers() {}
 
-    /** Serves until it is ended, or asks once. */
+    /** Serves until the process is stopped, or sends one request. */
     public static void main(String[] arguments) {
         try (World world = RealWorld.open()) {
             if (arguments.length == 2 && arguments[0].equals("serve")) {
@@ -36,7 +36,7 @@ public final class Answers {
                 System.exit(2);
             }
         } catch (PeerException e) {
-            // Says what was wrong, with the address, and what to do.
+            // The message names the address, the problem and the remedy.
             System.err.println(e.getMessage());
             System.exit(1);
         }

@@ -11,7 +11,7 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A chat without a server. Who begins names an address at which the others find the room; they name the same one.
+ * A chat without a server. The first user listens on an address, and the others join through that address.
  *
  * <pre>
  * java -jar target/chat.jar begin 127.0.0.1:9001 alice
@@ -21,7 +21,7 @@ import java.nio.charset.StandardCharsets;
 public final class Chat {
     private Chat() {}
 
-    /** Says what is typed, and prints what others say, until the input ends. */
+    /** Publishes the typed lines and prints the received ones until the input ends. */
     public static void main(String[] arguments) throws IOException {
         if (arguments.length != 3 || !(arguments[0].equals("begin") || arguments[0].equals("join"))) {
             System.err.println("usage: chat begin|join HOST:PORT NAME");
@@ -31,7 +31,7 @@ public final class Chat {
         String name = arguments[2];
         try (World world = RealWorld.open()) {
             if (arguments[0].equals("begin")) {
-                // Others find the room here, also when nobody is chatting.
+                // This peer is the bootstrap node, even while its user is idle.
                 world.peer(options -> options.indexed(true).listen(room));
             }
             Peer self = world.peer(options -> options.listen("0.0.0.0:0").bootstrap(room));

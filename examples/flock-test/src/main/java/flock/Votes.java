@@ -4,12 +4,12 @@ import dev.starling.peer.Cluster;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** Everybody votes, and everybody counts. Knows no world: whoever makes the group decides where it lives. */
+/** A vote in which every member counts all ballots. It works in whichever world the group belongs to. */
 public final class Votes {
     private final Cluster group;
     private final Map<String, String> byVoter = new ConcurrentSkipListMap<>();
 
-    /** Counts what is said in this group. */
+    /** Counts the ballots that are published in a group. */
     public Votes(Cluster group) {
         this.group = group;
         group.subscribe(message -> {
@@ -18,13 +18,13 @@ public final class Votes {
         });
     }
 
-    /** The last vote of a voter counts. */
+    /** Publishes a ballot. A voter's last ballot counts. */
     public void vote(String voter, String choice) {
         byVoter.put(voter, choice);
         group.publish(voter + " " + choice);
     }
 
-    /** How many are for something, as far as it is known here. */
+    /** Returns the number of votes for a choice that have reached this member. */
     public long count(String choice) {
         return byVoter.values().stream().filter(choice::equals).count();
     }

@@ -21,7 +21,7 @@ import org.openjdk.jmh.annotations.TearDown;
 /**
  * Whole peers in virtual time: one operation is one message of 500 bytes published into 32 linked peers, checked, kept in
  * the cache and passed on by each, and all that they do besides in 200 virtual milliseconds. Members also open it;
- * strangers only relay.
+ * non-members only relay.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.Throughput)
@@ -44,7 +44,7 @@ public abstract class Relay {
     /** Where the spans of a world's peers go. */
     protected abstract Tracing tracing(SimulatedWorld world);
 
-    /** Opens the world and lets everybody meet. */
+    /** Opens the world and connects all peers. */
     @Setup(Level.Iteration)
     public void open() {
         world = SimulatedWorld.seeded(1);

@@ -1,8 +1,8 @@
-// Files to fetch and to leave, for whoever has the code. Names and texts are others', and stay text.
+// The download and upload page. File names and texts come from other people and are only ever inserted as text.
 const $ = id => document.getElementById(id);
 const TRIES = 60;
 let key = '';
-// Whoever opens the page anew stays the same person. Some browsers keep nothing, and say so by an error.
+// The stored key identifies the visitor after a reload. Some browsers deny storage by throwing.
 const kept = (() => { try { return localStorage; } catch { return {}; } })();
 
 const wait = ms => new Promise(done => setTimeout(done, ms));
@@ -28,7 +28,7 @@ async function enter(code) {
   try {
     answer = await fetch('/enter', { method: 'POST', headers: { 'X-Starling': kept.person || 'page' }, body: code });
   } catch {
-    $('why').textContent = 'Nobody answers. Is the program still running, and are you on the same network?';
+    $('why').textContent = 'The sender does not respond. Is the program still running, and are you on the same network?';
     return;
   }
   const text = await answer.text();
@@ -72,7 +72,7 @@ function show([about, ...files]) {
   }
 }
 
-// ---- what is left here
+// ---- uploads
 
 const put = (url, body, moved) => new Promise((done, failed) => {
   const request = new XMLHttpRequest();
@@ -93,7 +93,7 @@ async function leave(file) {
   row.append(state, bar);
   $('sent').append(row);
   const url = `/k/${key}/leave?name=${encodeURIComponent(file.name)}&bytes=${file.size}&modified=${file.lastModified}`;
-  let why = 'the connection is gone';
+  let why = 'the connection was lost';
   for (let tries = 0; tries < TRIES; tries++) {
     try {
       const known = await fetch(url);
@@ -102,12 +102,12 @@ async function leave(file) {
         why = text;
         break;
       }
-      // Also where nothing is missing: only the answer to this says that it has its name.
+      // The request is sent even if no bytes are missing, because only its response confirms the final name.
       const from = Number(text);
       const answer = await put(`${url}&from=${from}`, file.slice(from), loaded => { bar.value = from + loaded; tries = 0; });
       if (answer.status < 300) {
         bar.remove();
-        state.textContent = `is there as ${answer.responseText}`;
+        state.textContent = `saved as ${answer.responseText}`;
         return;
       }
       if (answer.status !== 409) {
@@ -115,7 +115,7 @@ async function leave(file) {
         break;
       }
     } catch {
-      state.textContent = 'the connection is gone; it goes on by itself …';
+      state.textContent = 'the connection was lost; retrying …';
     }
     await wait(1000);
   }
@@ -123,7 +123,7 @@ async function leave(file) {
   state.textContent = `not left: ${why}`;
 }
 
-/** One after the other: together they would only be slower. */
+/** Uploads run one at a time, because parallel ones would only be slower. */
 let before = Promise.resolve();
 const leaveAll = files => [...files].forEach(file => { before = before.then(() => leave(file)); });
 
@@ -139,15 +139,15 @@ addEventListener('drop', event => {
   }
   const items = [...event.dataTransfer.items].filter(item => item.kind === 'file');
   const files = items.filter(item => !item.webkitGetAsEntry?.()?.isDirectory);
-  $('why').textContent = files.length < items.length ? 'A folder cannot be left here; open it and choose its files.' : '';
+  $('why').textContent = files.length < items.length ? 'Folders cannot be uploaded; open it and choose its files.' : '';
   leaveAll(files.map(item => item.getAsFile()));
 });
 
-// The code behind the address is for this page alone: browsers send it to nobody.
+// The code is in the fragment, which browsers do not transmit.
 const code = new URLSearchParams(`code=${location.hash.slice(1)}`).get('code');
 if (code) {
   $('enter').hidden = true;
   enter(code);
 }
-// Another code behind the same address loads nothing by itself.
+// A changed fragment does not reload the page.
 addEventListener('hashchange', () => location.reload());

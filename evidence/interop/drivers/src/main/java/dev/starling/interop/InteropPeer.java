@@ -76,7 +76,7 @@ public final class InteropPeer {
     private static void reportReady(Settings settings, Reports reports, Peer peer) {
         Optional<Peer.Reachability> known = peer.ready().await(READY_WAIT);
         if (known.isEmpty()) {
-            return; // whoever waits for the report sees it missing
+            return; // the driver notices the missing report
         }
         Map<String, Object> report = Reports.of("ready");
         report.put("natType", known.get().natType().bits());

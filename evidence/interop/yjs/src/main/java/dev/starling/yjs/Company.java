@@ -108,7 +108,7 @@ final class Company {
         return Optional.of(out);
     }
 
-    /** Everybody with a clock that goes on when a step says so; who is there is looked at every three seconds. */
+    /** Each participant has a clock that the steps advance. Presence is checked every three seconds. */
     static Map<String, @Nullable Object> awareness(Map<String, @Nullable Object> given) {
         long[] now = {1_000_000_000_000L};
         List<Awareness> all = new ArrayList<>();

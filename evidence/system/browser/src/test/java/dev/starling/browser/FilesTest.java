@@ -132,8 +132,8 @@ final class FilesTest {
             Chromium.sees(page, "#title", "Files with laptop");
             Path note = Files.writeString(folder.resolve("note.txt"), "blue");
             drop(page, folder.resolve("holiday"), note);
-            Chromium.sees(page, "#why", "A folder cannot be left here");
-            Chromium.sees(page, "#sent", "note.txt", "is there as note.txt");
+            Chromium.sees(page, "#why", "Folders cannot be uploaded");
+            Chromium.sees(page, "#sent", "note.txt", "saved as note.txt");
             assertThat(page.querySelectorAll("#sent li")).hasSize(1);
             Object link = page.getAttribute("#all", "href");
             page.reload();
@@ -141,7 +141,7 @@ final class FilesTest {
             assertThat(page.getAttribute("#all", "href")).isEqualTo(link);
             files.close();
             drop(page, Files.writeString(folder.resolve("late.txt"), "red"));
-            Chromium.sees(page, "#sent", "late.txt", "the connection is gone");
+            Chromium.sees(page, "#sent", "late.txt", "the connection was lost");
         }
     }
 }

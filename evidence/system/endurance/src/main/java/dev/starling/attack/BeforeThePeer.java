@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/** Attacks by who has not proven to be anybody; each returns what went as it must not, empty when nothing did. */
+/** Attacks by an unauthenticated client. Each returns the violations that it observed. */
 final class BeforeThePeer {
     private static final int HANDSHAKE_MS = 10_000;
     private static final int MARGIN_MS = 6_000;

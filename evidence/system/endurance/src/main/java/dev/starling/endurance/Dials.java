@@ -71,7 +71,7 @@ final class Dials {
         join(dialer);
     }
 
-    /** Half of them to somebody who answers; of the others some race him against those who do not. */
+    /** Half of the dials go to a live peer. Some of the others race that peer against dead addresses. */
     private List<Multiaddr> to(RandomGenerator random) {
         List<Multiaddr> good = peers[0].addresses();
         Multiaddr answering = good.get(random.nextInt(good.size()));

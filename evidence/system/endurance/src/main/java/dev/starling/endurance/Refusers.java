@@ -54,7 +54,7 @@ final class Refusers implements AutoCloseable {
         return server;
     }
 
-    /** Says this to everybody, and nothing more until they go. */
+    /** Sends these bytes to each client and then stays silent until it disconnects. */
     private void serve(ServerSocket server, byte[] words) {
         Thread.ofPlatform().daemon().name("refuser").start(() -> {
             while (true) {

@@ -17,7 +17,7 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 
 /**
- * What a process holds at a moment when nothing is under way: what the kernel, the virtual machine, the pool of buffers and
+ * What a process holds at a moment when it is idle: what the kernel, the virtual machine, the pool of buffers and
  * the peers' own collections say.
  *
  * @param sockets file descriptors that are sockets

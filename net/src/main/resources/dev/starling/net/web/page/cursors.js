@@ -1,4 +1,4 @@
-// Everybody's cursors on any page, and '/' to say something:
+// Shared cursors for any page; pressing '/' writes a message at the cursor:
 //   <script type="module" src="http://HOST:PORT/-/cursors.js?room=NAME"></script>
 import { Room } from './room.js'
 
@@ -11,7 +11,7 @@ const SAID_MS = 6000
 const HEARD_MAX = 5
 const LINE_CHARS_MAX = 300
 const PAGE_PIXELS_MIN = 4096
-/** So far a label may reach from its arrow, and a page be scrolled before its script hears of it. */
+/** The margin for a label's distance from its arrow, and for scrolling that the script has not seen yet. */
 const NEAR_PIXELS = 400
 const LABEL_LEFT = 14, LABEL_TOP = 17
 const STYLE = `
@@ -35,16 +35,16 @@ svg { display: block; width: 18px; height: 22px; fill: var(--colour); stroke: #f
 
 const remembered = {
   get name() { try { return localStorage.getItem('starling-name') } catch { return null } },
-  set name(value) { try { localStorage.setItem('starling-name', value) } catch { /* the browser keeps nothing here */ } },
+  set name(value) { try { localStorage.setItem('starling-name', value) } catch { /* storage is unavailable */ } },
 }
 
 export const short = (value, most) => (typeof value === 'string' ? value : '').slice(0, most)
-export const nameOf = state => short(state?.user?.name, 40) || 'somebody'
+export const nameOf = state => short(state?.user?.name, 40) || 'anonymous'
 export const colourOf = state => (/^#[0-9a-f]{6}$/i.test(short(state?.user?.color, 8)) ? state.user.color : '#52657a')
 
-/** Where on the page something is: elements marked with data-cursors are the same on every screen, whatever its width. */
+/** Converts positions. Elements marked with data-cursors are reference frames that match on screens of any width. */
 const areas = () => [document.documentElement, ...document.querySelectorAll('[data-cursors]')]
-/** The box of <html> may be much less than the page. Short pages count as equally high, so that no window's height moves a cursor. */
+/** The box of <html> may be much smaller than the page. Short pages count as equally high, so the window height moves no cursor. */
 const boxOf = area => {
   if (area !== document.documentElement) {
     const box = area.getBoundingClientRect(), { scrollWidth: width, scrollHeight: height } = area
@@ -54,7 +54,7 @@ const boxOf = area => {
   const { scrollWidth, scrollHeight } = document.scrollingElement ?? area
   return { left: -scrollX, top: -scrollY, width: scrollWidth, height: Math.max(scrollHeight, PAGE_PIXELS_MIN) }
 }
-/** The areas in the window, and the window. */
+/** The visible reference frames, and the window. */
 const measure = () => ({ boxes: areas().map(boxOf), width: innerWidth, height: innerHeight, density: devicePixelRatio })
 const inWindow = ({ boxes }, { area, x, y }) => {
   const box = boxes[area] ?? boxes[0]
@@ -77,9 +77,9 @@ class Cursor {
   at = null
   target = null
   #transform = ''
-  /** How far the label goes from the arrow's tip; measured with the next frame. */
+  /** The label's extent from the arrow's tip, measured in the next frame. */
   #reach = null
-  /** Whether it was drawn where it may be seen. */
+  /** Whether the cursor was last drawn in a visible position. */
   #near = true
   constructor(layer) {
     this.box = document.createElement('div')
@@ -100,7 +100,7 @@ class Cursor {
   shows(state) {
     const says = short(state.chat, LINE_CHARS_MAX), before = this.label.textContent
     this.box.style.setProperty('--colour', colourOf(state))
-    // Text alone: what somebody calls himself or says is never read as HTML.
+    // Names and messages are inserted as text, never as HTML.
     this.who.textContent = says ? nameOf(state) : ''
     this.text.textContent = says || nameOf(state)
     this.label.classList.toggle('says', says !== '')
@@ -111,13 +111,13 @@ class Cursor {
     if (!this.at || this.at.area !== area) this.at = { ...this.target }
     this.box.classList.remove('new')
   }
-  /** Far outside the window it jumps, and needs no frame. */
+  /** A cursor far outside the window jumps without animation. */
   jumps(view) {
     if (!this.target || this.#near || isNear(view, this.target)) return false
     this.at = { ...this.target }
     return true
   }
-  /** A part of the way; false when it is there. */
+  /** Moves one animation step; returns false on arrival. */
   step(ms) {
     if (!this.target) return false
     const share = 1 - Math.exp(-ms / FOLLOW_MS)
@@ -130,7 +130,7 @@ class Cursor {
   draw(view) {
     if (!this.at) return
     this.#near = isNear(view, this.at)
-    // On whole pixels of the screen: between them its name would blur.
+    // Rounds to device pixels, because the name would blur between them.
     const [x, y] = inWindow(view, this.at).map(length => Math.round(length * view.density) / view.density)
     const shown = view.boxes[this.at.area]?.shown
     this.box.classList.toggle('away', Boolean(shown) && Math.min(x - shown.left, shown.right - x, y - shown.top, shown.bottom - y) < 0)
@@ -142,7 +142,7 @@ class Cursor {
   }
 }
 
-/** Shows everybody's cursor in a room, and ours to them. */
+/** Shows the other users' cursors in a room, and shares the local one. */
 export function showCursors(room, { heard = true } = {}) {
   const host = document.createElement('div')
   const shadow = host.attachShadow({ mode: 'open' })
@@ -206,7 +206,7 @@ export function showCursors(room, { heard = true } = {}) {
     room.glimpse(area, x >> 8, x & 255, y >> 8, y & 255)
   }
   addEventListener('scroll', () => {
-    // The page moves beneath a mouse, and with a finger.
+    // Scrolling moves the page under the pointer.
     if (pointer.hovers) tell()
     soon()
   }, { passive: true, capture: true })
@@ -217,11 +217,11 @@ export function showCursors(room, { heard = true } = {}) {
     tell()
   }, { passive: true })
 
-  // ---- saying something
+  // ---- messages
 
   let line = null, fading = 0
   const end = () => {
-    // Taking it away takes the focus away, which calls this again.
+    // Removing the input blurs it, which calls this again.
     const ended = line
     line = null
     ended?.remove()
@@ -232,7 +232,7 @@ export function showCursors(room, { heard = true } = {}) {
     line.className = 'line'
     line.placeholder = 'Say something'
     line.maxLength = LINE_CHARS_MAX
-    line.setAttribute('aria-label', 'Say something to everybody here')
+    line.setAttribute('aria-label', 'Write a message to this room')
     line.style.setProperty('--colour', colourOf(room.people.get(room.id)))
     line.style.left = `${Math.min(pointer.x + 12, innerWidth - 260)}px`
     line.style.top = `${Math.min(pointer.y + 14, innerHeight - 50)}px`
@@ -264,11 +264,11 @@ export function showCursors(room, { heard = true } = {}) {
   })
 
   if (heard) {
-    // Those who have no cursor, such as 'starling chat', are heard in a corner.
+    // Messages from users without a cursor, such as 'starling chat', appear in a corner.
     const corner = document.createElement('div')
     corner.className = 'heard'
     shadow.append(corner)
-    // What comes with the first greeting was said before we came; others' clocks do not tell.
+    // Messages in the first sync are old. Remote clocks cannot be trusted to show that.
     let synced = false
     room.addEventListener('synced', () => { synced = true })
     setTimeout(async () => {
@@ -291,7 +291,7 @@ export function showCursors(room, { heard = true } = {}) {
   }
 }
 
-/** Comes into a room with a colour and a name: the one from the last time, or a bird's that nobody else here has. */
+/** Enters a room with a colour and a name: the stored name, or a bird's name that is not in use. */
 export function enter(server, name, password) {
   const room = new Room(server, name, password)
   const take = () => {
@@ -309,18 +309,18 @@ export function enter(server, name, password) {
   }
   take()
   room.addEventListener('people', take)
-  // Whoever is here for a while keeps what he is.
+  // A user who has been here for a while keeps the name and colour.
   setTimeout(() => room.removeEventListener('people', take), 3000)
   return room
 }
 
-/** Others call us by another name from now on. */
+/** Changes the name that other users see. */
 export function rename(room, name) {
   remembered.name = name
-  room.show({ user: { ...room.people.get(room.id).user, name: name || 'somebody' } })
+  room.show({ user: { ...room.people.get(room.id).user, name: name || 'anonymous' } })
 }
 
-// On a page of somebody else: the address says which room.
+// On another site's page, the script's URL names the room.
 const here = new URL(import.meta.url)
 if (here.searchParams.has('room')) {
   const room = enter(here.origin, here.searchParams.get('room'), here.searchParams.get('password') ?? '')

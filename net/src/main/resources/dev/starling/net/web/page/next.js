@@ -1,4 +1,4 @@
-// Lets a provider of y-websocket go on with the next peer of its room when one is gone:
+// Makes a y-websocket provider fail over to the next peer of its room:
 //   import { findNext } from 'http://HOST:PORT/-/next.js'
 //   findNext(provider)
 import { PIECE, isUsable, joining } from './way.js'
@@ -21,7 +21,7 @@ export function findNext(provider) {
   }
   const ask = () => {
     if (!provider.wsconnected) return
-    // A provider hangs up on a message that takes 30 seconds.
+    // A provider disconnects if one message takes 30 seconds.
     const join = joining(bytes => provider.ws.onmessage({ data: bytes.buffer }))
     provider.messageHandlers[PIECE] = (_answer, message) => join(message.arr)
     for (const type of [DOORS, PIECE]) provider.ws.send(new Uint8Array([type]))

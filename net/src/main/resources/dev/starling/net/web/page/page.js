@@ -1,4 +1,4 @@
-// The page of a room: a drawing board, a text and a chat in one document, with everybody's cursors above.
+// The page of a room: a drawing board, a text and a chat in one document, with shared cursors on top.
 import { COLOURS, colourOf, enter, nameOf, rename, short, showCursors } from './cursors.js'
 import { bind } from './text.js'
 import { isUsable } from './way.js'
@@ -11,7 +11,7 @@ window.starlingRoom = room
 document.title = `${name} · Starling`
 $('room').textContent = name
 
-// ---- who is here
+// ---- presence
 
 const people = () => {
   $('people').replaceChildren(...[...room.people].slice(0, 60).map(([client, state]) => {
@@ -31,19 +31,19 @@ const FORBIDDEN = 4403
 let waiting = 0
 room.addEventListener('status', () => {
   clearTimeout(waiting)
-  // The next peer is mostly there before anybody has read that the last one is gone.
+  // The message is delayed, because the next peer usually connects before it could be read.
   if (room.connected) $('status').textContent = ''
-  else waiting = setTimeout(() => { $('status').textContent = 'Nobody answers. Trying again; what you write meanwhile is sent later, if this page stays open.' }, 1000)
+  else waiting = setTimeout(() => { $('status').textContent = 'No peer responds. Trying again; what you write meanwhile is sent later, if this page stays open.' }, 1000)
 })
 room.addEventListener('refused', ({ detail: { code, reason } }) => {
   clearTimeout(waiting)
   if (code === FORBIDDEN) {
-    $('status').textContent = reason || 'Not let in.'
+    $('status').textContent = reason || 'Access denied.'
     $('why').textContent = room.password ? 'That is not the password of this room' : 'This room has a password'
     $('locked').showModal()
     $('password').select()
   } else {
-    $('status').textContent = `Not shared any more: ${reason}. Copy what you wrote last, and load the page anew.`
+    $('status').textContent = `Sharing has stopped: ${reason}. Copy what you wrote last, and reload the page.`
   }
 })
 $('locked').addEventListener('cancel', event => event.preventDefault())
@@ -62,7 +62,7 @@ $('open').addEventListener('submit', event => {
 $('share').addEventListener('click', async () => {
   const ask = path => fetch(`${room.server}/-/${path}`).then(answer => (answer.ok ? answer.text() : ''), () => '')
   const { address } = JSON.parse((await ask('invite.json')) || '{}')
-  // Behind a proxy a peer may know its inner address alone, which is in its picture, too.
+  // Behind a proxy, a peer may know only its internal address, which its QR code then contains.
   const origin = isUsable(address, location.origin) ? address : room.server
   $('address').value = `${origin}/${encodeURIComponent(name)}${location.hash}`
   const picture = address && address !== origin ? '' : await ask(`invite.svg?room=${encodeURIComponent(encodeURIComponent(name) + location.hash)}`)
@@ -74,7 +74,7 @@ $('share').addEventListener('click', async () => {
 })
 $('copy').addEventListener('click', () => {
   $('address').select()
-  // Without TLS browsers have no other way to the clipboard.
+  // Without TLS, browsers offer no other access to the clipboard.
   document.execCommand('copy')
 })
 
@@ -82,7 +82,7 @@ const doc = await room.document()
 
 bind($('text'), doc.getText('text'))
 
-// ---- the board: pieces of lines, [colour, x, y, x, y, …] in parts of ten thousand
+// ---- the board: line segments as [colour, x, y, x, y, …], in ten-thousandths of its size
 
 const board = doc.getArray('board'), canvas = $('board'), pen = canvas.getContext('2d')
 const INKS = ['#14212f', ...COLOURS.slice(0, 5)]
@@ -154,7 +154,7 @@ $('pens').append(...INKS.map((colour, index) => {
   return button
 }))
 
-// ---- the chat, which 'starling chat' has, too
+// ---- the chat, which 'starling chat' shares
 
 const LINES_SHOWN = 200, LINE_CHARS_MAX = 20000
 const chat = doc.getArray('chat'), lines = $('lines')
@@ -163,7 +163,7 @@ const saidNow = () => {
   const all = chat.toArray().filter(line => typeof line?.text === 'string').slice(-LINES_SHOWN)
   lines.replaceChildren(...all.map(line => {
     const item = document.createElement('li'), who = document.createElement('b'), when = document.createElement('time')
-    who.textContent = short(line.from, 64) || 'somebody'
+    who.textContent = short(line.from, 64) || 'anonymous'
     const at = new Date(typeof line.at === 'number' ? line.at : NaN)
     when.textContent = Number.isNaN(at.getTime()) ? '' : at.toLocaleTimeString([], { hour: '2-digit', minute: '2-digit' })
     item.append(when, who, line.text.slice(0, LINE_CHARS_MAX))
@@ -175,7 +175,7 @@ const saidNow = () => {
 chat.observe(saidNow)
 saidNow()
 $('line').addEventListener('input', ({ target }) => target.setCustomValidity(
-  target.value.length > LINE_CHARS_MAX ? `A line has ${LINE_CHARS_MAX} characters at most, not ${target.value.length}; the shared text takes more.` : ''))
+  target.value.length > LINE_CHARS_MAX ? `A line has ${LINE_CHARS_MAX} characters at most, not ${target.value.length}; use the shared text for longer ones.` : ''))
 $('say').addEventListener('submit', event => {
   event.preventDefault()
   const line = $('line').value.trim()

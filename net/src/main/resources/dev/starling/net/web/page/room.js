@@ -1,4 +1,4 @@
-// A room at any Starling peer: who is here, where they point, and a document. It speaks y-websocket's protocol, and three messages more.
+// The client for a room on any Starling peer: presence, cursors and a document. It uses y-websocket's protocol with three more messages.
 import { PIECE, isUsable, joining } from './way.js'
 
 const SYNC = 0, AWARENESS = 1, QUERY = 3, GLIMPSE = 64, DOORS = 65
@@ -6,13 +6,13 @@ const RENEWAL_MS = 15000
 const QUIET_MS = 4000
 const GLIMPSE_MS = 40
 const TAKEN_AT_ONCE = 3
-// After so long without a word of somebody at a new peer he is gone: peers say who is with them every two seconds.
+// After a reconnect, a user who is not reported within this time has left. Peers report their users every two seconds.
 const UNSEEN_MS = 6000
 const LATEST_MAX = 32, LINES_LOOKED_AT = 200
 const text = new TextEncoder()
 const plain = new TextDecoder()
 
-/** Numbers and texts as Yjs writes them. */
+/** Encodes numbers and strings in Yjs's format. */
 class Writer {
   bytes = []
   uint(number) {
@@ -56,12 +56,12 @@ class Reader {
 }
 
 export class Room extends EventTarget {
-  /** The number that awareness and the document know this page by. */
+  /** The client id of this page in awareness and in the document. */
   id = crypto.getRandomValues(new Uint32Array(1))[0]
-  /** What everybody shows, by number; also we ourselves. */
+  /** The awareness states by client id, including the local one. */
   people = new Map()
   connected = false
-  /** Whether something was written while no peer was there: only this page has it. */
+  /** Whether there are edits that no peer has received. */
   unsent = false
   #clocks = new Map()
   #clock = 0
@@ -77,7 +77,7 @@ export class Room extends EventTarget {
   #glimpseMs = 0
   #glimpseTimer = 0
   #taken = 0
-  /** Those of whom nothing was heard since a connection was lost, and when that was. */
+  /** The users that have not been reported since a connection was lost, with the time of the loss. */
   #unseen = new Map()
   #doc = null
 
@@ -112,7 +112,7 @@ export class Room extends EventTarget {
     try {
       socket = new WebSocket(`${this.server.replace(/^http/, 'ws')}/${encodeURIComponent(this.name)}${query}`)
     } catch {
-      // The browser forbids this door.
+      // The browser forbids this URL.
       return this.#next()
     }
     socket.binaryType = 'arraybuffer'
@@ -154,7 +154,7 @@ export class Room extends EventTarget {
     this.#next()
   }
 
-  /** The next one, which is there already: the others in the room should not see us go. */
+  /** Switches to the standby connection, so that the other users see no departure. */
   #next() {
     this.#at++
     const wait = this.#failures++ < this.#doors.length ? 50 * Math.random() : Math.min(2500, 200 * 2 ** (this.#failures - this.#doors.length))
@@ -162,7 +162,7 @@ export class Room extends EventTarget {
     this.#tell('status')
   }
 
-  /** Once a second. A peer that has lost its network says no goodbye. */
+  /** Runs once per second, because a peer that has lost its network does not close the socket. */
   #look() {
     const quiet = performance.now() - this.#heardMs
     if (this.#socket && quiet > (this.connected ? 3 * QUIET_MS : QUIET_MS)) {
@@ -174,7 +174,7 @@ export class Room extends EventTarget {
     }
     for (const [client, sinceMs] of this.#unseen) {
       if (performance.now() - sinceMs < UNSEEN_MS) continue
-      // Who has left meanwhile is told of by nobody.
+      // No peer reports users who left during the outage.
       for (const all of [this.#unseen, this.#clocks, this.people]) all.delete(client)
       this.#tell('people')
     }
@@ -191,17 +191,17 @@ export class Room extends EventTarget {
     this.#socket?.close()
   }
 
-  /** Comes again after it was refused, with another password. */
+  /** Reconnects with another password after a rejection. */
   again(password) {
     this.password = password
     this.#connect()
   }
 
-  // ---- who is here
+  // ---- presence
 
   #shownMs = 0
 
-  /** Shows these fields of oneself, beside those from before. */
+  /** Merges these fields into the local awareness state. */
   show(fields) {
     this.#shown = { ...this.#shown, ...fields }
     this.#showAgain()
@@ -218,7 +218,7 @@ export class Room extends EventTarget {
     this.#tell('people')
   }
 
-  /** Where we point is forgotten with us. */
+  /** The cursor disappears when this user leaves. */
   #comeBack() {
     this.#showAgain()
     if (this.#glimpse) this.glimpse(...this.#glimpse)
@@ -238,7 +238,7 @@ export class Room extends EventTarget {
       const client = message.uint(), clock = message.uint(), state = JSON.parse(message.text())
       if (client === this.id) {
         if (state === null && clock >= this.#clock) {
-          // Others take us for gone.
+          // The other users believe that this one has left.
           this.#clock = clock
           this.#comeBack()
         }
@@ -255,9 +255,9 @@ export class Room extends EventTarget {
     this.#tell('people')
   }
 
-  // ---- where they point
+  // ---- cursors
 
-  /** A few bytes that are worth nothing soon. */
+  /** Sends an ephemeral update. */
   glimpse(...bytes) {
     this.#glimpse = bytes
     if (this.#glimpseTimer) return
@@ -272,7 +272,7 @@ export class Room extends EventTarget {
   }
 
   #glimpsed(message) {
-    // An empty one in return: more may come. Whoever is slow thus gets the latest and no queue.
+    // An empty message requests the next update, so a slow client gets the latest state and no queue.
     if (++this.#taken % TAKEN_AT_ONCE === 0) this.#send(new Writer().uint(GLIMPSE))
     for (let left = message.uint(); left > 0; left--) {
       const client = message.uint(), bytes = message.block()
@@ -280,7 +280,7 @@ export class Room extends EventTarget {
     }
   }
 
-  /** Where else the room is. The order stays, so that a lost server is not tried first. */
+  /** Updates the URLs of other peers in the room. The order is kept, so that a lost server is not tried first. */
   #told(message) {
     const doors = []
     for (let left = message.uint(); left > 0; left--) doors.push(message.text())
@@ -294,7 +294,7 @@ export class Room extends EventTarget {
     return this.#doors
   }
 
-  /** STUN and TURN servers that this peer offers, for an RTCPeerConnection of one's own. */
+  /** Returns this peer's STUN and TURN servers, for the application's own RTCPeerConnection. */
   async iceServers() {
     const answer = await fetch(`${this.server}/-/ice.json?password=${encodeURIComponent(this.password)}`)
     return answer.ok ? answer.json() : []
@@ -304,7 +304,7 @@ export class Room extends EventTarget {
 
   #opening = null
 
-  /** The document of the room, with Yjs; loaded when it is first asked for. */
+  /** Returns the room's Yjs document, which is loaded on first use. */
   document() {
     return (this.#opening ??= import('./yjs.js').then(Y => {
       const doc = new Y.Doc()
@@ -334,16 +334,16 @@ export class Room extends EventTarget {
     if (kind === 1) this.#tell('synced')
   }
 
-  /** Says a line to everybody, also to those who come later and to 'starling chat'. */
+  /** Posts a chat line, which later visitors and 'starling chat' also see. */
   async say(line) {
     const doc = await this.document()
     const id = [...crypto.getRandomValues(new Uint8Array(8))].map(byte => byte.toString(16).padStart(2, '0')).join('')
-    // What nobody has answered yet: others read this line after those.
+    // The lines without a successor become the parents of this one, which orders it after them.
     const chat = doc.getArray('chat'), latest = new Set()
     for (const said of chat.slice(Math.max(0, chat.length - LINES_LOOKED_AT))) {
       if (Array.isArray(said?.after)) said.after.forEach(before => latest.delete(before))
       if (typeof said?.id === 'string') latest.add(said.id)
     }
-    chat.push([{ id, after: [...latest].slice(-LATEST_MAX), from: this.#shown.user?.name ?? 'somebody', text: line, at: Date.now() }])
+    chat.push([{ id, after: [...latest].slice(-LATEST_MAX), from: this.#shown.user?.name ?? 'anonymous', text: line, at: Date.now() }])
   }
 }

@@ -1,7 +1,7 @@
-// Keeps a <textarea> and a shared text the same.
+// Binds a <textarea> to a shared text.
 import { UndoManager } from './yjs.js'
 
-/** Where a place is after a change; `behind` says on which side of what was inserted at that very place. */
+/** Maps a position through a change. `behind` selects the side of an insertion at that position. */
 const moved = (place, delta, behind) => {
   let index = 0
   for (const { retain = 0, insert = '', delete: gone = 0 } of delta) {
@@ -13,7 +13,7 @@ const moved = (place, delta, behind) => {
   return place
 }
 
-/** What stands between the beginning and the end that two texts have in common; where letters repeat, the caret tells which are new. */
+/** Returns the difference between the common prefix and suffix of two texts. The caret resolves repeated characters. */
 const difference = (before, after, caret) => {
   const most = Math.min(before.length, after.length)
   let from = 0, rest = 0
@@ -21,19 +21,19 @@ const difference = (before, after, caret) => {
   endsAlike(Math.min(most, after.length - caret))
   while (from < most - rest && before[from] === after[from]) from++
   endsAlike(most - from)
-  // Letters of two units stay whole.
+  // Surrogate pairs are not split.
   if (from > 0 && /[\ud800-\udbff]/.test(before[from - 1])) from--
   if (rest > 0 && /[\udc00-\udfff]/.test(before.at(-rest))) rest--
   return { from, until: before.length - rest, put: after.slice(from, after.length - rest) }
 }
 
-/** One for each unit, also for what only programs write: an area has no pictures, and would drop carriage returns. */
+/** Keeps one character per unit of the shared text. A textarea cannot show embeds and would drop carriage returns. */
 const letters = text => text.toDelta().map(({ insert }) => (typeof insert === 'string' ? insert.replaceAll('\r', '␍') : '\ufffc')).join('')
 
 export function bind(area, text) {
-  // The browser forgets its own history whenever others write.
+  // The browser's own undo history is cleared by every remote edit.
   const history = new UndoManager(text, { trackedOrigins: new Set([area]) })
-  // An input method loses what it composes when the area is set, so others' changes wait here until it is done.
+  // Setting the value would cancel an IME composition, so remote changes wait until it ends.
   let composing = false, unshown = [], shown = ''
   const now = (place, behind = false) => unshown.reduce((at, delta) => moved(at, delta, behind), place)
 
@@ -52,7 +52,7 @@ export function bind(area, text) {
     const { from, until, put } = difference(shown, area.value, area.selectionEnd), at = now(from)
     text.doc.transact(() => {
       if (!unshown.length) text.delete(from, until - from)
-      // One by one: what others have put between them stays.
+      // Characters are deleted singly, so that remote insertions between them survive.
       else for (let i = until - 1; i >= from; i--) text.delete(now(i, true), Math.max(0, now(i + 1) - now(i, true)))
       text.insert(at, put)
     }, area)
@@ -80,7 +80,7 @@ export function bind(area, text) {
   area.addEventListener('beforeinput', event => go(event, { historyUndo: 'undo', historyRedo: 'redo' }[event.inputType]))
   area.addEventListener('keydown', event => {
     if (!(event.ctrlKey || event.metaKey) || event.altKey) return
-    // On a keyboard without Latin letters the key's place counts.
+    // On a non-Latin keyboard, the key's physical position counts.
     const letter = /^\P{ASCII}$/u.test(event.key) ? event.code.replace('Key', '') : event.key.toUpperCase()
     go(event, { Z: event.shiftKey ? 'redo' : 'undo', Y: 'redo' }[letter])
   })

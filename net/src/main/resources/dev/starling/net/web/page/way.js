@@ -1,8 +1,8 @@
-// What room.js and next.js share of the way to a peer.
+// Connection helpers that room.js and next.js share.
 
 export const PIECE = 66
 
-/** For one connection: takes each message of the type PIECE, and calls whole with what they make together. */
+/** Reassembles the PIECE messages of one connection, and calls `whole` with each complete message. */
 export function joining(whole) {
   let parts = []
   return piece => {
@@ -19,7 +19,7 @@ export function joining(whole) {
   }
 }
 
-/** Whether one may go on at a door. Browsers let no page with TLS go on without, and who began with TLS wants no less. */
+/** Tests whether a URL may be used for failover. A connection that began with TLS must not continue without it. */
 export function isUsable(door, first) {
   const secure = address => /^(https|wss):/.test(address)
   try {

@@ -76,7 +76,7 @@ final class BareChannel {
 
     private BareChannel() {}
 
-    /** Receives for whoever connects, one after the other, until the process ends. */
+    /** Receives from one client after another until the process ends. */
     static Map<String, Object> listen(String security) throws IOException {
         ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         Thread.ofPlatform().daemon().start(() -> {

@@ -46,7 +46,7 @@ final class Clients {
         return command.has("inFlight") ? echoInParts(connection, command) : echoAtOnce(connection, command);
     }
 
-    /** Never more under way than so much: a part is written when the one before has come back. */
+    /** Limits the data in flight: a part is written when the previous one has been echoed. */
     private Map<String, Object> echoInParts(Connection connection, JsonNode command) {
         long since = world.elapsed().toNanos();
         int part = command.get("inFlight").asInt();

@@ -43,7 +43,7 @@ final class Patterns {
         peer.handle(SINK, Patterns::sink);
     }
 
-    /** Whoever stalls reads on. */
+    /** Resumes the stalled readers. */
     void release() {
         CountDownLatch before = released;
         released = new CountDownLatch(1);

@@ -8,7 +8,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 public final class BuffersInUse {
     private BuffersInUse() {}
 
-    /** Bytes of direct memory that somebody has and has not given back; what threads keep for later does not count. */
+    /** Returns the direct memory that is allocated and not released, excluding thread caches. */
     public static long bytes() {
         return EventLoops.buffers().pinnedDirectMemory();
     }
