@@ -4,6 +4,7 @@ import dev.starling.bittorrent.Metainfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /** Maps a torrent's pieces to its files. A store's positions count only the bytes of files; a torrent's also count padding. */
@@ -57,7 +58,7 @@ final class PieceMap {
         return file.torrentBegin() + storePosition - file.storeBegin();
     }
 
-    private static List<Span> spans(TreeMap<Long, File> files, long position, int length) {
+    private static List<Span> spans(NavigableMap<Long, File> files, long position, int length) {
         List<Span> spans = new ArrayList<>();
         Long first = files.floorKey(position);
         for (Map.Entry<Long, File> file :

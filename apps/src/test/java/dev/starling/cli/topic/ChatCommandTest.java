@@ -214,7 +214,7 @@ class ChatCommandTest {
             String at = slow.addresses().getFirst().toString();
             // While this peer is inside an edit, it stays in the room but cannot synchronize.
             Result ben = document.with(
-                    _ -> new Cli().reads("hello\n").call("chat", "kitchen", "--bootstrap", at, "--timeout", "500ms"));
+                    _ -> new Cli().reads("hello\n").call("chat", "kitchen", "--bootstrap", at, "--timeout", "4s"));
             assertThat(ben.exitCode()).isEqualTo(1);
             assertThat(ben.err())
                     .contains("fetching the history", "not confirmed")

@@ -81,7 +81,12 @@ final class MemoryNet implements AutoCloseable {
         @Override
         public void execute(Runnable task) {
             try {
-                executor.execute(() -> guarded(task));
+                // Unlike a real loop, the executor takes a lock. On Java 21, pinned virtual threads could occupy all
+                // carriers
+                // while they wait for it behind an unmounted one, so only one thread at a time may contend.
+                synchronized (this) {
+                    executor.execute(() -> guarded(task));
+                }
             } catch (RejectedExecutionException closed) {
                 // As the contract says: dropped once the world is closed.
             }

@@ -24,7 +24,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Predicate;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -35,8 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The client against a server that gives scripted responses. */
 @Tag("system")
 class HttpFetcherTest {
-    private static final Predicate<IpAddress> ANY = ip -> true;
-
     private final ServerSocket server = new ServerSocket(0, 8, InetAddress.getByName("127.0.0.1"));
     private final String authority = "127.0.0.1:" + server.getLocalPort();
     private final Queue<String> responses = new ConcurrentLinkedQueue<>();
@@ -54,7 +51,7 @@ class HttpFetcherTest {
     }
 
     private static WebQuestion question(String url) {
-        return new WebQuestion(URI.create(url), ANY, 100, Optional.empty());
+        return new WebQuestion(URI.create(url), HttpFetcherTest::anyAddress, 100, Optional.empty());
     }
 
     private static String response(String status, String header, String body) {
@@ -208,7 +205,8 @@ class HttpFetcherTest {
     }
 
     private static TcpConnector connector(Map<String, String> environment) {
-        return new TcpConnector(new ProxySettings(environment), ANY, Optional.empty(), Duration.ofSeconds(10));
+        return new TcpConnector(
+                new ProxySettings(environment), HttpFetcherTest::anyAddress, Optional.empty(), Duration.ofSeconds(10));
     }
 
     @Test
@@ -243,5 +241,9 @@ class HttpFetcherTest {
         try (SocketChannel channel = connector(Map.of()).race(addresses, server.getLocalPort(), Optional.empty())) {
             assertThat(channel.getRemoteAddress()).isEqualTo(server.getLocalSocketAddress());
         }
+    }
+
+    private static boolean anyAddress(IpAddress address) {
+        return true;
     }
 }
