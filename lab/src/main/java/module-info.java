@@ -1,4 +1,4 @@
-/** Crowds, experiments on them, and claims that these try. */
+/** Large simulated networks, experiments on them, and the claims that the experiments test. */
 @SuppressWarnings("module") // the testbed comes after this module
 module dev.starling.lab {
     requires static transitive org.jspecify;
@@ -16,7 +16,7 @@ module dev.starling.lab {
 
     uses dev.starling.testbed.lab.ClaimSource;
 
-    // The same, in the same order, is in META-INF/services for the class path.
+    // META-INF/services lists the same providers in the same order for the class path.
     provides dev.starling.testbed.lab.ClaimSource with
             dev.starling.testbed.lab.claims.FloodClaims,
             dev.starling.testbed.lab.claims.GossipClaims,

@@ -4,30 +4,34 @@ import dev.starling.sim.crowd.Crowd;
 import dev.starling.sim.crowd.RunSeeds;
 import java.util.SplittableRandom;
 
-/** Who is dead, and at whom things begin, drawn from a stream of their own. */
+/** Selects the failed peers and the source peers of a run, using a dedicated random stream. */
 public final class Casting {
     private final SplittableRandom random;
     private final int peers;
     private final boolean[] dead;
     private final int deadCount;
 
-    /** @param deadShare of all peers, rounded down; at least one lives */
+    /**
+     * Selects the failed peers.
+     *
+     * @param deadShare the fraction of peers that fail, rounded down; at least one peer stays alive
+     */
     public Casting(RunSeeds seeds, int peers, double deadShare) {
         if (!(deadShare >= 0 && deadShare < 1)) {
-            throw new IllegalArgumentException("dead is a share from 0 to below 1, not " + deadShare);
+            throw new IllegalArgumentException("dead must be a fraction from 0 to below 1, not " + deadShare);
         }
         random = seeds.roles();
         this.peers = peers;
         dead = new boolean[peers];
         deadCount = Math.min(peers - 1, (int) (peers * deadShare));
-        // Each set of this size is equally likely (Floyd).
+        // Floyd's sampling algorithm makes every subset of this size equally likely.
         for (int i = peers - deadCount; i < peers; i++) {
             int drawn = random.nextInt(i + 1);
             dead[dead[drawn] ? i : drawn] = true;
         }
     }
 
-    /** Ends those who are dead. */
+    /** Kills the peers that were selected to fail. */
     public void killIn(Crowd<?, ?, ?> crowd) {
         for (int i = 0; i < peers; i++) {
             if (dead[i]) {
@@ -40,7 +44,7 @@ public final class Casting {
         return peers - deadCount;
     }
 
-    /** A living peer. */
+    /** Returns a random live peer. */
     public int source() {
         int peer = random.nextInt(peers);
         while (dead[peer]) {
@@ -49,7 +53,7 @@ public final class Casting {
         return peer;
     }
 
-    /** A living peer that is not this one. */
+    /** Returns a random live peer other than the given one. */
     public int other(int than) {
         int peer = source();
         while (peer == than) {

@@ -2,18 +2,21 @@ package dev.starling.lab;
 
 import dev.starling.epidemic.antientropy.AntiEntropyConfig.Mode;
 
-/** Closed forms, and equations that a few steps of iteration solve. */
+/** Theoretical predictions, as closed forms or as equations solved by fixed-point iteration. */
 public final class Theory {
     private static final int STEPS = 100_000;
 
     private Theory() {}
 
-    /** Rounds until pushing for ever has reached everybody (Pittel 1987, with f copies arriving a round instead of one). */
+    /**
+     * Returns the number of rounds until unlimited push gossip has reached all peers (Pittel 1987, with f copies
+     * arriving per round instead of one).
+     */
     public static double pushRounds(double peers, double arriving) {
         return Math.log(peers) / Math.log1p(arriving) + Math.log(peers) / arriving;
     }
 
-    /** The share π that infect and die reaches once it has taken off: π = 1 − e^(−fπ). */
+    /** Returns the fraction π of peers that infect-and-die gossip reaches unless it dies out early: π = 1 − e^(−fπ). */
     public static double infectAndDieReach(double arriving) {
         double share = 1;
         for (int i = 0; i < STEPS; i++) {
@@ -22,7 +25,9 @@ public final class Theory {
         return share;
     }
 
-    /** The residue s of push with feedback and coin: s = e^(−(k+1)(1−s)) (Demers et al. 1987). */
+    /**
+     * Returns the residue s of push rumor mongering with feedback and coin: s = e^(−(k+1)(1−s)) (Demers et al. 1987).
+     */
     public static double rumorResidue(int k) {
         double residue = 0;
         for (int i = 0; i < STEPS; i++) {
@@ -31,7 +36,10 @@ public final class Theory {
         return residue;
     }
 
-    /** What a flood among equal degrees d reaches of the living when a share σ lives: bond by bond, without cycles. */
+    /**
+     * Returns the fraction of live peers that a flood reaches in a regular graph in which the fraction {@code living}
+     * is alive, ignoring cycles.
+     */
     public static double percolation(int degree, double living) {
         double u = 0;
         for (int i = 0; i < STEPS; i++) {
@@ -40,7 +48,10 @@ public final class Theory {
         return 1 - Math.pow(u, degree);
     }
 
-    /** Of N independent peers, how many a tree keeps on average: each needs all those above it alive. */
+    /**
+     * Returns the expected number of peers that a tree reaches when peers fail independently. A peer is reached only if
+     * all its ancestors are alive.
+     */
     public static double treeReach(int[] depths, double living) {
         double reached = 0;
         for (int depth : depths) {
@@ -49,7 +60,10 @@ public final class Theory {
         return 1 + reached;
     }
 
-    /** Links between two peers of a random graph of this mean degree: each ring reaches whoever no way to it misses. */
+    /**
+     * Returns the mean path length in a random graph with this mean degree. Each breadth-first ring contains the
+     * remaining peers that have at least one link to the previous ring.
+     */
     public static double randomGraphPath(int peers, double degree) {
         double path = 0;
         double reached = 1.0 / peers;
@@ -62,13 +76,19 @@ public final class Theory {
         return path;
     }
 
-    /** How likely a probe of a living member fails with k helpers: a direct ping and answer, then k ways of four messages. */
+    /**
+     * Returns the probability that a SWIM probe of a live member fails: the direct ping or its ack is lost, and so is
+     * one of the four messages of each indirect probe.
+     */
     public static double swimMiss(double loss, int helpers) {
         double q = 1 - loss;
         return (1 - q * q) * Math.pow(1 - q * q * q * q, helpers);
     }
 
-    /** The residue after a round of anti-entropy with one partner each, of whom a share lives. */
+    /**
+     * Returns the residue after one round of anti-entropy in which each peer contacts one partner, which is alive with
+     * the probability {@code living}.
+     */
     public static double antiEntropy(Mode mode, double residue, double loss, double living) {
         double q = 1 - loss;
         double pushed = Math.exp(-living * q * q * q * (1 - residue));

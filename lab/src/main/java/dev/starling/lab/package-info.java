@@ -1,6 +1,4 @@
-/**
- * What experiments of every kind share: who is dead and who begins, and what the theory says.
- */
+/** Code shared by all experiments: the selection of failed peers and sources, and theoretical predictions. */
 @NullMarked
 package dev.starling.lab;
 

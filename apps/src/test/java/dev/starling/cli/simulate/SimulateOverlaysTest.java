@@ -85,17 +85,17 @@ class SimulateOverlaysTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             --protocol gossip | the protocol is one of hyparview, cyclon, seeds, swim
-            --protocol swim --view 3 | --view is no option of swim
-            --protocol cyclon --replace on | --replace is no option of cyclon
-            --protocol hyparview --suspicion on | --suspicion is no option of hyparview
+            --protocol swim --view 3 | --view is not an option of swim
+            --protocol cyclon --replace on | --replace is not an option of cyclon
+            --protocol hyparview --suspicion on | --suspicion is not an option of hyparview
             --protocol cyclon --view 5 --shuffle 6 | shuffle length must be from 1 to the view size
             --protocol hyparview --view 1 | HyParView needs an active view of at least 2
             --protocol hyparview --refresh -1 | --refresh is from 1
             --protocol swim --peers 30000 | up to 20000 peers
-            --protocol swim --slow-rounds 3 | says nothing without --slow
-            --protocol swim --suspicion off --lifeguard on | say nothing with --suspicion off
+            --protocol swim --slow-rounds 3 | has no effect without --slow
+            --protocol swim --suspicion off --lifeguard on | have no effect with --suspicion off
             --protocol swim --helpers -1 | helpers -1
-            --fail 1 | fail is a share
+            --fail 1 | fail must be a fraction
             --rounds 0 | rounds go from 1
             --contacts 5000 | contacts are from 0
             --loss 2 | a share lies between 0 and 1

@@ -8,7 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Banks' bytes: varints, and lists with their length before them. */
+/** The binary encoding of bank states and transfers: varints and length-prefixed lists. */
 final class BankBytes {
     private BankBytes() {}
 
@@ -62,7 +62,8 @@ final class BankBytes {
         Bytes bytes() {
             long length = number();
             if (length > data.length - at) {
-                throw new IllegalArgumentException(length + " bytes are said to follow, " + (data.length - at) + " do");
+                throw new IllegalArgumentException(
+                        "the length prefix is " + length + " bytes, but only " + (data.length - at) + " remain");
             }
             at += (int) length;
             return Bytes.of(data, at - (int) length, (int) length);

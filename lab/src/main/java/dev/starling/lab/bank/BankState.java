@@ -8,26 +8,26 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A bank's state as a snapshot has it.
+ * The state of a bank as recorded in a snapshot.
  *
- * @param balance may be lent below zero
- * @param clock its vector clock
- * @param accounts what it has exchanged with each other bank
+ * @param balance the number of tokens, which may be negative
+ * @param clock the bank's vector clock
+ * @param accounts the bank's account with each other bank
  */
 public record BankState(long balance, SortedMap<Bytes, Long> clock, SortedMap<Bytes, Account> accounts) {
-    /** Nothing exchanged. */
+    /** The account of two banks that have exchanged nothing. */
     static final Account NONE = new Account(0, 0, 0, 0, Collections.emptySortedSet());
 
     /**
-     * All that two banks have exchanged, as one of them sees it.
+     * The transfers between two banks, as seen by one of them.
      *
-     * @param sent transfers
-     * @param receivedUpTo all transfers up to this number have come
-     * @param receivedBeyond others that have come
+     * @param sent the number of transfers sent
+     * @param receivedUpTo the number up to which all transfers have been received
+     * @param receivedBeyond the higher numbers that have been received
      */
     public record Account(
             long sent, long sentTokens, long receivedTokens, long receivedUpTo, SortedSet<Long> receivedBeyond) {
-        /** Whether a transfer has come. */
+        /** Returns whether the transfer with this number has been received. */
         public boolean has(long number) {
             return number <= receivedUpTo || receivedBeyond.contains(number);
         }
@@ -36,7 +36,7 @@ public record BankState(long balance, SortedMap<Bytes, Long> clock, SortedMap<By
             return new Account(sent + 1, sentTokens + tokens, receivedTokens, receivedUpTo, receivedBeyond);
         }
 
-        /** With all received that the other bank has sent. */
+        /** Returns this account as it would be after receiving everything that the other bank has sent. */
         Account upTo(Account theirs) {
             return new Account(sent, sentTokens, theirs.sentTokens(), theirs.sent(), Collections.emptySortedSet());
         }
@@ -52,15 +52,15 @@ public record BankState(long balance, SortedMap<Bytes, Long> clock, SortedMap<By
         }
     }
 
-    /** The account with another bank, empty where there is none. */
+    /** Returns the account with another bank, or an empty account if they have exchanged nothing. */
     public Account account(Bytes other) {
         return accounts.getOrDefault(other, NONE);
     }
 
     /**
-     * Reads a state.
+     * Decodes a state.
      *
-     * @throws IllegalArgumentException for other bytes
+     * @throws IllegalArgumentException if the bytes are malformed
      */
     public static BankState read(Bytes state) {
         BankBytes.In in = new BankBytes.In(state);

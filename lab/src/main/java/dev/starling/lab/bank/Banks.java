@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A snapshot of banks, read. */
+/** A decoded snapshot of banks. */
 final class Banks {
     final SortedMap<Bytes, BankState> states = new TreeMap<>();
     private final SortedMap<Bytes, ProcessRecord> processes = new TreeMap<>();
@@ -21,7 +21,7 @@ final class Banks {
         }
     }
 
-    /** The channel between two recorded processes, where it is fully known. */
+    /** Returns the channel between two recorded processes if it was recorded completely. */
     Optional<Channel> complete(Bytes from, Bytes to) {
         ProcessRecord receiver = processes.get(to);
         if (receiver == null || !states.containsKey(from)) {

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Each channel holds what was sent before the sender's cut and not received before the receiver's, each transfer once. */
+/**
+ * Checks that each channel contains, exactly once, every transfer that was sent before the sender's cut and not
+ * received before the receiver's cut.
+ */
 public record ChannelContents() implements SnapshotChecker {
     @Override
     public List<String> violations(SnapshotReport report) {

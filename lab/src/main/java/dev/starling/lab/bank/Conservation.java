@@ -6,11 +6,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Tokens are neither made nor lost: the recorded balances and the recorded channels together are what the banks began with.
- * What went to banks that are not recorded, or is on channels that could not be recorded to the end, is taken off by the
- * banks' own books.
+ * Checks that tokens are conserved: the recorded balances and channels add up to the initial total. Transfers to or
+ * from unrecorded banks, or over incompletely recorded channels, are corrected for with the banks' own accounts.
  *
- * @param tokensEach what each bank began with
+ * @param tokensEach the initial balance of each bank
  */
 public record Conservation(long tokensEach) implements SnapshotChecker {
     @Override

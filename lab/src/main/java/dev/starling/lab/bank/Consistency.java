@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Nothing was received that was not sent: no process knows more of another one's events than that one had at its own cut,
- * VC_j[i] ≤ VC_i[i]. Says nothing about what is lost in channels.
+ * Checks that the cut is consistent, so that nothing was received before it was sent: VC_j[i] ≤ VC_i[i] for all
+ * processes i and j. This check does not detect losses in channels.
  */
 public record Consistency() implements SnapshotChecker {
     @Override

@@ -6,6 +6,6 @@ import java.util.List;
 /** An invariant of snapshots of {@link TokenBank}s. */
 @FunctionalInterface
 public interface SnapshotChecker {
-    /** What breaks it, in words; empty where it holds. */
+    /** Returns a description of each violation, or an empty list if the invariant holds. */
     List<String> violations(SnapshotReport report);
 }

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A process with tokens that it passes on. One thread at a time. */
+/** A process that holds tokens and transfers them to other banks. It is not thread-safe. */
 public final class TokenBank {
     private final Bytes self;
     private final SortedMap<Bytes, Long> clock = new TreeMap<>();
@@ -13,16 +13,20 @@ public final class TokenBank {
     private long balance;
     private long repeated;
 
-    /** @param tokens at first */
+    /**
+     * Creates a bank.
+     *
+     * @param tokens the initial balance
+     */
     public TokenBank(Bytes self, long tokens) {
         this.self = self;
         balance = tokens;
     }
 
-    /** Takes tokens out; the answer carries them to the other bank. */
+    /** Withdraws tokens and returns the encoded transfer to send to the other bank. */
     public Bytes pay(Bytes to, long amount) {
         if (amount < 1) {
-            throw new IllegalArgumentException("a transfer is of 1 token or more, not " + amount);
+            throw new IllegalArgumentException("a transfer must have at least 1 token, not " + amount);
         }
         balance -= amount;
         clock.merge(self, 1L, Long::sum);
@@ -32,9 +36,9 @@ public final class TokenBank {
     }
 
     /**
-     * Puts tokens in, once for each transfer.
+     * Deposits the tokens of a transfer, ignoring duplicates.
      *
-     * @throws IllegalArgumentException for bytes that are no transfer
+     * @throws IllegalArgumentException if the payload is not a valid transfer
      */
     public void receive(Bytes from, Bytes payload) {
         Transfer transfer = Transfer.read(payload);
@@ -49,7 +53,7 @@ public final class TokenBank {
         transfer.clock().forEach((name, count) -> clock.merge(name, count, Math::max));
     }
 
-    /** Takes what another bank has paid and a channel that broke has lost, as if it had come in one transfer. */
+    /** Credits the tokens that another bank sent and a broken channel lost, as if they had arrived in one transfer. */
     public void makeUp(Bytes from, BankState sender) {
         BankState.Account paid = sender.account(self);
         BankState.Account account = accounts.getOrDefault(from, BankState.NONE);
@@ -66,12 +70,12 @@ public final class TokenBank {
         return balance;
     }
 
-    /** Transfers that came again and changed nothing. */
+    /** Returns the number of duplicate transfers that were ignored. */
     public long repeated() {
         return repeated;
     }
 
-    /** What a snapshot records. */
+    /** Returns the encoded state for a snapshot. */
     public Bytes state() {
         return new BankState(balance, clock, accounts).bytes();
     }

@@ -4,17 +4,17 @@ import dev.starling.core.Bytes;
 import java.util.SortedMap;
 
 /**
- * Tokens on their way.
+ * A transfer of tokens between two banks.
  *
- * @param number counts the transfers from one bank to another from 1: the same number twice is the same transfer
- * @param amount from 1
+ * @param number the sequence number for this pair of banks, starting at 1, which identifies duplicates
+ * @param amount the number of tokens, at least 1
  * @param clock the sender's vector clock
  */
 public record Transfer(long number, long amount, SortedMap<Bytes, Long> clock) {
     /**
-     * Reads what {@link TokenBank#pay} has made.
+     * Decodes a transfer created by {@link TokenBank#pay}.
      *
-     * @throws IllegalArgumentException for other bytes
+     * @throws IllegalArgumentException if the bytes are malformed
      */
     public static Transfer read(Bytes payload) {
         BankBytes.In in = new BankBytes.In(payload);

@@ -1,6 +1,6 @@
 /**
- * An application made to be checked: {@link dev.starling.lab.bank.TokenBank}s whose tokens are neither made nor lost and whose
- * transfers carry vector clocks; and what has to hold for any snapshot of them.
+ * A test application for distributed snapshots: {@link dev.starling.lab.bank.TokenBank}s that conserve tokens and
+ * attach vector clocks to their transfers, and the invariants that every snapshot of them must satisfy.
  */
 @NullMarked
 package dev.starling.lab.bank;

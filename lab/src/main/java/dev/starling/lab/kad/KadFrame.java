@@ -2,12 +2,12 @@ package dev.starling.lab.kad;
 
 import dev.starling.kad.wire.KadMessage;
 
-/** What goes between two members: a question, and what comes of it, under the asker's number. */
+/** A request or response between two simulated Kademlia nodes, identified by the requester's sequence number. */
 sealed interface KadFrame {
     record Question(long number, KadMessage message) implements KadFrame {}
 
     record Answer(long number, KadMessage message) implements KadFrame {}
 
-    /** There is no answer, because it was refused or because there is none to such a question. */
+    /** Indicates that the request was refused, or that its type has no response. */
     record NoAnswer(long number, boolean refused) implements KadFrame {}
 }

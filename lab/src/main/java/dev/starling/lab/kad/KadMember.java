@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A member of a Kademlia network as one of a crowd: the machine that ships, between messages to numbered peers. Whoever is silent for five
- * seconds does not answer, as with a host's connections.
+ * Adapts the production {@link KadMachine} to a simulated network of numbered peers. A request times out after five
+ * seconds, as it does on a real host.
  */
 final class KadMember implements Machine<OverlayInput<KadFrame, KadInput>, OverlayOutput<KadFrame, KadOutput.Tell>> {
     private static final long SILENCE_NS = 5_000_000_000L;
@@ -29,11 +29,11 @@ final class KadMember implements Machine<OverlayInput<KadFrame, KadInput>, Overl
 
     private final Map<PeerId, Integer> numbers;
     private final KadPeer[] peers;
-    /** Whom it tells of in place of the truth; nobody for an honest member. */
+    /** The colluding peers that a malicious node returns instead of the closest ones; empty for an honest node. */
     private final List<KadPeer> gang;
 
     private final KadMachine machine;
-    /** Questions without an answer so far and when they are given up, in this order. */
+    /** The deadlines of the requests in flight, earliest first. */
     private final Map<Long, Long> open = new LinkedHashMap<>();
 
     private Asker asker = new Asker(0, 0);
@@ -45,7 +45,7 @@ final class KadMember implements Machine<OverlayInput<KadFrame, KadInput>, Overl
         machine = new KadMachine(self.id(), config, Validators.DEFAULT, address -> true, ip -> true);
     }
 
-    /** Lives through what was before the crowd began. */
+    /** Simulates this node's history before the start of the run. */
     void live(Past past, KadPeer self, long fromNs, long untilNs) {
         past.live(machine, self, fromNs, untilNs);
     }
@@ -92,7 +92,7 @@ final class KadMember implements Machine<OverlayInput<KadFrame, KadInput>, Overl
                 } else {
                     lie(from, number, question, env);
                 }
-                // Whoever asks is connected with us now, and says that it serves.
+                // The requester is now connected and announces that it runs in server mode.
                 give(new KadInput.Serves(peers[from], Optional.empty()), env);
             }
             case KadFrame.Answer(long number, KadMessage answer) -> {
@@ -112,7 +112,7 @@ final class KadMember implements Machine<OverlayInput<KadFrame, KadInput>, Overl
         }
     }
 
-    /** Takes everything, keeps nothing, and knows its friends only. */
+    /** Responds as a malicious node, which accepts every request, stores nothing and returns only its colluders. */
     private void lie(
             int to, long number, KadMessage question, Env<? super OverlayOutput<KadFrame, KadOutput.Tell>> env) {
         env.out(new OverlayOutput.Send<>(
@@ -133,7 +133,7 @@ final class KadMember implements Machine<OverlayInput<KadFrame, KadInput>, Overl
             case KadOutput.Ask(long number, KadPeer to, KadMessage question) -> {
                 open.put(number, env.nowNs() + SILENCE_NS);
                 Integer peer = numbers.get(to.id());
-                // Whoever is made up is as silent as whoever is dead.
+                // A request to a nonexistent peer times out like one to a dead peer.
                 if (peer != null) {
                     env.out(new OverlayOutput.Send<>(peer, new KadFrame.Question(number, question)));
                 }

@@ -27,29 +27,29 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** A Kademlia network in a crowd. Members are there from the beginning, but take part only once they have joined. */
+/** A simulated Kademlia network. All nodes are created at the start, but take part only after they have joined. */
 public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
-    /** One way between two members, in milliseconds. */
+    /** The one-way latency between two nodes, in milliseconds. */
     private static final Links LINKS = new Links(0, 20, 120);
 
-    /** The first 64 bits of the /24 networks in which members live, one each. */
+    /** The first IPv4 address. Each node has its own /24 network. */
     private static final int FIRST_NETWORK = 0x0b000001;
 
-    /** What somebody wanted, and when. */
+    /** A query in progress and its start time. */
     private record Wanted(int peer, KadWish wish, int tick) {}
 
-    /** What came of it. */
+    /** The result and duration of a query. */
     public record Outcome(int peer, KadWish wish, KadNews news, int ticks) {}
 
     private final KadPeer[] peers;
     private final Map<PeerId, Integer> numbers = new HashMap<>();
-    /** Null where somebody has left. */
+    /** An entry is null once the node has left. */
     private final @Nullable KadMember[] members;
 
     private final Crowd<KadFrame, KadInput, KadOutput.Tell> crowd;
     private final KadConfig config;
     private final SplittableRandom random;
-    /** Those that have joined and live. */
+    /** The nodes that have joined and are alive. */
     private final List<Integer> there = new ArrayList<>();
 
     private final int[] joined;
@@ -58,9 +58,9 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
     private long quests;
 
     /**
-     * Nobody has joined yet.
+     * Creates a network that no node has joined yet.
      *
-     * @param hostile ids of members that hide what is near to them
+     * @param hostile the IDs of malicious nodes, which hide the records and peers close to them
      */
     public KadTown(long seed, int members, List<PeerId> hostile, KadConfig config) {
         RunSeeds seeds = new RunSeeds(seed);
@@ -82,7 +82,7 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
         crowd = new Crowd<>(seeds, peers.length, LINKS, i -> this.members[i], this);
     }
 
-    /** A peer id of which nobody has the key. */
+    /** Returns a random peer ID that has no key pair. */
     public static PeerId id(SplittableRandom random) {
         byte[] id = new byte[34];
         random.nextBytes(id);
@@ -96,8 +96,8 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
     }
 
     /**
-     * So many are there as if they had been for a while, up to now: each has come to know others at a moment of its own, and looked after its
-     * table since then. Nothing else may have happened before.
+     * Starts with {@code count} nodes in a warmed-up state: each has filled its routing table at a different time
+     * within the last {@code ticks} and has refreshed it since. This must be the first operation on the network.
      */
     public void begin(int count, int ticks) {
         runTo(ticks);
@@ -113,7 +113,7 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
         }
     }
 
-    /** The next that has not joined does so, by somebody who is there. */
+    /** Lets a node join, bootstrapping from a random online node. */
     public void join(int peer) {
         crowd.command(peer, new KadInput.Reached(peers[peer].addresses()));
         if (!there.isEmpty()) {
@@ -123,12 +123,12 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
         joined[peer] = crowd.tick();
     }
 
-    /** Somebody who is there. */
+    /** Returns a random online node. */
     public int anybody() {
         return there.get(random.nextInt(there.size()));
     }
 
-    /** Somebody who is there and joined before this tick. */
+    /** Returns a random online node that joined before this tick. */
     public int anybodySince(int tick) {
         int somebody = anybody();
         while (joined[somebody] >= tick) {
@@ -137,13 +137,13 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
         return somebody;
     }
 
-    /** Whether this member is there. */
+    /** Returns whether this peer is a node of the network and is alive. */
     public boolean isThere(PeerId peer) {
         Integer number = numbers.get(peer);
         return number != null && crowd.alive(number);
     }
 
-    /** Somebody leaves without a word. */
+    /** Removes a node without notifying the others. */
     public void kill(int peer) {
         crowd.kill(peer);
         members[peer] = null;
@@ -163,31 +163,31 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
         return crowd.tick();
     }
 
-    /** Questions and answers so far. */
+    /** Returns the number of requests and responses sent so far. */
     public long messages() {
         return crowd.sent();
     }
 
-    /** A member begins to look for something. */
+    /** Starts a query on a node. */
     public void want(int peer, KadWish wish) {
         long quest = quests++;
         wanted.put(quest, new Wanted(peer, wish, crowd.tick()));
         crowd.command(peer, new KadInput.Begin(quest, wish));
     }
 
-    /** Whether nobody waits for anything. */
+    /** Returns whether no query is in progress. */
     public boolean isContent() {
         return wanted.isEmpty();
     }
 
-    /** What has come of wishes since the last call. Those of members that have died are not among them. */
+    /** Returns the queries completed since the last call, excluding those of nodes that died first. */
     public List<Outcome> outcomes() {
         List<Outcome> now = List.copyOf(outcomes);
         outcomes.clear();
         return now;
     }
 
-    /** The members that are there and closest to a key. */
+    /** Returns the online nodes that are closest to a key. */
     public List<KadPeer> closest(KadKey key, int count) {
         TreeSet<KadPeer> closest = new TreeSet<>(Comparator.comparing(KadPeer::key, key::compareDistance));
         for (int i : there) {
@@ -202,7 +202,7 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
         return List.copyOf(closest);
     }
 
-    /** So many join one after another, evenly over a while. */
+    /** Lets the nodes in a range join one after another, evenly spread over {@code ticks}. */
     public void settle(int from, int to, int ticks) {
         int begin = crowd.tick();
         IntStream.range(from, to).forEach(i -> {

@@ -9,24 +9,31 @@ import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 
 /**
- * A million members whose routing tables are not stored but drawn when they are asked: of those at each distance, a member knows as many as
- * a bucket holds, the same ones each time.
+ * The key space of up to a million nodes whose routing tables are generated on demand instead of stored. At each
+ * distance, a node knows one bucket of peers, and always the same ones.
  */
 public final class KeySpace {
     private static final int BITS = 64;
 
-    /** In unsigned order; a peer's number is its place. The first 64 bits tell all apart. */
+    /**
+     * The first 64 bits of each key, which are enough to distinguish the peers, in unsigned order. The index is the
+     * peer's number.
+     */
     private final long[] keys;
 
     private final int bucket;
     private final long seed;
 
-    /** @param bucket how many members of a distance each knows */
+    /**
+     * Creates nodes with random keys.
+     *
+     * @param bucket the number of peers that a node knows at each distance
+     */
     public KeySpace(SplittableRandom random, int peers, int bucket) {
         this(random.nextLong(), random.longs(peers), bucket);
     }
 
-    /** Members at these places. */
+    /** Creates nodes with the given keys. */
     KeySpace(long seed, LongStream places, int bucket) {
         this.bucket = bucket;
         this.seed = seed;
@@ -44,12 +51,12 @@ public final class KeySpace {
         return new KadKey(keys[peer], 0, 0, 0);
     }
 
-    /** The peer with this key. */
+    /** Returns the number of the peer with this key. */
     int place(KadKey key) {
         return from(key.first());
     }
 
-    /** The first peer whose key is not below this. */
+    /** Returns the first peer whose key is not less than this one. */
     private int from(long key) {
         int low = 0;
         int high = keys.length;
@@ -64,7 +71,7 @@ public final class KeySpace {
         return low;
     }
 
-    /** The peers whose keys begin with the same bits. */
+    /** Returns the range of peers whose keys share the first {@code bits} bits with this key. */
     private int[] range(long key, int bits) {
         if (bits == 0) {
             return new int[] {0, keys.length};
@@ -75,7 +82,7 @@ public final class KeySpace {
         return new int[] {from(first), last == -1L ? keys.length : from(last + 1)};
     }
 
-    /** What a peer answers: the closest to the target of those that it knows. */
+    /** Returns a peer's response to a lookup: the peers in its routing table that are closest to the target. */
     public List<Integer> answer(int peer, KadKey target, int count) {
         long own = keys[peer];
         List<Integer> known = new ArrayList<>(2 * bucket);
@@ -94,7 +101,7 @@ public final class KeySpace {
         return known.subList(0, Math.min(count, known.size()));
     }
 
-    /** All that a peer knows, those far away first. */
+    /** Returns a peer's whole routing table, most distant bucket first. */
     List<Integer> known(int peer) {
         List<Integer> known = new ArrayList<>();
         for (int bits = 0; bits < BITS && range(keys[peer], bits)[1] - range(keys[peer], bits)[0] > 1; bits++) {
@@ -103,7 +110,7 @@ public final class KeySpace {
         return known;
     }
 
-    /** Those that a peer knows among all who have so many leading bits in common with it and no more. */
+    /** Adds the peer's bucket of nodes that share exactly {@code bits} leading bits with it. */
     private void addBucket(int peer, int bits, List<Integer> into) {
         int[] range = range(keys[peer] ^ (1L << (BITS - 1 - bits)), bits + 1);
         int there = range[1] - range[0];
@@ -124,7 +131,7 @@ public final class KeySpace {
         }
     }
 
-    /** The peers that are closest to the target of all, nearest first. */
+    /** Returns the peers that are globally closest to the target, nearest first. */
     public List<Integer> closest(KadKey target, int count) {
         int bits = BITS;
         int[] range = range(target.first(), bits - 1);

@@ -20,15 +20,16 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * What members have lived through before a crowd begins, each on its own, so that several may do so at once: it meets those of whom a {@link
- * KeySpace} says that it would know them, and looks after its table whenever it wants to. All whom it asks answer, and know who is closest to
- * a key. Machines get the same inputs as in the crowd, at the times at which they would have.
+ * Simulates the history of Kademlia nodes before a run starts. Each node is simulated independently, so that several
+ * can run in parallel. A node learns the peers that a {@link KeySpace} assigns to it and refreshes its table on its own
+ * schedule. Every request succeeds and returns the globally closest peers. The machines receive the same kinds of
+ * input, at the same times, as in the full simulation.
  */
 final class Past {
-    /** Twice the time that a message takes. */
+    /** The round-trip time of a request. */
     private static final long ANSWERED_NS = 140_000_000;
 
-    /** In the order of their keys. */
+    /** The peers, sorted by key. */
     private final List<KadPeer> peers;
 
     private final long seed;
@@ -44,7 +45,7 @@ final class Past {
         space = new KeySpace(seed, peers.stream().mapToLong(peer -> peer.key().first()), closest);
     }
 
-    /** From the moment in which the member meets others to the beginning of the crowd. */
+    /** Simulates a node from the time at which it joins until the start of the run. */
     void live(KadMachine machine, KadPeer self, long fromNs, long untilNs) {
         Life life = new Life(machine, self, fromNs);
         life.give(new KadInput.Known(
@@ -55,13 +56,13 @@ final class Past {
         }
     }
 
-    /** One member's. */
+    /** The environment of one node during the warm-up. */
     private final class Life implements Env<KadOutput> {
         private final KadMachine machine;
         private final KadPeer self;
         private final SplittableRandom random;
         private final List<KadOutput.Ask> asked = new ArrayList<>();
-        /** What everybody says of a key. */
+        /** The cached response for each key, which is the same from every peer. */
         private final Map<Bytes, KadMessage> answers = new HashMap<>();
 
         private long nowNs;

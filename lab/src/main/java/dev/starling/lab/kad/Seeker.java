@@ -10,10 +10,12 @@ import dev.starling.kad.wire.KadKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One of a million who answers from a {@link KeySpace}, and may look for the peers closest to a key. */
+/**
+ * A lightweight Kademlia node that answers requests from a {@link KeySpace} and can look up the peers closest to a key.
+ */
 public final class Seeker
         implements Machine<OverlayInput<Seeker.Frame, KadKey>, OverlayOutput<Seeker.Frame, Lookup<Integer>>> {
-    /** A question for the peers close to a key, or the answer. */
+    /** A request for the peers closest to a key, or its response. */
     public sealed interface Frame {
         record Question(KadKey target) implements Frame {}
 

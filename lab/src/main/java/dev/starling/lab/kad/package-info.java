@@ -1,6 +1,6 @@
 /**
- * Members of a Kademlia network in a crowd: whole ones for churn and hostile neighbours, and a million that only know each other for the
- * length of the way.
+ * Simulated Kademlia networks: complete nodes for churn and eclipse experiments, and lightweight nodes for measuring
+ * lookup lengths among a million peers.
  */
 @NullMarked
 package dev.starling.lab.kad;

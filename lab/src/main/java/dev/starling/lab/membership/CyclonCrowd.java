@@ -10,7 +10,7 @@ import dev.starling.sim.crowd.CrowdWatch;
 import dev.starling.sim.crowd.Links;
 import dev.starling.sim.crowd.RunSeeds;
 
-/** Cyclon over datagrams: nothing tells that a peer is dead but its silence. */
+/** A simulated network that runs Cyclon over datagrams, where only a missing response reveals that a peer is dead. */
 public final class CyclonCrowd extends MembershipCrowd implements CrowdWatch<CyclonMessage, MembershipEvent> {
     private final CyclonMachine[] machines;
     private final Crowd<CyclonMessage, MembershipCommand, MembershipEvent> crowd;

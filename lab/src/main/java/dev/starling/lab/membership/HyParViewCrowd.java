@@ -12,7 +12,7 @@ import dev.starling.sim.crowd.Links;
 import dev.starling.sim.crowd.RunSeeds;
 import java.util.function.IntFunction;
 
-/** HyParView over links that tell when they break. */
+/** A simulated network that runs HyParView over links that can report their failure. */
 public final class HyParViewCrowd extends MembershipCrowd implements CrowdWatch<MembershipFrame, Object> {
     private final HyParViewPeer[] machines;
     private final Crowd<MembershipFrame, MembershipOrder, Object> crowd;

@@ -17,14 +17,14 @@ import dev.starling.membership.hyparview.HyParViewMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * HyParView with a flood over its links. A neighbour that comes while an item is new gets it too: a copy that was lost with
- * a broken link goes to whoever replaces it.
+ * A peer that runs HyParView and floods items over its active links. A new neighbour also receives the latest item if
+ * it is recent, so that a copy lost on a broken link reaches the replacement neighbour.
  */
 final class HyParViewPeer
         implements Machine<OverlayInput<MembershipFrame, MembershipOrder>, OverlayOutput<MembershipFrame, Object>> {
     final HyParViewMachine overlay;
     private final FloodMachine flood = new FloodMachine(FloodConfig.DEFAULT);
-    /** As it is offered to new neighbours. */
+    /** The latest item, in the form in which it is sent to new neighbours. */
     private @Nullable FloodMessage newest;
 
     private long newUntilNs;

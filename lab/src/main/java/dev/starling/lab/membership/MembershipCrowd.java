@@ -4,9 +4,12 @@ import dev.starling.sim.crowd.Crowd;
 import java.util.SplittableRandom;
 import java.util.function.ObjDoubleConsumer;
 
-/** A crowd whose machines keep a view of each other: what an experiment does with any of them. */
+/**
+ * A simulated network that runs a membership protocol, with the operations that experiments need for all such
+ * protocols.
+ */
 public abstract class MembershipCrowd {
-    /** A period of every protocol, in ticks; a message takes one. */
+    /** The period of every protocol, in ticks. A message takes one tick. */
     public static final int ROUND_TICKS = 100;
 
     public static final long ROUND_NS = ROUND_TICKS * Crowd.TICK_NS;
@@ -17,26 +20,29 @@ public abstract class MembershipCrowd {
         this.tally = tally;
     }
 
-    /** The machines. */
+    /** Returns the underlying simulator. */
     public abstract Crowd<?, ?, ?> crowd();
 
-    /** Tells a peer to join. */
+    /** Makes a peer join through a contact. */
     public abstract void join(int peer, int contact);
 
-    /** Whom a living peer knows. */
+    /** Returns the view of a live peer. */
     abstract int[] view(int peer);
 
-    /** Floods an item over the links from a peer, for so many ticks; how many have it, the source included, or NaN. */
+    /**
+     * Floods an item from a peer for the given number of ticks. Returns the number of peers reached, including the
+     * source, or NaN if the protocol does not support flooding.
+     */
     public double flood(int source, int ticks) {
         return Double.NaN;
     }
 
-    /** Whether all know each other from the start, and nobody has to join. */
+    /** Returns whether all peers know each other from the start, so that none has to join. */
     public boolean complete() {
         return false;
     }
 
-    /** Puts down what the graph of the living looks like. */
+    /** Records the metrics of the graph of live peers. */
     public void measure(ObjDoubleConsumer<String> outcome, String suffix, SplittableRandom random) {
         int[][] views = new int[crowd().size()][];
         for (int peer = 0; peer < views.length; peer++) {
@@ -45,7 +51,7 @@ public abstract class MembershipCrowd {
         new ViewGraph(views, crowd()::alive).measure(outcome, suffix, random);
     }
 
-    /** How soon failures are noticed: {@code detectionPeriods} and what else there is to say. */
+    /** Records how quickly failures were detected: {@code detectionPeriods} and any protocol-specific metrics. */
     public void detections(ObjDoubleConsumer<String> outcome) {
         outcome.accept("detectionPeriods", tally.meanDetectionPeriods());
     }

@@ -3,11 +3,11 @@ package dev.starling.lab.membership;
 import dev.starling.epidemic.flood.FloodMessage;
 import dev.starling.membership.hyparview.HyParViewMessage;
 
-/** What goes over a link that an overlay keeps and a flood uses. */
+/** A message on a link that is shared by the overlay and the flood. */
 sealed interface MembershipFrame {
-    /** The overlay's own. */
+    /** A message of the membership protocol. */
     record Overlay(HyParViewMessage message) implements MembershipFrame {}
 
-    /** The flood's. */
+    /** A message of the flood. */
     record Data(FloodMessage message) implements MembershipFrame {}
 }

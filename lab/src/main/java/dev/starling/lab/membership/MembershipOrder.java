@@ -3,11 +3,11 @@ package dev.starling.lab.membership;
 import dev.starling.epidemic.Item;
 import dev.starling.membership.MembershipCommand;
 
-/** What a peer of a membership experiment is told to do. */
+/** A command to a peer in a membership experiment. */
 sealed interface MembershipOrder {
-    /** For the membership protocol. */
+    /** A command to the membership protocol. */
     record Member(MembershipCommand command) implements MembershipOrder {}
 
-    /** Flood an item over the links. */
+    /** A command to flood an item over the overlay. */
     record Spread(Item item) implements MembershipOrder {}
 }

@@ -4,7 +4,9 @@ import dev.starling.membership.MembershipEvent;
 import dev.starling.sim.crowd.Crowd;
 import org.jspecify.annotations.Nullable;
 
-/** Counts what peers believe of each other, against the truth. */
+/**
+ * Compares the peers' failure verdicts with the true state of the network, and counts detections and false positives.
+ */
 public final class MembershipTally {
     private final int roundTicks;
     private final boolean[] judgedOnce;
@@ -25,17 +27,17 @@ public final class MembershipTally {
         judgedOnce = new boolean[peers];
     }
 
-    /** Whose truth it is. */
+    /** Sets the simulator that supplies the true state. */
     public void of(Crowd<?, ?, ?> truth) {
         crowd = truth;
     }
 
-    /** From now on these are slow. */
+    /** Sets the peers that are slow from now on. */
     public void slow(boolean[] peers) {
         slow = peers;
     }
 
-    /** The failures have just happened. */
+    /** Records the tick at which the failures were injected. */
     public void killed(int tick) {
         killedTick = tick;
     }
@@ -75,22 +77,22 @@ public final class MembershipTally {
         return crowd != null && !crowd.alive(peer);
     }
 
-    /** From a death until somebody who knew the dead notices, on average; NaN where nobody did. */
+    /** Returns the mean number of periods from the failures to a peer's verdict, or NaN if there was no verdict. */
     double meanDetectionPeriods() {
         return detections == 0 ? Double.NaN : detectionTicks / detections / roundTicks;
     }
 
-    /** From the deaths until the first suspicion or verdict. */
+    /** Returns the number of periods from the failures to the first suspicion or verdict. */
     double firstDetectionPeriods() {
         return since(firstDetection);
     }
 
-    /** From the deaths until the first verdict. */
+    /** Returns the number of periods from the failures to the first verdict. */
     double firstVerdictPeriods() {
         return since(firstVerdict);
     }
 
-    /** From the deaths until the last verdict. */
+    /** Returns the number of periods from the failures to the last verdict. */
     double lastVerdictPeriods() {
         return since(lastVerdict);
     }
@@ -99,17 +101,17 @@ public final class MembershipTally {
         return tick < 0 ? Double.NaN : (double) (tick - killedTick) / roundTicks;
     }
 
-    /** How often a living peer was taken for dead by another. */
+    /** Returns how often a live peer was declared dead. */
     public long falseVerdicts() {
         return falseVerdicts;
     }
 
-    /** And that peer was not even slow. */
+    /** Returns how often a live peer that was not slow was declared dead. */
     public long falseVerdictsOnHealthy() {
         return falseVerdictsOnHealthy;
     }
 
-    /** How many living peers were taken for dead by anybody, ever. */
+    /** Returns the number of live peers that were declared dead at least once. */
     public int falselyJudged() {
         return falselyJudged;
     }

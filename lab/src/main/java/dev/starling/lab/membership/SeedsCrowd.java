@@ -10,7 +10,7 @@ import dev.starling.sim.crowd.CrowdWatch;
 import dev.starling.sim.crowd.Links;
 import dev.starling.sim.crowd.RunSeeds;
 
-/** The first few peers keep the list of all. */
+/** A simulated network in which the first few peers are bootstrap nodes that hold the list of all members. */
 public final class SeedsCrowd extends MembershipCrowd implements CrowdWatch<SeedsMessage, MembershipEvent> {
     private final int seedPeers;
     private final SeedsMachine[] machines;

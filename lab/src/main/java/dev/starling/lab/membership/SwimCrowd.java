@@ -14,7 +14,7 @@ import java.util.SplittableRandom;
 import java.util.function.ObjDoubleConsumer;
 import java.util.stream.IntStream;
 
-/** SWIM among peers who all know each other from the start, and whose periods begin together. */
+/** A simulated network that runs SWIM. All peers know each other from the start, and their periods are synchronized. */
 public final class SwimCrowd extends MembershipCrowd implements CrowdWatch<SwimMessage, MembershipEvent> {
     private static final int SAMPLES = 400;
 
@@ -61,7 +61,10 @@ public final class SwimCrowd extends MembershipCrowd implements CrowdWatch<SwimM
         return peer != other && machines[peer].believesAlive(other);
     }
 
-    /** The graph is nearly complete: a sample says enough, and what is missing in it is looked for instead of what is there. */
+    /**
+     * Records the graph metrics. The graph is nearly complete, so they are sampled, and the component search iterates
+     * over the peers not yet reached instead of over the edges.
+     */
     @Override
     public void measure(ObjDoubleConsumer<String> outcome, String suffix, SplittableRandom random) {
         int[] living = IntStream.range(0, machines.length).filter(crowd::alive).toArray();
@@ -134,7 +137,7 @@ public final class SwimCrowd extends MembershipCrowd implements CrowdWatch<SwimM
         return pairs == 0 ? Double.NaN : (double) closed / pairs;
     }
 
-    /** Whoever is not known is known by somebody who is. */
+    /** Estimates the path length, assuming that two unlinked peers have a common neighbour. */
     private double pathLength(int[] living, SplittableRandom random) {
         double sum = 0;
         for (int i = 0; i < SAMPLES; i++) {

@@ -6,19 +6,19 @@ import java.util.function.IntPredicate;
 import java.util.function.ObjDoubleConsumer;
 
 /**
- * Who knows whom among the living, and what the graph of it looks like. Entries point one way; paths and triangles are
- * taken in both, as the papers do: whoever knows somebody can tell it so.
+ * The graph formed by the views of the live peers, and its metrics. View entries are directed, but paths and triangles
+ * treat them as undirected, as in the literature, because a peer can contact any peer in its view.
  */
 public final class ViewGraph {
     private static final int SOURCES = 20;
     private static final int TRIANGLE_PEERS = 2000;
-    /** Of more neighbours some pairs stand for all. */
+    /** The degree above which clustering is estimated from a sample of pairs. */
     private static final int ALL_PAIRS_MAX = 200;
 
     private static final int PAIRS = 1000;
 
     private final int[][] views;
-    /** Those known or knowing, without repetition. */
+    /** The undirected neighbours of each peer, without duplicates. */
     private final int[][] linked;
 
     private final int living;
@@ -28,9 +28,9 @@ public final class ViewGraph {
     private int mutual;
 
     /**
-     * The graph of these views.
+     * Builds the graph.
      *
-     * @param views by peer; the dead ones' are not looked at
+     * @param views the view of each peer; the views of dead peers are ignored
      */
     public ViewGraph(int[][] views, IntPredicate alive) {
         this.views = new int[views.length][];
@@ -82,7 +82,7 @@ public final class ViewGraph {
         return both;
     }
 
-    /** All that is measured of it. */
+    /** Records all metrics of the graph. */
     public void measure(ObjDoubleConsumer<String> outcome, String suffix, SplittableRandom random) {
         double largest = largestComponent();
         outcome.accept("connected" + suffix, largest == 1 ? 1 : 0);
@@ -95,22 +95,22 @@ public final class ViewGraph {
         outcome.accept("pathLength" + suffix, pathLength(random));
     }
 
-    /** Living entries of a living peer's view, on average. */
+    /** Returns the mean number of live entries in a live peer's view. */
     private double degree() {
         return (double) entries / living;
     }
 
-    /** The share of all entries that name the dead. */
+    /** Returns the fraction of entries that refer to dead peers. */
     private double deadShare() {
         return dead == 0 ? 0 : (double) dead / (dead + entries);
     }
 
-    /** The share of entries that the other side has too. */
+    /** Returns the fraction of entries that have a reverse entry. */
     private double symmetry() {
         return entries == 0 ? Double.NaN : (double) mutual / entries;
     }
 
-    /** The standard deviation of how many know a peer. */
+    /** Returns the standard deviation of the in-degree. */
     private double inDegreeSd() {
         double mean = degree();
         double squares = 0;
@@ -120,7 +120,7 @@ public final class ViewGraph {
         return Math.sqrt(squares / living);
     }
 
-    /** The share of the living in the largest component. */
+    /** Returns the fraction of live peers in the largest component. */
     private double largestComponent() {
         boolean[] seen = new boolean[linked.length];
         int[] queue = new int[linked.length];
@@ -148,7 +148,7 @@ public final class ViewGraph {
         return end;
     }
 
-    /** How likely two neighbours of a peer are neighbours, on average over peers that have two (Watts and Strogatz). */
+    /** Returns the mean clustering coefficient of the peers with at least two neighbours (Watts and Strogatz). */
     private double clustering(SplittableRandom random) {
         double sum = 0;
         int counted = 0;
@@ -164,7 +164,7 @@ public final class ViewGraph {
         return counted == 0 ? Double.NaN : sum / counted;
     }
 
-    /** The share of pairs of these that are linked. */
+    /** Returns the fraction of pairs of these peers that are linked. */
     private double closed(int[] near) {
         int closed = 0;
         for (int i = 0; i < near.length; i++) {
@@ -175,7 +175,7 @@ public final class ViewGraph {
         return 2.0 * closed / ((double) near.length * (near.length - 1));
     }
 
-    /** The same by some pairs. */
+    /** Estimates the fraction of linked pairs from a sample. */
     private double closed(int[] near, SplittableRandom random) {
         int closed = 0;
         for (int i = 0; i < PAIRS; i++) {
@@ -186,7 +186,7 @@ public final class ViewGraph {
         return (double) closed / PAIRS;
     }
 
-    /** Links between two peers that reach each other, on average: from some sources to all. */
+    /** Returns the mean number of hops from a sample of sources to all peers that they can reach. */
     private double pathLength(SplittableRandom random) {
         double sum = 0;
         long paths = 0;

@@ -1,6 +1,4 @@
-/**
- * Crowds whose peers keep views of each other, and what the graph of these looks like.
- */
+/** Simulated networks that run membership protocols, and metrics of the graph that the peers' views form. */
 @NullMarked
 package dev.starling.lab.membership;
 

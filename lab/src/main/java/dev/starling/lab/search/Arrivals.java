@@ -20,9 +20,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a network of ultrapeers and leaves comes about: peers arrive one after another and shake hands with ultrapeers that
- * they know, in the real bytes, until they have the links they want. Who is fit stands as an ultrapeer, and becomes one where
- * the one it asks says that it is needed.
+ * Builds a Gnutella network of ultrapeers and leaves. Peers arrive one at a time and perform real handshakes with known
+ * ultrapeers until they have enough links. A capable peer offers to be an ultrapeer, and becomes one if the remote
+ * ultrapeer responds that more are needed.
  */
 public final class Arrivals {
     private static final int LEAF_LINKS = 3;
@@ -39,16 +39,16 @@ public final class Arrivals {
     private int refusals;
 
     /**
-     * A network that has come together.
+     * Builds the network.
      *
-     * @param fit the share of peers that are fit to be ultrapeers
-     * @param degree links between ultrapeers that each takes at most; it opens half as many itself
-     * @param leavesMax leaves that each takes
+     * @param fit the fraction of peers that are capable of being ultrapeers
+     * @param degree the maximum number of links from an ultrapeer to other ultrapeers; it opens half as many itself
+     * @param leavesMax the maximum number of leaves per ultrapeer
      */
     public Arrivals(SplittableRandom random, int peers, double fit, int degree, int leavesMax) {
         if (!(fit > 0 && fit <= 1) || degree < 2 || leavesMax < 1) {
             throw new IllegalArgumentException(
-                    "a share above 0 is fit, a degree is 2 or more and there is room for a leaf," + " not " + fit + ", "
+                    "fit must be above 0 and at most 1, degree at least 2 and leaves at least 1," + " not " + fit + ", "
                             + degree + ", " + leavesMax);
         }
         this.random = random;
@@ -62,7 +62,7 @@ public final class Arrivals {
         for (int i = 0; i < peers; i++) {
             arrive(i, candidate(fit));
         }
-        // Who came before there were enough ultrapeers tries again.
+        // Leaves that arrived before there were enough ultrapeers try again.
         for (int i = 0; i < peers; i++) {
             if (roles[i] == Role.LEAF) {
                 connect(i, LEAF_LINKS);
@@ -78,7 +78,7 @@ public final class Arrivals {
     private void arrive(int peer, Candidate candidate) {
         roles[peer] = candidate.fit() ? Role.ULTRAPEER : Role.LEAF;
         if (ultrapeers.isEmpty()) {
-            // The first one has nobody to ask; a leaf waits.
+            // There is no ultrapeer to contact yet, so a leaf has to wait.
             if (roles[peer] == Role.ULTRAPEER) {
                 ultrapeers.add(peer);
             }
@@ -114,7 +114,7 @@ public final class Arrivals {
         return new Standing(roles[peer], address(peer), leaves[peer], leavesMax, toUltrapeers, degree, others);
     }
 
-    /** The address of a peer. */
+    /** Returns the address of a peer. */
     public static Endpoint address(int peer) {
         return new Endpoint(IpAddress.ofIpv4((10 << 24) + peer), 6346);
     }
@@ -133,7 +133,7 @@ public final class Arrivals {
             return;
         }
         if (roles[peer] != one.agreed.self()) {
-            // It begins anew as a leaf: its links as an ultrapeer are closed.
+            // The peer is demoted to a leaf, so its ultrapeer links are closed.
             links.get(peer).forEach(was -> links.get(was).removeIf(link -> link == peer));
             links.get(peer).clear();
             roles[peer] = one.agreed.self();
@@ -157,7 +157,7 @@ public final class Arrivals {
         return ultrapeers.size();
     }
 
-    /** Links between ultrapeers, each counted once. */
+    /** Returns the number of links between ultrapeers, counting each once. */
     public int ultrapeerLinks() {
         int ends = 0;
         for (int peer : ultrapeers) {
@@ -168,17 +168,17 @@ public final class Arrivals {
         return ends / 2;
     }
 
-    /** All bytes of all handshakes. */
+    /** Returns the total size of all handshakes in bytes. */
     public long bytes() {
         return bytes;
     }
 
-    /** How many handshakes were refused. */
+    /** Returns the number of refused handshakes. */
     public int refusals() {
         return refusals;
     }
 
-    /** One side of a handshake, and what it has said that the other has not heard. */
+    /** One side of a handshake, with the output that has not yet been delivered to the other side. */
     private static final class Side implements Env<LayerOutput<Agreed>> {
         private final HandshakeMachine machine;
         private final List<ByteBuffer> said = new ArrayList<>();
@@ -228,7 +228,7 @@ public final class Arrivals {
 
         @Override
         public RandomGenerator random() {
-            throw new IllegalStateException("a handshake draws nothing");
+            throw new IllegalStateException("a handshake must not use random numbers");
         }
 
         @Override

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.ObjDoubleConsumer;
 
-/** Counts what a Gnutella network does. */
+/** Counts the messages, bytes and search results of a Gnutella network. */
 public final class GnutellaTally implements CrowdWatch<GnutellaMessage, GnutellaEvent> {
     private static final int PING = 0;
     private static final int PONG = 1;
@@ -36,7 +36,7 @@ public final class GnutellaTally implements CrowdWatch<GnutellaMessage, Gnutella
         answersOf = new int[peers];
     }
 
-    /** What came up to now is how the network came about. */
+    /** Starts the measurement. The traffic so far belongs to the formation of the network and is excluded. */
     public void begin() {
         tableBytes = bytes[TABLE];
         Arrays.fill(bytes, 0);
@@ -60,8 +60,9 @@ public final class GnutellaTally implements CrowdWatch<GnutellaMessage, Gnutella
             case GnutellaMessage.Push m -> 4;
             case GnutellaMessage.RouteReset m -> TABLE;
             case GnutellaMessage.RoutePatch m -> TABLE;
-            case GnutellaMessage.Bye m -> throw new IllegalStateException("nobody leaves");
-            case GnutellaMessage.Other m -> throw new IllegalStateException("nobody says anything else");
+            case GnutellaMessage.Bye m ->
+                throw new IllegalStateException("unexpected Bye message: no peer leaves in this experiment");
+            case GnutellaMessage.Other m -> throw new IllegalStateException("unexpected message of an unknown type");
         };
     }
 
@@ -96,7 +97,7 @@ public final class GnutellaTally implements CrowdWatch<GnutellaMessage, Gnutella
         }
     }
 
-    /** Puts down all that was counted. */
+    /** Records all counted values. */
     public void measure(ObjDoubleConsumer<String> outcome, int living, SharedFiles shared) {
         double allBytes = Arrays.stream(bytes).sum();
         double allMessages = Arrays.stream(messages).sum();
@@ -134,7 +135,7 @@ public final class GnutellaTally implements CrowdWatch<GnutellaMessage, Gnutella
         return counts;
     }
 
-    /** What the first one per cent of those who share have of all. */
+    /** Returns the fraction of the total that belongs to the top one per cent of the sharing peers. */
     private static double top(int[] counts, SharedFiles shared) {
         int[] sorted = counts.clone();
         Arrays.sort(sorted);

@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Who shares what: files are drawn by a popularity after Zipf, free riders share nothing, and the others' counts of files
- * fall off with their rank, so that few have most.
+ * Assigns shared files to peers. File popularity follows a Zipf distribution, free riders share nothing, and the number
+ * of files per sharing peer falls with its rank, so that a few peers hold most files.
  */
 public final class SharedFiles {
-    /** Every file's size. */
+    /** The size of every file. */
     public static final long FILE_BYTES = 3_500_000;
 
     private static final int ARTISTS = 100;
@@ -29,13 +29,13 @@ public final class SharedFiles {
     private int lastItem = -1;
 
     /**
-     * Drawn files.
+     * Draws a random assignment.
      *
-     * @param items different files
-     * @param exponent of their popularity
-     * @param freeRiders the share of peers that share nothing
-     * @param filesMean a sharing peer's
-     * @param skew exponent of the counts of files by rank: 0 for equal ones
+     * @param items the number of distinct files
+     * @param exponent the Zipf exponent of file popularity
+     * @param freeRiders the fraction of peers that share nothing
+     * @param filesMean the mean number of files per sharing peer
+     * @param skew the Zipf exponent of the number of files by peer rank; 0 gives equal numbers
      */
     public SharedFiles(
             SplittableRandom random,
@@ -46,8 +46,9 @@ public final class SharedFiles {
             double filesMean,
             double skew) {
         if (!(freeRiders >= 0 && freeRiders <= 1) || !(filesMean >= 1 && filesMean <= items)) {
-            throw new IllegalArgumentException("free riders are a share from 0 to 1, and who shares has from 1 to "
-                    + items + " files, not " + freeRiders + " and " + filesMean);
+            throw new IllegalArgumentException(
+                    "free riders must be a fraction from 0 to 1, and a sharing peer must have from 1 to " + items
+                            + " files, not " + freeRiders + " and " + filesMean);
         }
         popularity = new Zipf(items, exponent);
         names = new Bytes[items];
@@ -78,7 +79,7 @@ public final class SharedFiles {
         for (int rank = 0; rank < sharing; rank++) {
             int count = (int) Math.round(Math.clamp(filesMean * sharing * ranks.share(rank), 1, names.length / 2.0));
             Set<Integer> drawn = new LinkedHashSet<>();
-            // Popular files would be drawn again and again by who has thousands.
+            // Limit the attempts, because a peer with thousands of files would keep drawing the popular ones.
             for (int tries = 0; drawn.size() < count && tries < 20 * count; tries++) {
                 drawn.add(popularity.draw(random));
             }
@@ -87,27 +88,30 @@ public final class SharedFiles {
         }
     }
 
-    /** How many peers share anything. */
+    /** Returns the number of peers that share at least one file. */
     int sharing() {
         return sharing;
     }
 
-    /** How many files a peer shares. */
+    /** Returns the number of files that a peer shares. */
     int count(int peer) {
         return itemsOf[peer].length;
     }
 
-    /** The names of a peer's files. */
+    /** Returns the names of a peer's files. */
     public List<String> names(int peer) {
         return Arrays.stream(itemsOf[peer]).mapToObj(item -> names[item].text()).toList();
     }
 
-    /** What somebody asks for, by popularity. */
+    /** Returns the query text for a file drawn by popularity. */
     public Bytes query(SplittableRandom random) {
         return queries[popularity.draw(random)];
     }
 
-    /** The number of a file that a query asks for. Questions about one query come in a row. */
+    /**
+     * Returns the number of the file that a query names. The last result is cached, because lookups of one query are
+     * consecutive.
+     */
     private int item(Bytes text) {
         if (!lastText.equals(text)) {
             String words = text.text();
@@ -121,7 +125,7 @@ public final class SharedFiles {
         return itemsOf[peer].length > 0 && Arrays.binarySearch(itemsOf[peer], item(query)) >= 0;
     }
 
-    /** A peer's files as a servent sees them. */
+    /** Returns a peer's files as the library of its servent. */
     public Library library(int peer) {
         return itemsOf[peer].length == 0 ? Library.EMPTY : new Shelf(peer);
     }

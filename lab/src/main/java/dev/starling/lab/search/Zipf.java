@@ -3,7 +3,9 @@ package dev.starling.lab.search;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
-/** Ranks from 0 on, each with a share ∝ (rank + 1)^−exponent. */
+/**
+ * A Zipf distribution over ranks starting at 0, in which a rank's probability is proportional to (rank + 1)^−exponent.
+ */
 public final class Zipf {
     private final double[] upTo;
 
@@ -23,12 +25,12 @@ public final class Zipf {
         }
     }
 
-    /** The share of one rank. */
+    /** Returns the probability of one rank. */
     public double share(int rank) {
         return rank == 0 ? upTo[0] : upTo[rank] - upTo[rank - 1];
     }
 
-    /** The share of the first ranks. */
+    /** Returns the total probability of the first {@code ranks} ranks. */
     double shareOfFirst(int ranks) {
         return ranks == 0 ? 0 : upTo[Math.min(ranks, upTo.length) - 1];
     }

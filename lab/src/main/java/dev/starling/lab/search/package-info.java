@@ -1,5 +1,5 @@
 /**
- * Who shares what in a crowd that searches, how its peers arrive, and what that costs.
+ * Models for search experiments: the files that peers share, the formation of the network, and the resulting traffic.
  */
 @NullMarked
 package dev.starling.lab.search;

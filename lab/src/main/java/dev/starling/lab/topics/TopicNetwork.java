@@ -23,7 +23,10 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/** The hosts of one run and what is under way between them. Each has one uplink and one downlink, which its neighbours share. */
+/**
+ * The hosts of one run and the messages in flight between them. Each host has one uplink and one downlink, which all
+ * its connections share.
+ */
 final class TopicNetwork {
     private static final String TOPIC = "topic";
     private static final long EPOCH_MS = 1_800_000_000_000L;
@@ -39,7 +42,7 @@ final class TopicNetwork {
     private long sentMessages;
     private long sentBytes;
 
-    /** Told of each delivery. */
+    /** A callback for each delivered message. */
     interface Delivered {
         void to(int host, Bytes content, long nowNs);
     }
@@ -47,10 +50,10 @@ final class TopicNetwork {
     private final Delivered delivered;
 
     private sealed interface Event {
-        /** The last byte of an RPC is there. */
+        /** The last byte of an RPC has arrived. */
         record Arrival(Host to, PeerId from, Bytes rpc) implements Event {}
 
-        /** The first one is; the downlink takes its time. */
+        /** The first byte of an RPC has reached the receiver's downlink. */
         record Reaching(Host to, PeerId from, Bytes rpc) implements Event {}
 
         record Wake(Host host) implements Event {}
@@ -209,7 +212,7 @@ final class TopicNetwork {
         hosts[host].give(new GossipInput.Publish(0, TOPIC, content));
     }
 
-    /** Whether a host passes messages on. */
+    /** Returns whether a host forwards messages. */
     boolean isHonest(int host) {
         return !hosts[host].silent;
     }

@@ -9,22 +9,22 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
-/** Hosts in one topic; some publish, one after the other, and it is seen who gets that and when. */
+/** Measures delivery ratio and latency in one gossipsub topic, in which random hosts publish one after another. */
 public final class TopicsExperiment {
-    /** Meshes have settled by then. */
+    /** The warm-up time in which the meshes stabilize. */
     private static final Duration BEFORE = Duration.ofSeconds(5);
 
     private static final Duration AFTER = Duration.ofSeconds(4);
     private static final double NS_PER_MS = 1e6;
 
     /**
-     * One run's settings.
+     * The settings of a run.
      *
-     * @param links of each host
-     * @param messages one each 100 ms, by honest hosts
-     * @param silent share of the hosts that take everything and pass nothing on
-     * @param bitsPerSecond up, and as much down, of each host
-     * @param latencyMin one way, drawn once a pair
+     * @param links the number of links per host
+     * @param messages the number of messages; an honest host publishes one every 100 ms
+     * @param silent the fraction of hosts that receive messages but forward none
+     * @param bitsPerSecond the bandwidth of each host in each direction
+     * @param latencyMin the minimum one-way latency; the latency is drawn once per pair of hosts
      */
     public record Settings(
             int peers,
@@ -35,11 +35,11 @@ public final class TopicsExperiment {
             long bitsPerSecond,
             Duration latencyMin,
             Duration latencyMax) {
-        /** Checks the values. */
+        /** Validates the settings. */
         public Settings {
             if (peers < 3 || peers > 100_000 || links < 1 || links >= peers || peers * (long) links % 2 != 0) {
                 throw new IllegalArgumentException(
-                        "--peers takes 3 to 100000, and --links as many as each has, with an even number of ends in all");
+                        "--peers takes 3 to 100000, --links must be at least 1 and less than --peers, and their product must be even");
             }
             if (messages < 1 || messages > 100_000 || messageBytes < 8 || messageBytes > 512 << 10) {
                 throw new IllegalArgumentException(
@@ -50,18 +50,18 @@ public final class TopicsExperiment {
             }
             if (silent > 0.95) {
                 throw new IllegalArgumentException(
-                        "--silent takes up to 0.95: somebody has to publish, and to hear it");
+                        "--silent takes up to 0.95, because some hosts must publish and receive");
             }
         }
     }
 
     /**
-     * What a run came to.
+     * The results of a run.
      *
-     * @param delivered share of the messages that honest hosts got
-     * @param medianMs from publishing to a delivery
-     * @param sent RPCs in all, control included
-     * @param duplicates copies that came to a host which had the message
+     * @param delivered the fraction of messages that honest hosts received
+     * @param medianMs the median time from publication to delivery
+     * @param sent the total number of RPCs, including control messages
+     * @param duplicates the number of copies that arrived at a host that already had the message
      */
     public record Run(
             long seed,
@@ -87,7 +87,7 @@ public final class TopicsExperiment {
         delaysNs = new long[Math.multiplyExact(settings.messages(), settings.peers())];
     }
 
-    /** Runs once; equal settings and seeds give equal results but for the time that it takes. */
+    /** Executes one run. Equal settings and seeds give equal results. */
     public static Run run(Settings settings, long seed) {
         return new TopicsExperiment(settings).run(seed);
     }

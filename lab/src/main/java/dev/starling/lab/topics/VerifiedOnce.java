@@ -8,7 +8,10 @@ import dev.starling.identity.RemoteCertificate;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Each host has to verify a message; in one process the answer is the same for all. Remembers the last good ones. */
+/**
+ * A verifier that caches the most recent valid signatures. Every simulated host verifies each message, and the result
+ * is the same for all of them.
+ */
 final class VerifiedOnce implements ProofVerifier {
     private static final int MOST = 64;
 

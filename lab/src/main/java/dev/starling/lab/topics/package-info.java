@@ -1,4 +1,7 @@
-/** Hosts in a topic of gossipsub by the hundreds: the machines that ship, on links with latency and bandwidth. */
+/**
+ * Simulates hundreds of hosts in a gossipsub topic, using the production state machines on links with latency and
+ * bandwidth.
+ */
 @NullMarked
 package dev.starling.lab.topics;
 

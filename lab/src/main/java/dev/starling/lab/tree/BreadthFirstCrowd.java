@@ -11,7 +11,7 @@ import dev.starling.sim.crowd.Graph;
 import dev.starling.sim.crowd.RunSeeds;
 import java.util.Arrays;
 
-/** A flood over the links of a breadth-first tree. */
+/** A simulated network that floods over the links of a precomputed breadth-first tree. */
 public final class BreadthFirstCrowd extends TreeCrowd implements CrowdWatch<FloodMessage, Delivered> {
     private final Crowd<FloodMessage, Publish, Delivered> crowd;
 
@@ -21,7 +21,7 @@ public final class BreadthFirstCrowd extends TreeCrowd implements CrowdWatch<Flo
         crowd = new Crowd<>(seeds, graph.size(), LINKS, p -> new FloodMachine(config, rows[p]), this);
     }
 
-    /** For each peer its parent and its children. */
+    /** Returns the parent and children of each peer. */
     private static int[][] tree(Graph graph, int source) {
         int[] distance = graph.distances(source);
         int[][] rows = new int[graph.size()][0];

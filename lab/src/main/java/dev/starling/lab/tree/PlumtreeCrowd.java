@@ -10,7 +10,7 @@ import dev.starling.tree.plumtree.PlumtreeConfig;
 import dev.starling.tree.plumtree.PlumtreeMachine;
 import dev.starling.tree.plumtree.PlumtreeMessage;
 
-/** Plumtree, built by one item. */
+/** A simulated network that runs Plumtree, whose tree is built by the first broadcast. */
 public final class PlumtreeCrowd extends TreeCrowd implements CrowdWatch<PlumtreeMessage, Delivered> {
     private static final int BUILD_TICKS = 10_000;
 

@@ -10,9 +10,9 @@ import dev.starling.tree.rstp.RstpEvent;
 import dev.starling.tree.rstp.RstpMachine;
 import dev.starling.tree.rstp.RstpMessage;
 
-/** The rapid spanning tree protocol, with the standard's times. */
+/** A simulated network that runs the Rapid Spanning Tree Protocol with the standard timers. */
 public final class RstpCrowd extends TreeCrowd implements CrowdWatch<RstpMessage, RstpEvent> {
-    /** As long as 802.1D is given, so that what both send compares. */
+    /** The same convergence time as for 802.1D, so that the message counts are comparable. */
     private static final int CONVERGENCE_TICKS = 70_000;
 
     private final Crowd<RstpMessage, Publish, RstpEvent> crowd;

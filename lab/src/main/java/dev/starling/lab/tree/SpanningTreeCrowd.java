@@ -10,9 +10,9 @@ import dev.starling.tree.stp.SpanningTreeEvent;
 import dev.starling.tree.stp.SpanningTreeMachine;
 import dev.starling.tree.stp.SpanningTreeMessage;
 
-/** The spanning tree protocol, with the standard's times. */
+/** A simulated network that runs the Spanning Tree Protocol (802.1D) with the standard timers. */
 public final class SpanningTreeCrowd extends TreeCrowd implements CrowdWatch<SpanningTreeMessage, SpanningTreeEvent> {
-    /** More than max age and twice the forward delay, 50 s. */
+    /** Longer than max age plus twice the forward delay, which is 50 s. */
     private static final int CONVERGENCE_TICKS = 70_000;
 
     private final Crowd<SpanningTreeMessage, Publish, SpanningTreeEvent> crowd;

@@ -11,19 +11,22 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A crowd whose machines keep a tree: what an experiment does with any of them. */
+/**
+ * A simulated network that maintains a broadcast tree, with the operations that experiments need for all tree
+ * protocols.
+ */
 public abstract class TreeCrowd {
-    /** A link's latency in ticks of a millisecond. */
+    /** The latency of a link, in ticks of one millisecond. */
     static final int LATENCY_TICKS = 10;
 
     static final Links LINKS = new Links(0, LATENCY_TICKS, LATENCY_TICKS);
 
-    /** The smallest number: the root of every spanning tree while it lives. */
+    /** The peer with the lowest number, which is the root of every spanning tree while it is alive. */
     public static final int ROOT = 0;
 
-    /** What became of one item. */
+    /** The statistics of one broadcast. */
     public record Copies(long id, long sent, int reached, int lastHop) {
-        /** Copies too many by peers reached; NaN where nobody was. */
+        /** Returns the number of redundant copies per peer reached, or NaN if no other peer was reached. */
         public double redundancy() {
             return reached < 2 ? Double.NaN : (double) sent / (reached - 1) - 1;
         }
@@ -37,27 +40,27 @@ public abstract class TreeCrowd {
     private int lastArrivalTick;
     private @Nullable Copies last;
 
-    /** The machines. */
+    /** Returns the underlying simulator. */
     public abstract Crowd<?, Publish, ?> crowd();
 
-    /** Builds the tree; how long that took, in ticks. */
+    /** Builds the tree and returns the time taken, in ticks. */
     public abstract int build(int source);
 
-    /** Lets the tree mend; the tick of the last thing that happened for that. */
+    /** Lets the tree repair itself and returns the tick of the last repair event. */
     public abstract int mend();
 
-    /** Through whom a peer gets to the root; the peer itself where it knows of none. */
+    /** Returns a peer's next hop towards the root, or the peer itself if it has none. */
     public int parentOf(int peer) {
         return peer;
     }
 
-    /** Breaks a link, and both ends see it. */
+    /** Breaks a link and notifies both ends. */
     public final void cut(int one, int other) {
         crowd().feed(one, new OverlayInput.LinkDown<>(other));
         crowd().feed(other, new OverlayInput.LinkDown<>(one));
     }
 
-    /** The neighbours of the dead see that their links broke. */
+    /** Notifies the neighbours of dead peers that their links are down. */
     public final void tell(Graph graph) {
         for (int peer = 0; peer < graph.size(); peer++) {
             for (int neighbour : graph.neighbours(peer)) {
@@ -68,7 +71,7 @@ public abstract class TreeCrowd {
         }
     }
 
-    /** How many links the farthest living peer is away, by the shortest way over living ones. */
+    /** Returns the distance in hops to the farthest live peer, using shortest paths over live peers. */
     public final int shortest(Graph graph, int source) {
         int[] distance = new int[graph.size()];
         Arrays.fill(distance, -1);
@@ -88,7 +91,7 @@ public abstract class TreeCrowd {
         return distance[last];
     }
 
-    /** Publishes one item and waits. */
+    /** Publishes one item and runs the simulation for the given number of ticks. */
     public final Copies publish(int source, int ticks) {
         id++;
         sent = 0;
@@ -100,7 +103,7 @@ public abstract class TreeCrowd {
         return last;
     }
 
-    /** What became of the item before. */
+    /** Returns the statistics of the last broadcast. */
     public final @Nullable Copies lastCopies() {
         return last;
     }
@@ -117,7 +120,7 @@ public abstract class TreeCrowd {
         control++;
     }
 
-    /** A copy leaves; of an earlier item it counts no more. */
+    /** Counts a sent copy, unless it belongs to an earlier item. */
     final void itemSent(Item item) {
         if (item.id() == id) {
             sent++;

@@ -1,6 +1,4 @@
-/**
- * Crowds that keep a tree, and what becomes of items on it.
- */
+/** Simulated networks that maintain a broadcast tree, and measurements of the items sent over it. */
 @NullMarked
 package dev.starling.lab.tree;
 

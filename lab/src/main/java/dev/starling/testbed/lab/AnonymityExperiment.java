@@ -33,16 +33,16 @@ import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * What spies among the peers learn about who a message began with. They know the protocol, behave, put their notes together
- * and name whoever sent the first copy that any of them got (the first-spy estimator); of several at once, one by luck.
- * Messages begin at honest peers. Numbers:
+ * Measures how well colluding spies identify the source of a message. The spies follow the protocol, pool their
+ * observations and suspect the sender of the first copy that any of them received (the first-spy estimator), breaking
+ * ties at random. Messages originate at honest peers. The outcome contains:
  *
  * <ul>
- *   <li>{@code precision}: how often they are right; {@code predicted} in closed form: for a flood over equal latencies
- *       1 − (1 − p)^d, for a stem p, which is what nobody can do better than;
- *   <li>{@code seen}: the share of messages that any of them got;
- *   <li>{@code ticks}: the mean time until a message was everywhere it came; {@code messages}: transmissions of one;
- *   <li>{@code reach}: of all peers.
+ *   <li>{@code precision}: the fraction of correct guesses; {@code predicted}: its closed form, which is 1 − (1 − p)^d
+ *       for a flood over equal latencies, and the optimum p for a Dandelion stem;
+ *   <li>{@code seen}: the fraction of messages that any spy received;
+ *   <li>{@code ticks}: the mean time until a message's last delivery; {@code messages}: the transmissions per message;
+ *   <li>{@code reach}: the fraction of peers reached.
  * </ul>
  */
 public record AnonymityExperiment(
@@ -57,10 +57,10 @@ public record AnonymityExperiment(
         implements Experiment {
     private static final int TICKS_MAX = 1 << 29;
 
-    /** How messages spread. */
+    /** The dissemination protocol. */
     public enum Protocol {
         FLOOD,
-        /** Pushed to random peers, once. */
+        /** Each peer pushes the message once to random peers. */
         GOSSIP,
         DANDELION
     }
@@ -73,7 +73,7 @@ public record AnonymityExperiment(
         }
     }
 
-    /** A hundred messages over links of equal latency. */
+    /** Creates an experiment with a hundred messages over links of equal latency. */
     public static AnonymityExperiment among(Protocol protocol, GraphKind graph, int peers, double spies) {
         return new AnonymityExperiment(protocol, graph, peers, spies, 100, 0.1, 5, 1);
     }
@@ -141,7 +141,7 @@ public record AnonymityExperiment(
         return Math.min(peers - 1, (int) Math.round(peers * spies));
     }
 
-    /** Each set of so many peers is equally likely (Floyd). */
+    /** Selects the spies with Floyd's sampling algorithm, which makes every subset equally likely. */
     private boolean[] spying(SplittableRandom random) {
         boolean[] spying = new boolean[peers];
         for (int i = peers - spyCount(); i < peers; i++) {
@@ -184,7 +184,7 @@ public record AnonymityExperiment(
         }
     }
 
-    /** What the spies wrote down, and what is counted besides. */
+    /** The pooled observations of the spies, and the other counters of a run. */
     private static final class Notes implements Spy.Notebook {
         private final boolean[] spying;
         private final Map<Long, List<Integer>> first = new HashMap<>();

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 
-/** All claims: those of each {@link ClaimSource}. */
+/** The catalogue of all claims, collected from every {@link ClaimSource}. */
 public final class Catalogue {
-    /** In the order in which they are told. */
+    /** All claims, in presentation order. */
     public static final List<Claim> CLAIMS = all();
 
     private Catalogue() {}
@@ -17,7 +17,7 @@ public final class Catalogue {
                 .toList();
     }
 
-    /** The claim of this name. */
+    /** Returns the claim with this name. */
     public static Optional<Claim> find(String name) {
         return CLAIMS.stream().filter(claim -> claim.name().equals(name)).findFirst();
     }

@@ -5,18 +5,18 @@ import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry of the catalogue: what somebody says, and the runs that try it. Everything here is stated before the run.
+ * A published claim and the runs that test it. All of it is fixed before the runs.
  *
- * @param name its name on the command line
- * @param says the claim, as people repeat it
- * @param source who says it
- * @param form the closed form or the published figures, in words
- * @param setting the parameters, in words
- * @param tolerance how far a point may be off, in words; each point has it as a number
- * @param axis what the points differ in
- * @param points what is measured
- * @param otherwise the verdict when the points are further off than that
- * @param note what explains the verdict that is expected; null where it holds
+ * @param name the name on the command line
+ * @param says the claim as it is commonly stated
+ * @param source the origin of the claim
+ * @param form a description of the closed form or the published figures
+ * @param setting a description of the parameters
+ * @param tolerance a description of the allowed deviation; each point has it as a number
+ * @param axis the parameter in which the points differ
+ * @param points the measurements
+ * @param otherwise the verdict if the points exceed the tolerance
+ * @param note the explanation of the expected verdict, or null if the claim is expected to hold
  */
 public record Claim(
         String name,
@@ -29,18 +29,18 @@ public record Claim(
         List<Point> points,
         Verdict otherwise,
         @Nullable String note) {
-    /** So many tolerances off, a claim still holds within that. */
+    /** The number of tolerances up to which the verdict is {@link Verdict#HOLDS_WITHIN}. */
     private static final double NEARLY = 3;
 
-    /** What came out. */
+    /** The result of testing a claim. */
     public enum Verdict {
         /** All points are within the tolerance. */
         HOLDS("holds"),
-        /** All are within three times the tolerance. */
+        /** All points are within three times the tolerance. */
         HOLDS_WITHIN("holds within"),
-        /** Some are further off. */
+        /** Some points deviate further. */
         DOES_NOT_HOLD("does not hold"),
-        /** The source leaves open what exactly was run, and the plain reading gives something else. */
+        /** The source does not fully specify its experiment, and the obvious interpretation gives different results. */
         NOT_REPRODUCIBLE("not reproducible");
 
         private final String words;
@@ -55,7 +55,7 @@ public record Claim(
         }
     }
 
-    /** How a measured number relates to the claimed one. */
+    /** The required relation of the measured value to the claimed value. */
     public enum Relation {
         EQUAL,
         AT_MOST,
@@ -63,15 +63,15 @@ public record Claim(
     }
 
     /**
-     * One point of the curve.
+     * One measurement of a claim.
      *
-     * @param label what it is called
-     * @param x where it is on the axis
-     * @param experiment what is run
-     * @param runs with so many seeds, from 1 on
-     * @param number the name of what is measured
-     * @param form what it should be
-     * @param room by how much it may be off
+     * @param label the display name
+     * @param x the position on the axis
+     * @param experiment the experiment to run
+     * @param runs the number of runs, with seeds starting at 1
+     * @param number the name of the measured value
+     * @param form supplies the claimed value
+     * @param room supplies the tolerance
      */
     public record Point(
             String label,
@@ -82,7 +82,7 @@ public record Claim(
             DoubleSupplier form,
             Relation relation,
             DoubleSupplier room) {
-        /** A point whose claimed number is at hand. */
+        /** Creates a point with a constant claimed value and tolerance. */
         public Point(
                 String label,
                 double x,
@@ -95,17 +95,19 @@ public record Claim(
             this(label, x, experiment, runs, number, () -> claimed, relation, () -> within);
         }
 
-        /** By how much it may be off. */
+        /** Returns the tolerance. */
         public double within() {
             return room.getAsDouble();
         }
 
-        /** What it should be. */
+        /** Returns the claimed value. */
         public double claimed() {
             return form.getAsDouble();
         }
 
-        /** By how many tolerances a number is off; 0 where it is on the right side. */
+        /**
+         * Returns the deviation of a measured value in multiples of the tolerance, or 0 if it satisfies the relation.
+         */
         double off(double measured) {
             double claimed = claimed();
             double beyond = switch (relation) {
@@ -117,7 +119,7 @@ public record Claim(
         }
     }
 
-    /** What the measured numbers, one a point, say. */
+    /** Returns the verdict for the measured values, one per point. */
     Verdict verdict(List<Summary.Spread> measured) {
         double worst = 0;
         for (int i = 0; i < points.size(); i++) {
@@ -126,11 +128,14 @@ public record Claim(
         if (worst <= 1) {
             return Verdict.HOLDS;
         }
-        // Where another verdict is expected and explained, nearness is no merit.
+        // If a note explains a different expected verdict, a near miss does not count as holding.
         return worst <= NEARLY && note == null ? Verdict.HOLDS_WITHIN : otherwise;
     }
 
-    /** Changes when anything does that the numbers depend on, except the code. */
+    /**
+     * Returns a hash of the claim's name, points and tolerances, which detects outdated stored results. It does not
+     * cover the code.
+     */
     String fingerprint() {
         StringBuilder all = new StringBuilder(name);
         for (Point point : points) {

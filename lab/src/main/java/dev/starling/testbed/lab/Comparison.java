@@ -17,9 +17,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Ways to reach everybody, side by side on the same terms: {@code copiesPerPeer}, copies of the item by the living; {@code
- * reach}, the share of the living that get it; {@code steps}, links or rounds until the last one does. The dead are
- * unnoticed. Floods and trees use random graphs of degree 6.
+ * Compares broadcast protocols under the same conditions. Each outcome contains {@code copiesPerPeer}, the copies sent
+ * per live peer; {@code reach}, the fraction of live peers reached; and {@code steps}, the hops or rounds until the
+ * last delivery. Failures are undetected. Floods and trees use random graphs of degree 6.
  */
 public final class Comparison {
     private static final GraphKind SIX = new GraphKind(GraphKind.Kind.REGULAR, 6);
@@ -27,9 +27,9 @@ public final class Comparison {
     private Comparison() {}
 
     /**
-     * The ways by name.
+     * Returns the experiment for each protocol, by name.
      *
-     * @throws IllegalArgumentException for fewer than 8 peers, or a share that is none
+     * @throws IllegalArgumentException if there are fewer than 8 peers, or {@code dead} is not in [0, 1)
      */
     public static Map<String, Experiment> ways(int peers, double dead) {
         if (peers < 8 || !(dead >= 0 && dead < 1)) {

@@ -8,27 +8,31 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whoever does runs of experiments: threads of this process, and hands elsewhere that {@link #hire} adds. They take from one queue, so the
- * faster ones do more. The outcomes do not depend on who they are, how many, or whether some leave in the middle: a run is a function of
- * its seed, what a hand did not finish is done by another, and all come out in the order in which they were asked for.
+ * A run scheduler that distributes experiment runs over local threads and the remote workers added with {@link #hire}.
+ * All workers take runs from one queue, so faster ones do more. The outcomes do not depend on the workers or on their
+ * failures: a run is a function of its seed, unfinished runs are reassigned, and outcomes are delivered in the order of
+ * submission.
  */
 public final class Crew implements AutoCloseable {
-    /** Does runs somewhere else, one after another. */
+    /** A remote worker, which executes runs sequentially. */
     public interface Hand {
         /**
-         * Does one.
+         * Executes one run.
          *
-         * @throws Left when it does no more; the run goes to others
-         * @throws Refused when the whole work is to end
+         * @throws Left if the worker is lost; the run is reassigned
+         * @throws Refused if the whole job must be aborted
          */
         Outcome run(Sweep sweep, long seed) throws Left;
 
-        /** How many runs it wants next, from 1 on: several where asking costs much beside one. */
+        /**
+         * Returns the preferred size of the next batch, at least 1. Larger batches help when a request is expensive
+         * compared with a run.
+         */
         default int appetite(Sweep sweep) {
             return 1;
         }
 
-        /** Does several, as {@link #run} does one; the outcomes in the order of the seeds. */
+        /** Executes several runs like {@link #run}, and returns the outcomes in the order of the seeds. */
         default List<Outcome> runAll(Sweep sweep, long[] seeds) throws Left {
             List<Outcome> outcomes = new ArrayList<>();
             for (long seed : seeds) {
@@ -38,52 +42,64 @@ public final class Crew implements AutoCloseable {
         }
     }
 
-    /** A hand that does no more runs. */
+    /** Signals that a worker is lost and executes no more runs. */
     public static final class Left extends Exception {
         private static final long serialVersionUID = 1L;
 
-        /** @param why in words for people */
+        /**
+         * Creates the exception.
+         *
+         * @param why a human-readable reason
+         */
         public Left(String why) {
             super(why);
         }
     }
 
-    /** The work cannot go on, for a reason that people can do something about. */
+    /** Signals that the job cannot continue, for a reason that the user can fix. */
     public static final class Refused extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        /** @param why in words for people, with what to do */
+        /**
+         * Creates the exception.
+         *
+         * @param why a human-readable reason, including what to do
+         */
         public Refused(String why) {
             super(why);
         }
     }
 
-    /** One run: waiting, or with somebody. */
+    /** One run, either queued or assigned to a worker. */
     private record Run(Batch batch, int index) {}
 
-    /** One hand gets at most one in so many of the runs that wait. */
+    /** A worker receives at most one in this many of the queued runs at once. */
     private static final int SHARE_OF_WAITING = 8;
 
-    /** Nobody has begun these. */
+    /** The runs that have not been started. */
     private final Deque<Run> waiting = new ArrayDeque<>();
-    /** Hands elsewhere have these, the oldest first. */
+    /** The runs assigned to remote workers, oldest first. */
     private final List<Run> lent = new ArrayList<>();
 
     private boolean closed;
 
-    /** @param threads how many runs go at once in this process, from 1 on */
+    /**
+     * Starts the local worker threads.
+     *
+     * @param threads the number of concurrent runs in this process, at least 1
+     */
     public Crew(int threads) {
         for (int i = 0; i < threads; i++) {
             Thread.ofVirtual().name("run-" + i).start(this::work);
         }
     }
 
-    /** Asks for runs. They begin when those are under way that were asked for earlier. */
+    /** Submits all runs of a sweep. They start after the runs submitted earlier have started. */
     public Batch ask(Sweep sweep) {
         return ask(sweep, sweep.seeds());
     }
 
-    /** Asks for the runs of a part of its seeds. */
+    /** Submits the runs for some of a sweep's seeds. */
     public synchronized Batch ask(Sweep sweep, long... seeds) {
         Batch batch = new Batch(sweep, seeds.clone());
         for (int i = 0; i < seeds.length; i++) {
@@ -94,12 +110,13 @@ public final class Crew implements AutoCloseable {
     }
 
     /**
-     * Adds a hand until it leaves or the crew is dismissed.
+     * Adds a remote worker, which is used until it is lost or the scheduler is closed.
      *
-     * @param left told why it has left; not when there is nothing left to do
+     * @param left receives the reason if the worker is lost before the scheduler is closed
      */
     public void hire(String name, Hand hand, Consumer<String> left) {
-        // Runs leave a virtual thread's carrier only when they end: one that waits for an answer would wake too late.
+        // Runs occupy the carrier threads until they end, so a virtual thread that waits for a response would wake too
+        // late.
         Thread.ofPlatform().daemon().name(name).start(() -> {
             try {
                 work(hand);
@@ -141,7 +158,10 @@ public final class Crew implements AutoCloseable {
         }
     }
 
-    /** A run that is lent, and those of its batch that wait behind it; fewer towards the end, so that all end together. */
+    /**
+     * Extends an assignment with the queued runs of the same batch that follow it. Assignments shrink towards the end,
+     * so that all workers finish together.
+     */
     private synchronized List<Run> lendMore(Run first, int wanted) {
         List<Run> runs = new ArrayList<>(List.of(first));
         int most = Math.min(wanted, waiting.size() / SHARE_OF_WAITING);
@@ -152,7 +172,10 @@ public final class Crew implements AutoCloseable {
         return runs;
     }
 
-    /** The next run; null when the crew is dismissed. Threads that have nothing else do again what hands elsewhere are slow with. */
+    /**
+     * Returns the next run, or null once the scheduler is closed. An idle local thread takes over a run that a remote
+     * worker has not finished yet.
+     */
     private synchronized @Nullable Run take(boolean here) {
         while (!closed) {
             Run next = waiting.poll();
@@ -177,7 +200,7 @@ public final class Crew implements AutoCloseable {
         return null;
     }
 
-    /** A run that no hand elsewhere has any more is left to others, unless it is done or a thread here has it. */
+    /** Requeues a run that a remote worker has released, unless it is complete or a local thread has taken it over. */
     private synchronized void takeBack(Run run) {
         if (lent.remove(run) && run.batch.needs(run.index)) {
             waiting.addFirst(run);
@@ -189,14 +212,14 @@ public final class Crew implements AutoCloseable {
         return closed;
     }
 
-    /** Dismisses the crew. Runs that are under way are of no use to anybody. */
+    /** Stops the scheduler. The results of runs in progress are discarded. */
     @Override
     public synchronized void close() {
         closed = true;
         notifyAll();
     }
 
-    /** Runs that were asked for together. */
+    /** A set of runs that were submitted together. */
     public static final class Batch {
         private final Sweep sweep;
         private final long[] seeds;
@@ -211,14 +234,14 @@ public final class Crew implements AutoCloseable {
             outcomes = new Outcome[seeds.length];
         }
 
-        /** Tells every outcome in the order of the seeds, as soon as all before it are there. */
+        /** Passes each outcome to the callback in the order of the seeds, blocking until it is available. */
         public void each(Consumer<Outcome> told) {
             for (int i = 0; i < seeds.length; i++) {
                 told.accept(await(i));
             }
         }
 
-        /** From the beginning of the first run to the end of the last one. */
+        /** Returns the interval from the start of the first run to the end of the last. */
         synchronized Span span() {
             return new Span(beganNs, endedNs);
         }
@@ -270,6 +293,6 @@ public final class Crew implements AutoCloseable {
         }
     }
 
-    /** Two moments of the same clock. */
+    /** A time interval on the monotonic clock. */
     record Span(long beganNs, long endedNs) {}
 }

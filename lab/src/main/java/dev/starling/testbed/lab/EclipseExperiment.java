@@ -12,19 +12,19 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Somebody wants to hide who provides a certain content: members whose ids were made to be the closest to its key keep nothing and know
- * only each other. {@code before}, the share of searches that find what was provided before they came, {@code after}, what is provided
- * only then, and {@code success} of both.
+ * Measures an eclipse attack on a provider record. The attackers' IDs are generated to be the closest to the key; they
+ * store nothing and return only each other. The outcome contains the fraction of lookups that find a record published
+ * {@code before} the attackers joined, the fraction for one published {@code after}, and their mean as {@code success}.
  *
- * @param hostile how many hide it
- * @param defended whether members look around where more live near a key than chance would have
+ * @param hostile the number of attackers
+ * @param defended whether nodes widen a query when a key has improbably many close neighbours
  */
 public record EclipseExperiment(int peers, int hostile, boolean defended, int searches) implements Experiment {
     private static final int MINUTE = 60_000;
     private static final int JOINING = 5 * MINUTE;
     private static final int SETTLING = 3 * MINUTE;
     private static final int SEARCHING = 2 * MINUTE;
-    /** So many times closer than the closest member by chance. */
+    /** The factor by which the attackers are closer to the key than the closest honest node is expected to be. */
     private static final int CLOSER = 16;
 
     public EclipseExperiment {
@@ -44,7 +44,10 @@ public record EclipseExperiment(int peers, int hostile, boolean defended, int se
                 .with("after", after);
     }
 
-    /** The share of searches that find what was provided before the others came, or after. */
+    /**
+     * Returns the fraction of lookups that find a record published before ({@code early}) or after the attackers
+     * joined.
+     */
     private double found(long seed, boolean early) {
         SplittableRandom random = new SplittableRandom(seed);
         Bytes key = KadTown.id(random).bytes();
@@ -73,7 +76,7 @@ public record EclipseExperiment(int peers, int hostile, boolean defended, int se
         town.runTo(town.tick() + MINUTE);
     }
 
-    /** Ids are tried until they are close enough. */
+    /** Generates attacker IDs by brute force until enough are close to the key. */
     private List<PeerId> gang(KadKey key, SplittableRandom random) {
         List<PeerId> ids = new ArrayList<>();
         while (ids.size() < hostile) {

@@ -1,7 +1,7 @@
 package dev.starling.testbed.lab;
 
-/** Something that can be run for a seed. Equal seeds give equal outcomes, in every process and on every thread. */
+/** A deterministic experiment. Equal seeds give equal outcomes, in every process and on every thread. */
 public interface Experiment {
-    /** One run. Touches nothing but itself, so that several may run at once. */
+    /** Executes one run. It uses no shared mutable state, so several runs may execute concurrently. */
     Outcome run(long seed);
 }

@@ -3,13 +3,13 @@ package dev.starling.testbed.lab;
 import java.util.List;
 
 /**
- * What came out of a claim.
+ * The result of testing a claim.
  *
- * @param measured one a point
- * @param seconds of wall time that it took; 0 where it was read from an earlier run
+ * @param measured the statistics of each point
+ * @param seconds the wall-clock time taken, or 0 if the finding was read from an earlier run
  */
 public record Finding(Claim claim, List<Summary.Spread> measured, Claim.Verdict verdict, double seconds) {
-    /** By how many tolerances the worst point is off. */
+    /** Returns the largest deviation of any point, in multiples of its tolerance. */
     public double worst() {
         double worst = 0;
         for (int i = 0; i < measured.size(); i++) {

@@ -16,17 +16,17 @@ import dev.starling.sim.crowd.RunSeeds;
 import java.util.Arrays;
 
 /**
- * Floods over a random graph, one after another from random sources. Numbers are means a flood:
+ * Measures consecutive floods from random sources over a random graph. The outcome contains these means per flood:
  *
  * <ul>
- *   <li>{@code messages}: transmissions, those that are lost or come to the dead included;
- *   <li>{@code duplicates}: those that came to somebody who had the item already;
- *   <li>{@code reach}: living peers that were reached, without the source; {@code reachShare}: of the living, the source
- *       included in both;
- *   <li>{@code reachByTtl}: how many had been reached after each hop;
- *   <li>{@code lastHop}: the most hops of a first copy;
- *   <li>{@code treeBound}: how many such a TTL could reach if no two ways met again (infinite where there is no TTL);
- *   <li>{@code predicted}: 2E − (N − 1) where that holds: no TTL, nobody dead, nothing lost, a connected graph.
+ *   <li>{@code messages}: transmissions, including those that are lost or sent to dead peers;
+ *   <li>{@code duplicates}: transmissions to a peer that already had the item;
+ *   <li>{@code reach}: live peers reached, excluding the source; {@code reachShare}: the fraction of live peers
+ *       reached, including the source;
+ *   <li>{@code reachByTtl}: the number of peers reached after each hop;
+ *   <li>{@code lastHop}: the highest hop count of a first copy;
+ *   <li>{@code treeBound}: the number of peers that this TTL could reach if no paths merged (infinite without a TTL);
+ *   <li>{@code predicted}: 2E − (N − 1), which applies to a connected graph without TTL, failures or loss.
  * </ul>
  */
 public record FloodExperiment(GraphKind graph, int peers, int ttl, double dead, Links links, int floods)
@@ -40,27 +40,27 @@ public record FloodExperiment(GraphKind graph, int peers, int ttl, double dead, 
         }
     }
 
-    /** One flood over unit latencies without TTL, loss or dead. */
+    /** Creates an experiment with one flood over unit latencies, without TTL, loss or failures. */
     public static FloodExperiment over(GraphKind graph, int peers) {
         return new FloodExperiment(graph, peers, FloodConfig.UNLIMITED, 0, Links.UNIT, 1);
     }
 
-    /** The same with a TTL. */
+    /** Returns a copy with this TTL. */
     public FloodExperiment ttl(int hops) {
         return new FloodExperiment(graph, peers, hops, dead, links, floods);
     }
 
-    /** The same with a share of dead peers. */
+    /** Returns a copy with this fraction of dead peers. */
     public FloodExperiment dead(double share) {
         return new FloodExperiment(graph, peers, ttl, share, links, floods);
     }
 
-    /** The same over other links. */
+    /** Returns a copy with these link properties. */
     public FloodExperiment links(Links other) {
         return new FloodExperiment(graph, peers, ttl, dead, other, floods);
     }
 
-    /** The same with several floods. */
+    /** Returns a copy with this number of floods. */
     public FloodExperiment floods(int count) {
         return new FloodExperiment(graph, peers, ttl, dead, links, count);
     }
@@ -130,7 +130,7 @@ public record FloodExperiment(GraphKind graph, int peers, int ttl, double dead, 
             return Arrays.stream(byHop).sum();
         }
 
-        /** How many others had the item after 1, 2, … hops. */
+        /** Returns the number of other peers that had the item after 1, 2, … hops. */
         double[] reachByHop(int floods) {
             int last = byHop.length - 1;
             while (last > 0 && byHop[last] == 0) {

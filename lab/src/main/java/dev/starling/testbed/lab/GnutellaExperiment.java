@@ -19,21 +19,23 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 
 /**
- * A Gnutella network in which peers search and ping, evenly over some seconds. Bytes are those of the real format, without
- * those of TCP. Numbers:
+ * Measures a Gnutella network in which searches and pings are spread evenly over a period. Byte counts use the real
+ * wire format, without TCP overhead. The outcome contains:
  *
  * <ul>
- *   <li>{@code messages} and {@code bytes}, and by type {@code pingMessages}, {@code pingBytes} and so on; of 0.6 without the
- *       query routing tables and handshakes at the beginning, which are {@code tableBytes} and {@code handshakeBytes};
- *   <li>{@code pingPongShare}: pings' and pongs' share of the bytes; {@code pingPongMessageShare}: of the messages;
- *   <li>{@code success}: the share of queries with a hit; {@code hits}: hits a query;
- *   <li>{@code reach}: others whom a query came to; {@code reachShare}: of all others;
- *   <li>{@code firstHops}: over how many links the nearest answer came; {@code lastHop}: how far queries got at most;
- *   <li>{@code found}: pongs a ping (0.4);
- *   <li>{@code topAnswers}: the share of answers by that one per cent of the sharing peers who answer most; {@code topFiles}:
- *       the share of files of that one per cent who have most;
- *   <li>{@code ultrapeers}, {@code refusals} of handshakes, and {@code pingPongRate}, the bytes of pings and pongs that an
- *       ultrapeer's caching costs a second and direction of a link: 0.6 only.
+ *   <li>{@code messages} and {@code bytes}, and per type {@code pingMessages}, {@code pingBytes} and so on; for 0.6
+ *       they exclude the initial query routing tables and handshakes, which are {@code tableBytes} and
+ *       {@code handshakeBytes};
+ *   <li>{@code pingPongShare}, {@code pingPongMessageShare}: the fraction of bytes and of messages used by pings and
+ *       pongs;
+ *   <li>{@code success}: the fraction of queries with a hit; {@code hits}: the hits per query;
+ *   <li>{@code reach}: the number of other peers that a query reached; {@code reachShare}: the same as a fraction;
+ *   <li>{@code firstHops}: the hop count of the nearest hit; {@code lastHop}: the highest hop count of any query;
+ *   <li>{@code found}: the pongs per ping (0.4);
+ *   <li>{@code topAnswers}, {@code topFiles}: the fraction of answers and of files that belongs to the top one per cent
+ *       of the sharing peers;
+ *   <li>for 0.6 only: {@code ultrapeers}, handshake {@code refusals}, and {@code pingPongRate}, the ping and pong bytes
+ *       per second in each direction of an ultrapeer link.
  * </ul>
  */
 public record GnutellaExperiment(
@@ -51,20 +53,20 @@ public record GnutellaExperiment(
     private static final int TICKS_A_SECOND = 1000;
     private static final int SETTLE_TICKS = 10_000;
 
-    /** What is shared, as {@link SharedFiles} takes it. */
+    /** The file distribution, as parameters of {@link SharedFiles}. */
     public record Sharing(int items, double popularity, double freeRiders, double filesMean, double skew) {
-        /** Two in three share nothing; of the others one per cent has 37 % of the files. */
+        /** Two thirds of the peers share nothing, and one per cent of the others hold 37 % of the files. */
         public static final Sharing DEFAULT = new Sharing(10_000, 0.8, 0.66, 30, 0.78);
 
-        /** The same with other free riders. */
+        /** Returns a copy with this fraction of free riders. */
         public Sharing freeRiders(double share) {
             return new Sharing(items, popularity, share, filesMean, skew);
         }
     }
 
-    /** The tiers of 0.6, as {@link Arrivals} takes them. */
+    /** The ultrapeer topology of Gnutella 0.6, as parameters of {@link Arrivals}. */
     public record Tier(double fit, int degree, int leavesMax) {
-        /** Fifteen neighbours and thirty leaves. */
+        /** Fifteen ultrapeer neighbours and thirty leaves per ultrapeer. */
         public static final Tier DEFAULT = new Tier(0.2, 15, 30);
     }
 
@@ -81,27 +83,27 @@ public record GnutellaExperiment(
         }
     }
 
-    /** Protocol 0.4 with a query and a ping by so many peers. */
+    /** Creates a Gnutella 0.4 experiment with {@code count} queries and as many pings. */
     public static GnutellaExperiment servents(GraphKind graph, int peers, int count) {
         return new GnutellaExperiment(false, graph, peers, 7, count, count, 60, 0, Sharing.DEFAULT, Tier.DEFAULT);
     }
 
-    /** The same with other queries and pings. */
+    /** Returns a copy with these numbers of queries, pings and seconds. */
     public GnutellaExperiment asking(int itsQueries, int itsPings, int itsSeconds) {
         return new GnutellaExperiment(modern, graph, peers, ttl, itsQueries, itsPings, itsSeconds, dead, sharing, tier);
     }
 
-    /** The same in protocol 0.6, with TTL 4. */
+    /** Returns a copy that uses Gnutella 0.6 with a TTL of 4. */
     public GnutellaExperiment tiers(Tier itsTier) {
         return new GnutellaExperiment(true, graph, peers, 4, queries, pings, seconds, dead, sharing, itsTier);
     }
 
-    /** The same with other files. */
+    /** Returns a copy with this file distribution. */
     public GnutellaExperiment sharing(Sharing other) {
         return new GnutellaExperiment(modern, graph, peers, ttl, queries, pings, seconds, dead, other, tier);
     }
 
-    /** The same with another TTL. */
+    /** Returns a copy with this TTL. */
     public GnutellaExperiment ttl(int links) {
         return new GnutellaExperiment(modern, graph, peers, links, queries, pings, seconds, dead, sharing, tier);
     }
@@ -193,7 +195,7 @@ public record GnutellaExperiment(
             crowd.runTo((int) (begin + ticks * i / all));
             int source = cast.source();
             Guid guid = Guid.random(random);
-            // Spread evenly among each other.
+            // Interleave queries and pings evenly.
             if ((long) (i + 1) * queries / all > (long) i * queries / all) {
                 tally.searches(guid);
                 crowd.command(source, new GnutellaCommand.Search(guid, shared.query(random)));

@@ -20,23 +20,23 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /**
- * One item, gossiped in synchronous rounds among peers who all know each other, until all living know it or nobody passes
- * it on any more:
+ * Measures the spread of one item by gossip in synchronous rounds with full membership. A run ends when all live peers
+ * have the item or none forwards it any more. The outcome contains:
  *
  * <ul>
- *   <li>{@code infectedByRound}: the share of the living that knows, before the first round and after each;
- *   <li>{@code roundsTo999}, {@code roundsToAll}: the round after which 99.9 % and all did; nothing where that never was;
- *   <li>{@code messagesPerPeer}: copies of the item sent, {@code requestsPerPeer}: questions sent, both by the living;
- *   <li>{@code reach}: the share at the end;
- *   <li>{@code theory}: what a closed form says where there is one: rounds to all for pushing for ever, the reach of infect
- *       and die by push.
+ *   <li>{@code infectedByRound}: the fraction of live peers that have the item, before the first round and after each;
+ *   <li>{@code roundsTo999}, {@code roundsToAll}: the round after which 99.9 % and all peers had it, or NaN;
+ *   <li>{@code messagesPerPeer}, {@code requestsPerPeer}: the copies and pull requests sent per live peer;
+ *   <li>{@code reach}: the final fraction;
+ *   <li>{@code theory}: the closed form, if there is one: the rounds to reach all peers for unlimited push, or the
+ *       reach of infect-and-die push.
  * </ul>
  *
- * <p>The dead stay in everybody's view: nobody notices.
+ * <p>Failures are undetected, so dead peers stay in every view.
  */
 public record GossipExperiment(GossipConfig.Mode mode, int fanout, boolean forever, int peers, double dead, Links links)
         implements Experiment {
-    /** A question and its answer fit into a round. */
+    /** A round is long enough for a request and its response. */
     private static final int ROUND_TICKS = 4;
 
     private static final int ROUNDS_MAX = 100_000;
@@ -52,22 +52,22 @@ public record GossipExperiment(GossipConfig.Mode mode, int fanout, boolean forev
         }
     }
 
-    /** For ever, nobody dead and nothing lost. */
+    /** Creates an infect-forever experiment without failures or loss. */
     public static GossipExperiment among(int peers, GossipConfig.Mode mode, int fanout) {
         return new GossipExperiment(mode, fanout, true, peers, 0, Links.UNIT);
     }
 
-    /** The same with another policy. */
+    /** Returns a copy that uses infect-forever or infect-and-die. */
     public GossipExperiment forever(boolean infectForever) {
         return new GossipExperiment(mode, fanout, infectForever, peers, dead, links);
     }
 
-    /** The same with a share of dead peers. */
+    /** Returns a copy with this fraction of dead peers. */
     public GossipExperiment dead(double share) {
         return new GossipExperiment(mode, fanout, forever, peers, share, links);
     }
 
-    /** The same with a share of messages lost. */
+    /** Returns a copy with this loss rate. */
     public GossipExperiment loss(double share) {
         return new GossipExperiment(mode, fanout, forever, peers, dead, links.loss(share));
     }
@@ -116,7 +116,7 @@ public record GossipExperiment(GossipConfig.Mode mode, int fanout, boolean forev
         return Double.NaN;
     }
 
-    /** Of f messages a round, f·(1 − loss)·(1 − dead) come to the living. */
+    /** Returns the prediction. Of f messages per round, f·(1 − loss)·(1 − dead) arrive at live peers. */
     private double theory() {
         if (mode != GossipConfig.Mode.PUSH) {
             return Double.NaN;
@@ -125,10 +125,10 @@ public record GossipExperiment(GossipConfig.Mode mode, int fanout, boolean forev
         return forever ? Theory.pushRounds(peers * (1 - dead), arriving) : Theory.infectAndDieReach(arriving);
     }
 
-    /** Counts who knows and what was sent. */
+    /** Counts the informed peers and the messages sent. */
     private static final class Tally implements CrowdWatch<GossipMessage, EpidemicEvent> {
         private int informed;
-        /** Who passes it on, now or from the next round. */
+        /** The number of peers that forward the item in this round or the next. */
         private int hot;
 
         private long copies;

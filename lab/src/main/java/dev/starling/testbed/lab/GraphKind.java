@@ -8,17 +8,17 @@ import java.util.SplittableRandom;
 /**
  * A family of random graphs.
  *
- * @param kind what is equal in all of them
+ * @param kind the graph model
  * @param parameter the degree, the mean degree, or the exponent
  */
 public record GraphKind(Kind kind, double parameter) {
-    /** The families. */
+    /** The graph models. */
     public enum Kind {
-        /** Equal degrees. */
+        /** All peers have the same degree. */
         REGULAR,
-        /** Links drawn at random, by their mean degree. */
+        /** Links are drawn uniformly at random to give a mean degree. */
         RANDOM,
-        /** Degrees with a share ∝ degree^−exponent, from 2 to √N. */
+        /** The frequency of a degree, from 2 to √N, is proportional to degree^−exponent. */
         POWERLAW
     }
 
@@ -29,9 +29,9 @@ public record GraphKind(Kind kind, double parameter) {
     }
 
     /**
-     * Reads {@code regular:D}, {@code random:M} or {@code powerlaw:A}.
+     * Parses {@code regular:D}, {@code random:M} or {@code powerlaw:A}.
      *
-     * @throws IllegalArgumentException for anything else
+     * @throws IllegalArgumentException for any other text
      */
     public static GraphKind parse(String text) {
         if (text.matches("(regular|random|powerlaw):[0-9]{1,7}(\\.[0-9]{1,6})?")) {
@@ -45,7 +45,7 @@ public record GraphKind(Kind kind, double parameter) {
                         + "\"");
     }
 
-    /** One graph of the family. */
+    /** Draws a random graph of this family. */
     public Graph draw(int peers, SplittableRandom random) {
         return switch (kind) {
             case REGULAR -> Graphs.regular(peers, (int) parameter, random);

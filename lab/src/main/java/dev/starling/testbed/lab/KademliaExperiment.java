@@ -15,36 +15,38 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * A Kademlia network whose members come and go: some leave without a word, and as many others join by somebody who is there. Meanwhile
- * random members, who were there a minute before, look for others, and for what others provide. In the beginning members know each other as
- * after twenty minutes in which nobody has left.
+ * Measures a Kademlia network under churn. Nodes leave without notice, and equally many join through a random online
+ * node. Meanwhile, random nodes that have been online for a minute look up peers and providers. The initial routing
+ * tables correspond to twenty minutes without churn. The outcome contains:
  *
  * <ul>
- *   <li>{@code found}: the share of searches for a member, who is there and was a minute before, that tell its address;
- *   <li>{@code closest}: of the 20 members closest to a random key the share that a search for them names;
- *   <li>{@code provided}: the share of searches for a provider that find it;
- *   <li>{@code foundMs}, {@code provideMs}, {@code providerMs}: medians of the time that it took to find a member, to leave a provider's word
- *       with all who keep it, and to find that word;
- *   <li>{@code messages}: of a member in a second, answers included.
+ *   <li>{@code found}: the fraction of lookups that return the address of a live node that has been online for a
+ *       minute;
+ *   <li>{@code closest}: the fraction of the 20 nodes closest to a random key that a lookup returns;
+ *   <li>{@code provided}: the fraction of provider lookups that succeed;
+ *   <li>{@code foundMs}, {@code provideMs}, {@code providerMs}: the median times to find a node, to publish a provider
+ *       record, and to find that record;
+ *   <li>{@code messages}: the messages per node and second, including responses.
  * </ul>
  *
- * @param churn the share of members that leave in an hour
- * @param searches of each kind
+ * @param churn the fraction of nodes that leave per hour
+ * @param searches the number of lookups of each kind
  */
 public record KademliaExperiment(int peers, double churn, int minutes, int searches) implements Experiment {
     private static final int SECOND = 1000;
     private static final int MINUTE = 60 * SECOND;
     private static final int HOUR = 60 * MINUTE;
-    /** After that long each part of a member's table has been looked after. */
+    /** The warm-up time, after which every bucket of a routing table has been refreshed. */
     private static final int BEFORE = 20 * MINUTE;
 
-    /** Long enough for the slowest search. */
+    /** The time allowed at the end for the slowest lookup to finish. */
     private static final int LAST = 2 * MINUTE;
 
     public KademliaExperiment {
         if (peers < 2 || !(churn >= 0 && churn <= 10) || minutes < 1 || searches < 1) {
-            throw new IllegalArgumentException("a network takes 2 peers, a churn of 0 to 10 an hour, a minute and a"
-                    + " search, not " + peers + ", " + churn + ", " + minutes + ", " + searches);
+            throw new IllegalArgumentException(
+                    "a network takes at least 2 peers, a churn of 0 to 10 per hour, at least 1 minute and at least 1"
+                            + " search, not " + peers + ", " + churn + ", " + minutes + ", " + searches);
         }
     }
 
@@ -79,7 +81,7 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
         return tally.put(new Outcome(seed)).with("messages", rate);
     }
 
-    /** Begins searches and counts what comes of them. */
+    /** Starts lookups and counts their results. */
     private static final class Tally {
         private final KadTown town;
         private final SplittableRandom random;
@@ -97,7 +99,7 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
             this.random = random;
         }
 
-        /** Somebody who has had a minute to get to know others. */
+        /** Returns a random node that has been online for at least a minute. */
         private int settled() {
             return town.anybodySince(town.tick() - MINUTE);
         }
@@ -130,7 +132,8 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
                         providersSought++;
                         count(done, outcome, providerMs);
                     }
-                    case KadWish.Put _, KadWish.Get _ -> throw new IllegalStateException("nobody wanted " + outcome);
+                    case KadWish.Put _, KadWish.Get _ ->
+                        throw new IllegalStateException("unexpected query result: " + outcome);
                 }
             }
         }

@@ -14,24 +14,26 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Lookups of Kademlia for random keys from random peers, one after another, with full buckets and equal latencies: {@code hops} until the
- * closest of all is known, {@code rounds} of question and answer until the lookup is over, {@code asked} peers, each as the median, with
- * means as {@code hopsMean}, {@code roundsMean}; {@code success}, the share of lookups that found exactly the closest.
+ * Measures consecutive Kademlia lookups for random keys from random peers, with full buckets and equal latencies. The
+ * outcome contains the medians of {@code hops} until the closest peer is known, of request-response {@code rounds}
+ * until the lookup ends, and of the peers {@code asked}; the means {@code hopsMean} and {@code roundsMean}; and
+ * {@code success}, the fraction of lookups that found exactly the closest peers.
  *
- * @param atOnce alpha
- * @param paths that share no peer
+ * @param atOnce the concurrency parameter alpha
+ * @param paths the number of disjoint lookup paths
  */
 public record KademliaHopsExperiment(int peers, int atOnce, int paths, int lookups) implements Experiment {
     private static final int ROUND_TICKS = 2;
 
     public KademliaHopsExperiment {
         if (peers < 2 || lookups < 1 || paths < 1 || atOnce < paths) {
-            throw new IllegalArgumentException("a lookup takes 2 peers and on each path a question at once, not "
-                    + peers + ", " + paths + ", " + atOnce);
+            throw new IllegalArgumentException(
+                    "a lookup takes at least 2 peers, 1 path, and as many concurrent requests as paths, not " + peers
+                            + ", " + paths + ", " + atOnce);
         }
     }
 
-    /** How many hops a lookup takes: each gains 1 + Σ (1 − (1 − 2^−j)^k) bits. */
+    /** Returns the expected number of hops of a lookup, given that each hop gains 1 + Σ (1 − (1 − 2^−j)^k) bits. */
     public static double expectedHops(int peers, int bucket) {
         double gained = 1;
         for (int j = 1; j < 64; j++) {
@@ -63,7 +65,7 @@ public record KademliaHopsExperiment(int peers, int atOnce, int paths, int looku
             crowd.run(Integer.MAX_VALUE - 1);
             Lookup<Integer> over = watch.last();
             List<Integer> closest = space.closest(target, config.closest());
-            // Those of the own table are the first hop.
+            // The peers in the local routing table count as the first hop.
             hops[i] = over.depth(closest.getFirst()) + 1;
             rounds[i] = (double) (crowd.tick() - begun) / ROUND_TICKS;
             asked[i] = over.asked();

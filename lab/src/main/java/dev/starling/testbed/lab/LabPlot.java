@@ -14,19 +14,19 @@ import org.knowm.xchart.XYSeries.XYSeriesRenderStyle;
 import org.knowm.xchart.style.Styler.LegendPosition;
 import org.knowm.xchart.style.markers.SeriesMarkers;
 
-/** A finding as a plot: what was measured, with its standard deviation, over what was claimed. */
+/** Plots a finding: the measured values with their standard deviations, and the claimed curve. */
 final class LabPlot {
     private static final int WIDTH = 640;
     private static final int HEIGHT = 360;
 
     static {
-        // Nothing is shown: no window system is asked for, and no icon comes up where there is one.
+        // Nothing is displayed, so avoid connecting to a window system or showing a dock icon.
         System.setProperty("java.awt.headless", "true");
     }
 
     private LabPlot() {}
 
-    /** The plot as an SVG in a data URI, so that a page holds it without a file beside it. */
+    /** Returns the plot as an SVG data URI, so that the report is a single file. */
     static String dataUri(Finding finding) {
         XYChart chart = new XYChartBuilder()
                 .width(WIDTH)
@@ -61,7 +61,7 @@ final class LabPlot {
         return "data:image/svg+xml;base64," + Base64.getEncoder().encodeToString(svg.toByteArray());
     }
 
-    /** Whether the points lie on one curve: several numbers in one claim do not. */
+    /** Returns whether the points form one curve, which is not the case if they measure different values. */
     static boolean isCurve(Claim claim) {
         return claim.points().size() > 2
                 && claim.points().stream().map(Claim.Point::number).distinct().count() == 1

@@ -3,9 +3,9 @@ package dev.starling.testbed.lab;
 import java.util.List;
 import java.util.Locale;
 
-/** Findings for people. */
+/** Formats findings as Markdown and HTML. */
 public final class LabReport {
-    /** The head of the table of claims. */
+    /** The header of the Markdown table of claims. */
     public static final String HEAD =
             "| name | claim | source | closed form or figures | setting | tolerance | verdict |\n"
                     + "|---|---|---|---|---|---|---|";
@@ -18,7 +18,7 @@ public final class LabReport {
 
     private LabReport() {}
 
-    /** A finding's row in the table of claims. */
+    /** Returns a finding's row in the table of claims. */
     public static String row(Finding finding) {
         Claim claim = finding.claim();
         return "| "
@@ -34,19 +34,19 @@ public final class LabReport {
                 + " |";
     }
 
-    /** The verdict in words; with how far off the worst point is where that is part of it. */
+    /** Returns the verdict as text, including the largest deviation for {@link Claim.Verdict#HOLDS_WITHIN}. */
     public static String verdict(Finding finding) {
         return finding.verdict() == Claim.Verdict.HOLDS_WITHIN
                 ? String.format(Locale.ROOT, "%s %.1f tolerances", finding.verdict(), finding.worst())
                 : finding.verdict().toString();
     }
 
-    /** One page with everything in it. */
+    /** Returns the report as one self-contained HTML page. */
     static String html(List<Finding> findings) {
         StringBuilder page = new StringBuilder("<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\">"
                 + "<title>What holds</title><style>" + STYLE + "</style></head><body>\n<h1>What holds</h1>\n");
         page.append(
-                "<p>Each claim was run on the machines that ship. The tolerance was stated before the run; a verdict says"
+                "<p>Each claim was tested on the production code. The tolerance was fixed before the run; a verdict shows"
                         + " how the means of the runs compare with what is claimed.</p>\n<ul>\n");
         for (Finding finding : findings) {
             page.append("<li><a href=\"#").append(finding.claim().name()).append("\">");
@@ -116,7 +116,7 @@ public final class LabReport {
         if (number == Math.rint(number) && Math.abs(number) < 1e15) {
             return String.valueOf((long) number);
         }
-        // Four digits, and no exponent that neighbours in the column do not have.
+        // Use four significant digits, and avoid exponents so that the column stays uniform.
         return String.format(
                 Locale.ROOT, Math.abs(number) >= 1000 && Math.abs(number) < 1e15 ? "%.0f" : "%.4g", number);
     }

@@ -11,14 +11,21 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/** Findings in a folder, a CSV file each: what makes a laboratory resumable, and what others can compute with. */
+/**
+ * Stores findings in a directory, one CSV file per claim, so that a lab run can be resumed and its data analysed
+ * elsewhere.
+ */
 public final class LabStore {
     private static final String COLUMNS = "label,x,claimed,relation,within,missing,mean,sd,min,p50,p90,p99,max";
     private static final int NUMBERS_FROM = 4;
 
     private final Path folder;
 
-    /** @param folder is made when something is written */
+    /**
+     * Creates a store.
+     *
+     * @param folder the directory, which is created on the first write
+     */
     public LabStore(Path folder) {
         this.folder = folder;
     }
@@ -46,14 +53,14 @@ public final class LabStore {
             }
             csv.append('\n');
         }
-        // A file that is there is whole: an interrupted run leaves none.
+        // The write is atomic, so an interrupted run leaves no partial file.
         keep(name(finding.claim()), csv.toString());
     }
 
-    /** Writes a text into the folder, replacing an earlier one. */
+    /** Atomically writes a text file into the directory, replacing an existing one. */
     public void keep(String name, String text) throws IOException {
         Path file = folder.resolve(name);
-        // A link goes on leading where it did.
+        // Resolve a symbolic link so that it is not replaced.
         Path target = Files.exists(file) ? file.toRealPath() : file;
         Path next = target.resolveSibling(".starling-" + UUID.randomUUID() + ".new");
         try {
@@ -78,7 +85,7 @@ public final class LabStore {
         };
     }
 
-    /** An earlier finding for the same claim with the same parameters; none where the file is something else. */
+    /** Returns the stored finding for this claim, or empty if the file is missing, damaged or for other parameters. */
     public Optional<Finding> read(Claim claim) throws IOException {
         if (!Files.exists(file(claim))) {
             return Optional.empty();
@@ -119,7 +126,7 @@ public final class LabStore {
                 n[at + 7]);
     }
 
-    /** Writes the report over these findings: {@code report.html}, which holds its plots, and {@code claims.md}. */
+    /** Writes the report of these findings: {@code report.html}, with embedded plots, and {@code claims.md}. */
     public void report(List<Finding> findings) throws IOException {
         Files.createDirectories(folder);
         keep("report.html", LabReport.html(findings));

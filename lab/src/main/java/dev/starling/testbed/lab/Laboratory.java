@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** Tries claims. */
+/** Runs the experiments of claims and computes their verdicts. */
 public final class Laboratory {
     private Laboratory() {}
 
     /**
-     * Runs a claim's points.
+     * Runs all points of a claim.
      *
-     * @param threads how many runs at once; the numbers do not depend on it
+     * @param threads the number of concurrent runs, which does not affect the results
      */
     public static Finding run(Claim claim, int threads, Steps progress) {
         try (Crew crew = new Crew(threads)) {
@@ -23,12 +23,15 @@ public final class Laboratory {
         }
     }
 
-    /** Asks a crew for a claim's runs. */
+    /** Submits a claim's runs to a scheduler. */
     public static Trial begin(Claim claim, Crew crew) {
         return new Trial(claim, crew);
     }
 
-    /** All that has to be run for a claim. Points that differ only in the number that they look at share their runs. */
+    /**
+     * Returns the sweeps that a claim needs. Points that measure different values of the same experiment share their
+     * runs.
+     */
     public static List<Sweep> sweeps(Claim claim) {
         return List.copyOf(byExperiment(claim).values());
     }
@@ -44,9 +47,9 @@ public final class Laboratory {
     }
 
     /**
-     * The experiment of a sweep, by its words.
+     * Returns the experiment that a sweep's words identify.
      *
-     * @throws IllegalArgumentException where there is none
+     * @throws IllegalArgumentException if no claim has such an experiment
      */
     public static Experiment experiment(List<String> words) {
         for (Sweep sweep :
@@ -58,7 +61,7 @@ public final class Laboratory {
         throw new IllegalArgumentException("no claim here has the experiment " + String.join(" ", words));
     }
 
-    /** What a claim's outcomes say, wherever they come from; {@code outcomes} has those of each sweep. */
+    /** Computes the finding of a claim from the outcomes of each sweep. */
     private static Finding judge(Claim claim, Function<Sweep, List<Outcome>> outcomes, double seconds) {
         Map<Experiment, Summary> summaries = new HashMap<>();
         byExperiment(claim)
@@ -71,7 +74,10 @@ public final class Laboratory {
         return new Finding(claim, List.copyOf(measured), claim.verdict(measured), seconds);
     }
 
-    /** A claim whose runs a crew was asked for; several may be under way, so that nobody waits for the last run of one. */
+    /**
+     * A claim whose runs have been submitted. Several trials can be in progress, so that workers do not idle during a
+     * claim's last run.
+     */
     public static final class Trial {
         private final Claim claim;
         private final Map<Sweep, Crew.Batch> batches = new LinkedHashMap<>();
@@ -83,7 +89,7 @@ public final class Laboratory {
             }
         }
 
-        /** Waits for the runs, and judges. */
+        /** Waits for the runs and returns the finding. */
         public Finding finding(Steps progress) {
             int runs = batches.keySet().stream().mapToInt(Sweep::runs).sum();
             Map<Sweep, List<Outcome>> all = new HashMap<>();

@@ -13,28 +13,30 @@ import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 
 /**
- * Peers join one after another, live together for some rounds, a share of them fails at once and without a word, and the
- * others go on for some rounds. Of the living at the end (and with {@code Before} at the end of the name: before the
- * failures, where there are any):
+ * Measures a membership protocol. Peers join one after another and run for some rounds. Then a fraction of them crashes
+ * at once, and the rest run for some more rounds. The outcome describes the live peers at the end; if there are
+ * failures, the graph metrics are also given for the time before them, with the suffix {@code Before}:
  *
  * <ul>
- *   <li>{@code connected}: 1 where everybody reaches everybody, else 0; {@code largestComponent}: the share in the largest;
- *   <li>{@code degree}: living peers in a view, on average; {@code inDegreeSd}: how unequally many views a peer is in;
- *       {@code symmetry}: the share of entries that the other side has too; {@code deadShare}: the share that is dead;
- *   <li>{@code clustering}, {@code pathLength}: of the graph without directions;
- *   <li>{@code detectionPeriods}: from the failures until a peer drops a dead one that it knew, on average, in periods;
- *   <li>{@code falsePositives}: how often somebody took a living peer for dead; {@code falsePositivesHealthy}: one that was
- *       not even slow; {@code falselyJudged}: how many living peers that befell;
- *   <li>{@code floodReach}, {@code floodReachHealed}: the share of the living that an item reaches over the links, sent at
- *       the moment of the failures and at the end (hyparview);
- *   <li>{@code messagesPerPeerRound}: sent in the rounds after the joins.
+ *   <li>{@code connected}: 1 if the graph is connected, otherwise 0; {@code largestComponent}: the fraction of peers in
+ *       the largest component;
+ *   <li>{@code degree}: the mean number of live peers in a view; {@code inDegreeSd}: the standard deviation of the
+ *       in-degree; {@code symmetry}: the fraction of entries with a reverse entry; {@code deadShare}: the fraction of
+ *       dead entries;
+ *   <li>{@code clustering}, {@code pathLength}: metrics of the undirected graph;
+ *   <li>{@code detectionPeriods}: the mean number of periods from the failures until a peer drops a dead entry;
+ *   <li>{@code falsePositives}: how often a live peer was declared dead; {@code falsePositivesHealthy}: the same for
+ *       peers that were not slow; {@code falselyJudged}: the number of live peers affected;
+ *   <li>{@code floodReach}, {@code floodReachHealed}: the fraction of live peers that a flood reaches at the time of
+ *       the failures and at the end (HyParView);
+ *   <li>{@code messagesPerPeerRound}: the message rate in the rounds after the joins.
  * </ul>
  *
- * @param fail the share that fails
- * @param rounds between the last join and the failures
- * @param healRounds after the two rounds of the first item
- * @param slowness who is slow after the failures
- * @param contacts the first so many peers are whom everybody joins through; 0: any member, drawn for each
+ * @param fail the fraction of peers that fail
+ * @param rounds the rounds between the last join and the failures
+ * @param healRounds the rounds after the failures, not counting two for the first flood
+ * @param slowness the peers that are slow after the failures
+ * @param contacts the number of initial peers through which all others join; 0 selects a random member for each join
  */
 public record MembershipExperiment(
         MembershipProtocol protocol,
@@ -47,10 +49,10 @@ public record MembershipExperiment(
         Slowness slowness)
         implements Experiment {
     private static final int ROUND = MembershipCrowd.ROUND_TICKS;
-    /** A crowd grows by this share of itself in a tick, and by a peer at least. */
+    /** In each tick, the network grows by one peer plus one for every this many members. */
     private static final int GROWTH = 200;
 
-    /** For the slowest repair to pass an item on. */
+    /** The duration of a flood, long enough for the slowest repair to forward the item. */
     private static final int FLOOD = 2 * ROUND;
 
     private static final int CONTACTS_KEPT = 3;
@@ -61,7 +63,7 @@ public record MembershipExperiment(
             throw new IllegalArgumentException("a membership takes 2 peers or more, not " + peers);
         }
         if (!(fail >= 0 && fail < 1)) {
-            throw new IllegalArgumentException("fail is a share from 0 to below 1, not " + fail);
+            throw new IllegalArgumentException("fail must be a fraction from 0 to below 1, not " + fail);
         }
         if (rounds < 1 || healRounds < 1 || rounds > ROUNDS_MAX || healRounds > ROUNDS_MAX) {
             throw new IllegalArgumentException(
@@ -72,27 +74,27 @@ public record MembershipExperiment(
         }
     }
 
-    /** No failures, no loss, 20 rounds and 10, any member as contact. */
+    /** Creates an experiment without failures or loss, with 20 rounds and 10 healing rounds, and random contacts. */
     public static MembershipExperiment of(MembershipProtocol protocol, int peers) {
         return new MembershipExperiment(protocol, peers, 0, 0, 20, 10, 0, Slowness.NONE);
     }
 
-    /** The same with failures. */
+    /** Returns a copy in which this fraction of peers fails. */
     public MembershipExperiment fail(double share) {
         return new MembershipExperiment(protocol, peers, share, loss, rounds, healRounds, contacts, slowness);
     }
 
-    /** The same with other times. */
+    /** Returns a copy with these numbers of rounds before and after the failures. */
     public MembershipExperiment rounds(int before, int after) {
         return new MembershipExperiment(protocol, peers, fail, loss, before, after, contacts, slowness);
     }
 
-    /** The same with a share of messages lost. */
+    /** Returns a copy with this loss rate. */
     public MembershipExperiment loss(double share) {
         return new MembershipExperiment(protocol, peers, fail, share, rounds, healRounds, contacts, slowness);
     }
 
-    /** The same through so many contacts, with these slow. */
+    /** Returns a copy with this number of contacts and these slow peers. */
     public MembershipExperiment through(int contactPeers, Slowness slow) {
         return new MembershipExperiment(protocol, peers, fail, loss, rounds, healRounds, contactPeers, slow);
     }
@@ -157,7 +159,7 @@ public record MembershipExperiment(
         return draws.nextInt(contacts == 0 ? joiner : Math.min(contacts, joiner));
     }
 
-    /** Whom a peer turns to later: those it knew at first. */
+    /** Returns the contacts through which a peer can rejoin later, starting with its first contact. */
     private int[] keptContacts(int peer, int first, SplittableRandom draws) {
         int[] known = new int[CONTACTS_KEPT];
         known[0] = first;

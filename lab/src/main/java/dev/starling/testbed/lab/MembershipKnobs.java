@@ -15,26 +15,28 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A membership experiment from words and numbers. Each knob is null where it was not turned; one that the protocol does not
- * have is refused.
+ * The command-line options of a membership experiment. An option is null if it was not given, and is rejected if the
+ * protocol does not support it.
  *
- * @param fail the share that fails at once
- * @param rounds before that
- * @param healRounds and after it
- * @param contacts peers through whom everybody joins; 0: any member, for seeds: one
- * @param view hyparview: active view; cyclon, seeds: view
- * @param reserve hyparview: passive view
- * @param shuffle cyclon: entries exchanged
- * @param replace hyparview: whether a DISCONNECT is followed by a replacement
- * @param refresh hyparview: rounds between refreshes through a contact; 0: never
- * @param silence hyparview: links do not tell, and whoever is silent for so many rounds has failed
- * @param helpers swim: k
- * @param roundRobin swim: in turn or at random
- * @param suspicion swim: whether there is time to refute
- * @param suspicionFactor swim: how much, in periods and multiples of log10 N
- * @param lifeguard swim: all of Lifeguard or nothing of it
- * @param slow swim: the share of slow members
- * @param slowRounds swim: for how long they are
+ * @param fail the fraction of peers that fail at once
+ * @param rounds the rounds before the failures
+ * @param healRounds the rounds after the failures
+ * @param contacts the number of peers through which all others join; 0 means any member, or one bootstrap node for
+ *     seeds
+ * @param view hyparview: the size of the active view; cyclon, seeds: the size of the view
+ * @param reserve hyparview: the size of the passive view
+ * @param shuffle cyclon: the number of entries exchanged
+ * @param replace hyparview: whether a neighbour that sends DISCONNECT is replaced
+ * @param refresh hyparview: the rounds between refreshes through a contact; 0 disables them
+ * @param silence hyparview: the rounds of silence after which a neighbour counts as failed; links then do not report
+ *     failures
+ * @param helpers swim: the number k of indirect probes
+ * @param roundRobin swim: whether probe targets are chosen in turn instead of at random
+ * @param suspicion swim: whether a suspected member has time to refute
+ * @param suspicionFactor swim: the suspicion timeout, in periods times log10 N
+ * @param lifeguard swim: whether all Lifeguard extensions are enabled
+ * @param slow swim: the fraction of slow members
+ * @param slowRounds swim: the rounds for which their messages are delayed
  */
 public record MembershipKnobs(
         @Nullable Double fail,
@@ -57,7 +59,7 @@ public record MembershipKnobs(
     private static final int SIZE_MAX = 1000;
     private static final long SEEDS_ENTRIES_MAX = 5_000_000;
     private static final int SWIM_PEERS_MAX = 20_000;
-    /** Each of the living remembers each of the dead. */
+    /** Limits memory, because every live peer stores an entry for every dead peer. */
     private static final long SWIM_DEAD_MAX = 5_000_000;
 
     private static final long ANSWER_NS = 10 * Crowd.TICK_NS;
@@ -65,7 +67,10 @@ public record MembershipKnobs(
     private static final Duration TIMEOUT = Duration.ofNanos(30 * Crowd.TICK_NS);
     private static final int REFRESH_ROUNDS = 30;
 
-    /** The paper's configuration in the experiments' time: links tell, refreshed every 30 rounds. */
+    /**
+     * Returns the paper's configuration on the experiments' time scale, with links that report failures and a refresh
+     * every 30 rounds.
+     */
     public static HyParViewConfig hyParView() {
         return HyParViewConfig.DEFAULT
                 .times(MembershipCrowd.ROUND_NS, ANSWER_NS, REFRESH_ROUNDS * MembershipCrowd.ROUND_NS)
@@ -81,10 +86,10 @@ public record MembershipKnobs(
     }
 
     /**
-     * What it means.
+     * Creates the experiment that the options describe.
      *
      * @param protocol hyparview, cyclon, seeds or swim
-     * @throws IllegalArgumentException where it means nothing
+     * @throws IllegalArgumentException if the protocol or an option is invalid
      */
     public Experiment experiment(String protocol, int peers, double loss) {
         MembershipProtocol chosen = switch (protocol) {
@@ -153,16 +158,18 @@ public record MembershipKnobs(
                         "--slow-rounds"));
         double failing = fail == null ? 0 : fail;
         if (peers > SWIM_PEERS_MAX || peers * failing * peers > SWIM_DEAD_MAX) {
-            throw new IllegalArgumentException("everybody knows all in swim: up to " + SWIM_PEERS_MAX
-                    + " peers, and peers times failing peers up to " + SWIM_DEAD_MAX + ", not " + peers
-                    + " with --fail "
-                    + failing);
+            throw new IllegalArgumentException(
+                    "swim stores the full membership at every peer, so it supports up to " + SWIM_PEERS_MAX
+                            + " peers, and peers times failing peers up to " + SWIM_DEAD_MAX + ", not " + peers
+                            + " with --fail "
+                            + failing);
         }
         if (slowRounds != null && slow == null) {
-            throw new IllegalArgumentException("--slow-rounds says nothing without --slow");
+            throw new IllegalArgumentException("--slow-rounds has no effect without --slow");
         }
         if (Boolean.FALSE.equals(suspicion) && (suspicionFactor != null || Boolean.TRUE.equals(lifeguard))) {
-            throw new IllegalArgumentException("--suspicion-factor and --lifeguard say nothing with --suspicion off");
+            throw new IllegalArgumentException(
+                    "--suspicion-factor and --lifeguard have no effect with --suspicion off");
         }
         SwimConfig config = swim();
         return new MembershipProtocol.Swim(
@@ -173,11 +180,11 @@ public record MembershipKnobs(
                                 Boolean.TRUE.equals(lifeguard) ? Lifeguard.ON : Lifeguard.OFF));
     }
 
-    /** A knob that says nothing to this protocol would be believed to have an effect. */
+    /** Rejects options that do not apply to this protocol, because the user would assume that they had an effect. */
     private void only(String protocol, Set<String> allowed) {
         for (String knob : turned()) {
             if (!allowed.contains(knob)) {
-                throw new IllegalArgumentException(knob + " is no option of " + protocol + ", whose own are "
+                throw new IllegalArgumentException(knob + " is not an option of " + protocol + ", whose options are "
                         + String.join(", ", new TreeSet<>(allowed)));
             }
         }

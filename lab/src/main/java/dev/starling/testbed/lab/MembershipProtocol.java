@@ -5,7 +5,7 @@ import dev.starling.membership.hyparview.HyParViewConfig;
 import dev.starling.membership.seeds.SeedsConfig;
 import dev.starling.membership.swim.SwimConfig;
 
-/** Which membership protocol, with its knobs. Times are replaced by the experiment's: a period is a round. */
+/** A membership protocol with its configuration. The experiment's timing applies, in which a period is one round. */
 public sealed interface MembershipProtocol {
     /** HyParView. */
     record HyParView(HyParViewConfig config) implements MembershipProtocol {}
@@ -13,9 +13,9 @@ public sealed interface MembershipProtocol {
     /** Cyclon. */
     record Cyclon(CyclonConfig config) implements MembershipProtocol {}
 
-    /** SWIM, with or without Lifeguard. Everybody is a member from the start; all periods begin together. */
+    /** SWIM, with or without Lifeguard. All peers are members from the start, and their periods are synchronized. */
     record Swim(SwimConfig config) implements MembershipProtocol {}
 
-    /** A list at the contacts, who are seeds. */
+    /** A member list held by the contacts, which act as bootstrap nodes. */
     record Seeds(SeedsConfig config) implements MembershipProtocol {}
 }

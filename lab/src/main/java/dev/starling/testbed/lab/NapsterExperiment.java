@@ -19,22 +19,23 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 
 /**
- * A Napster server whose clients search at random times (Poisson), and which may be killed. Logins and shares come first, at
- * nine tenths of what the server can do. Numbers:
+ * Measures a Napster server that may be killed, and whose clients search at Poisson-distributed times. The clients
+ * first log in and share their files, at 90 % of the server's capacity. The outcome contains:
  *
  * <ul>
- *   <li>{@code success}: the share of searches that find something before the server dies; {@code successAfter}: after it;
- *   <li>{@code waitMs}: the mean time from a search's arrival at the server until it is served, and {@code predictedWaitMs} of
- *       an M/D/1 queue, s + ρs/(2(1 − ρ)), where the load ρ is below 1; {@code waitP50Ms}, {@code waitP99Ms};
- *   <li>{@code latencyMs}: from a search to its end, at the client;
- *   <li>{@code load}: searches that arrive while one is served; {@code queueMax}: the most that waited;
- *   <li>{@code refused}: the share of searches that the server turned away; {@code timedOut}: that were given up;
- *   <li>{@code files}: how many it knows; {@code messages} and {@code bytes} of the searches, both ways.
+ *   <li>{@code success}, {@code successAfter}: the fraction of searches with a result before and after the server dies;
+ *   <li>{@code waitMs}, {@code waitP50Ms}, {@code waitP99Ms}: the time from a search's arrival at the server until it
+ *       is served; {@code predictedWaitMs}: the mean for an M/D/1 queue, s + ρs/(2(1 − ρ)), if the load ρ is below 1;
+ *   <li>{@code latencyMs}: the duration of a search at the client;
+ *   <li>{@code load}: the searches that arrive per service time; {@code queueMax}: the longest queue;
+ *   <li>{@code refused}, {@code timedOut}: the fractions of searches that were rejected and that timed out;
+ *   <li>{@code files}: the number of indexed files; {@code messages} and {@code bytes}: the search traffic in both
+ *       directions.
  * </ul>
  *
- * @param perSecond searches of all peers together
- * @param killAtSecond when the server dies; at the end or later for not at all
- * @param serviceRate requests that it serves in a second; 0 for any
+ * @param perSecond the total search rate of all peers
+ * @param killAtSecond the time at which the server dies; at or after the end, it survives
+ * @param serviceRate the requests that the server handles per second; 0 means unlimited
  */
 public record NapsterExperiment(
         int peers,
@@ -61,8 +62,8 @@ public record NapsterExperiment(
         }
         if (killAtSecond < 0 || !(serviceRate >= 0 && serviceRate <= 1e6) || queueMax < 1) {
             throw new IllegalArgumentException(
-                    "a server dies at second 0 or later, serves up to a million a second and has"
-                            + " room for 1 to wait, not " + killAtSecond + ", " + serviceRate + ", " + queueMax);
+                    "the kill time must be 0 or later, the service rate from 0 to a million per second and"
+                            + " the queue size at least 1, not " + killAtSecond + ", " + serviceRate + ", " + queueMax);
         }
     }
 
@@ -119,7 +120,10 @@ public record NapsterExperiment(
                 .with("refused", (double) tally.refused / searches);
     }
 
-    /** All log in and share, not faster than the server can follow. Answers the tick when that is over. */
+    /**
+     * Lets all clients log in and share their files at a rate that the server can handle. Returns the tick at which
+     * this is complete.
+     */
     private int enter(Crowd<NapsterMessage, NapsterCommand, NapsterEvent> crowd, SharedFiles shared) {
         double pace = serviceRate == 0 ? 1e6 : 0.9 * serviceRate;
         long requests = 0;
@@ -140,9 +144,9 @@ public record NapsterExperiment(
         return end;
     }
 
-    /** Counts searches and what becomes of them. */
+    /** Counts searches and their results. */
     private static final class Tally implements CrowdWatch<NapsterMessage, NapsterEvent> {
-        /** Whether what a peer asked last was asked after the server's death. */
+        /** For each peer, whether its last search started after the server died. */
         private final boolean[] askedAfter;
 
         private boolean killed;

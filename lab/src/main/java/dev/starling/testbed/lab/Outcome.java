@@ -4,16 +4,19 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** What one run measured: named numbers and named rows of numbers, in a fixed order. NaN stands for what did not happen. */
+/**
+ * The measurements of one run: named numbers and named rows of numbers, in a fixed order. NaN marks an event that did
+ * not occur.
+ */
 public final class Outcome {
     /**
-     * A value.
+     * A named measurement.
      *
-     * @param numbers one for a number, any count for a row
-     * @param row whether it is a row
+     * @param numbers one element for a number, or any count for a row
+     * @param row whether the value is a row
      */
     public record Value(String name, double[] numbers, boolean row) {
-        /** The number, or the first of the row. */
+        /** Returns the number, or the first element of the row. */
         public double number() {
             return numbers[0];
         }
@@ -40,12 +43,12 @@ public final class Outcome {
     private final long seed;
     private final List<Value> values = new ArrayList<>();
 
-    /** Nothing measured yet. */
+    /** Creates an empty outcome. */
     public Outcome(long seed) {
         this.seed = seed;
     }
 
-    /** The seed that gives this. */
+    /** Returns the seed of the run. */
     public long seed() {
         return seed;
     }
@@ -62,21 +65,21 @@ public final class Outcome {
         return this;
     }
 
-    /** What was measured, in order. */
+    /** Returns the measurements in order. */
     public List<Value> values() {
         return List.copyOf(values);
     }
 
     /**
-     * A number by its name.
+     * Returns the number with this name.
      *
-     * @throws IllegalArgumentException where there is none
+     * @throws IllegalArgumentException if there is no such measurement
      */
     public double number(String name) {
         return value(name).number();
     }
 
-    /** A row by its name. */
+    /** Returns the row with this name. */
     public double[] row(String name) {
         return value(name).numbers().clone();
     }
@@ -87,7 +90,7 @@ public final class Outcome {
                 return value;
             }
         }
-        throw new IllegalArgumentException("nothing named " + name + " was measured, but " + values);
+        throw new IllegalArgumentException("nothing named " + name + " was measured; the measurements are " + values);
     }
 
     @Override

@@ -21,25 +21,27 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /**
- * Some have an item, and everybody compares with a random partner in synchronous rounds, until all living have it or nobody
- * offers it any more:
+ * Measures anti-entropy. Some peers start with an item, and each peer reconciles with a random partner in synchronous
+ * rounds, until all live peers have the item or none offers it any more. The outcome contains:
  *
  * <ul>
- *   <li>{@code residueByRound}: the share of the living without it, before the first round and after each; {@code
- *       theoryByRound}: what the recursion gives from the same beginning, for as many rounds;
- *   <li>{@code residueBefore}, {@code residueAfterOne}, {@code residue}: before the first round, after it, at the end;
- *   <li>{@code roundsToAll}: the round after which all had it; nothing where that never was;
- *   <li>{@code copiesPerPeer}: copies sent; {@code controlPerPeer}: everything else.
+ *   <li>{@code residueByRound}: the fraction of live peers without the item, before the first round and after each;
+ *       {@code theoryByRound}: the values that the recurrence predicts from the same start;
+ *   <li>{@code residueBefore}, {@code residueAfterOne}, {@code residue}: the residue before the first round, after it,
+ *       and at the end;
+ *   <li>{@code roundsToAll}: the round after which all peers had the item, or NaN;
+ *   <li>{@code copiesPerPeer}: the copies sent; {@code controlPerPeer}: all other messages.
  * </ul>
  *
- * @param informed the share that has it at first, at least one peer; for bimodal multicast one peer sends it to all
- * @param offered rounds for which a peer offers it; {@link AntiEntropyConfig#FOREVER}
- * @param bimodal whether it begins with a multicast
+ * @param informed the fraction of peers that start with the item, at least one peer; with bimodal multicast, one peer
+ *     sends it to all
+ * @param offered the rounds for which a peer offers the item, or {@link AntiEntropyConfig#FOREVER}
+ * @param bimodal whether the run starts with a multicast
  */
 public record RepairExperiment(
         Mode mode, int peers, double informed, double loss, double dead, int offered, boolean bimodal)
         implements Experiment {
-    /** An offer, a wish and a copy fit into a round. */
+    /** A round is long enough for a digest, a request and a copy. */
     private static final int ROUND_TICKS = 4;
 
     private static final int ROUNDS_MAX = 10_000;
@@ -52,12 +54,12 @@ public record RepairExperiment(
         }
     }
 
-    /** Anti-entropy from a share that has the item, without loss. */
+    /** Creates a lossless anti-entropy experiment in which a fraction of the peers starts with the item. */
     public static RepairExperiment antiEntropy(Mode mode, int peers, double informed) {
         return new RepairExperiment(mode, peers, informed, 0, 0, AntiEntropyConfig.FOREVER, false);
     }
 
-    /** Bimodal multicast: push for so many rounds after a multicast. */
+    /** Creates a bimodal multicast experiment, which pushes for {@code offered} rounds after a multicast. */
     public static RepairExperiment bimodal(int peers, double loss, int offered) {
         return new RepairExperiment(Mode.PUSH, peers, 0, loss, 0, offered, true);
     }
@@ -116,7 +118,7 @@ public record RepairExperiment(
         return residues;
     }
 
-    /** Counts who has it and what was sent. */
+    /** Counts the informed peers and the messages sent. */
     private static final class Tally implements CrowdWatch<AntiEntropyMessage, EpidemicEvent> {
         private int have;
         private int offering;

@@ -20,15 +20,17 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Polluters among peers that fetch from each other. In each cycle every honest peer fetches ten files, each from one of ten
- * candidates drawn at random, and rates it; polluters give rubbish, rate each other well and, where opinions are gossiped, the
- * honest ones badly. The choice: at random; by the best gossiped score; or by luck in proportion to EigenTrust, with one in ten
- * given to whoever has none. Numbers:
+ * Measures reputation systems against polluters. In each cycle, every honest peer downloads ten files, each from one of
+ * ten random candidates, and rates the source. Polluters serve corrupt files, rate each other well and, if scores are
+ * gossiped, rate honest peers badly. The source is chosen at random, by the best gossiped score, or with a probability
+ * proportional to its EigenTrust value; in the last case one choice in ten is random, to give newcomers a chance. The
+ * outcome contains:
  *
  * <ul>
- *   <li>{@code rubbish}: the share of rubbish in the last third of the cycles; {@code rubbishFirst}: in the first one;
- *   <li>{@code polluterTrust}: of all trust what polluters have in the end (EigenTrust);
- *   <li>{@code messages}: a peer and cycle.
+ *   <li>{@code rubbish}: the fraction of corrupt downloads in the last third of the cycles; {@code rubbishFirst}: the
+ *       same in the first cycle;
+ *   <li>{@code polluterTrust}: the polluters' fraction of all trust at the end (EigenTrust);
+ *   <li>{@code messages}: the messages per peer and cycle.
  * </ul>
  */
 public record ReputationExperiment(Method method, int peers, double polluters, int preTrusted, int cycles)
@@ -39,7 +41,7 @@ public record ReputationExperiment(Method method, int peers, double polluters, i
     private static final double HONEST_MISTAKES = 0.05;
     private static final double NEWCOMERS = 0.1;
 
-    /** How a source is chosen. */
+    /** The method of choosing a source. */
     public enum Method {
         NONE,
         GOSSIP,
@@ -54,7 +56,8 @@ public record ReputationExperiment(Method method, int peers, double polluters, i
                             + cycles);
         }
         if (preTrusted > peers * (1 - polluters)) {
-            throw new IllegalArgumentException("the pre-trusted are honest; there are not " + preTrusted + " of those");
+            throw new IllegalArgumentException(
+                    "pre-trusted peers must be honest, but there are fewer than " + preTrusted + " honest peers");
         }
     }
 
@@ -63,7 +66,10 @@ public record ReputationExperiment(Method method, int peers, double polluters, i
         return new Run(seed).outcome(seed);
     }
 
-    /** One run: peers from 0 on are honest, the pre-trusted first; the last ones are the polluters. */
+    /**
+     * One run. The peers are numbered with the pre-trusted ones first, then the other honest ones, and the polluters
+     * last.
+     */
     private final class Run implements CrowdWatch<TrustMessage, TrustEvent> {
         private final SplittableRandom random;
         private final int honest = peers - (int) Math.round(peers * polluters);
@@ -121,7 +127,7 @@ public record ReputationExperiment(Method method, int peers, double polluters, i
                     .with("messages", (double) sent / peers / cycles);
         }
 
-        /** All fetch, rate, and put together what they think. */
+        /** Runs one cycle of downloading, rating and aggregation, and returns the fraction of corrupt downloads. */
         private double cycle() {
             int bad = 0;
             for (int peer = 0; peer < honest; peer++) {

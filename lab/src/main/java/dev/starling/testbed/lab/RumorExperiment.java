@@ -18,15 +18,15 @@ import dev.starling.sim.crowd.RunSeeds;
 import java.time.Duration;
 
 /**
- * One rumour, mongered among sites who all know each other until nobody is interested any more: {@code residue}, the share
- * that never heard; {@code traffic}, rumours told by the number of sites; {@code tAve} and {@code tLast}, the cycles until
- * a site that heard did, on average and at last; {@code expMinusTraffic}, e^(−traffic), which is the residue of every push
- * variant.
+ * Measures rumor mongering of one rumor with full membership, until all sites have lost interest. The outcome contains
+ * {@code residue}, the fraction of sites that never received it; {@code traffic}, the rumor messages per site;
+ * {@code tAve} and {@code tLast}, the mean and maximum number of cycles until a site received it; and
+ * {@code expMinusTraffic}, e^(−traffic), which is the predicted residue of every push variant.
  */
 public record RumorExperiment(
         RumorConfig.Variant variant, boolean feedback, boolean counter, int k, int peers, double loss)
         implements Experiment {
-    /** A question, its answer and the verdict fit into a cycle. */
+    /** A cycle is long enough for a request, its response and the feedback. */
     private static final int CYCLE_TICKS = 4;
 
     private static final int CYCLES_MAX = 100_000;
@@ -61,7 +61,7 @@ public record RumorExperiment(
                 .with("expMinusTraffic", Math.exp(-traffic));
     }
 
-    /** Counts who hears when, and what is told. */
+    /** Counts the deliveries, their times and the rumors sent. */
     private static final class Tally implements CrowdWatch<RumorMessage, EpidemicEvent> {
         private int heard;
         private int interested;

@@ -5,11 +5,11 @@ import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Experiments with searches from words and numbers; see {@link Simulations}. Null stands for the default. */
+/** Creates search experiments from command-line values, like {@link Simulations}. A null value selects the default. */
 public final class SearchSimulations {
     private SearchSimulations() {}
 
-    /** Who shares what. */
+    /** The options for the distribution of shared files. */
     public record Files(
             @Nullable Integer items,
             @Nullable Double popularity,
@@ -26,20 +26,20 @@ public final class SearchSimulations {
         }
     }
 
-    /** What is asked, and for how long. */
+    /** The options for the workload: the numbers of queries and pings, and the duration. */
     public record Asking(
             @Nullable Integer queries,
             @Nullable Integer pings,
             @Nullable Integer seconds) {}
 
     /**
-     * Gnutella.
+     * Creates a Gnutella experiment.
      *
      * @param version 0.4 or 0.6
-     * @param graph of 0.4, as {@link GraphKind#parse} reads it
-     * @param degree of ultrapeers among each other, 0.6
-     * @param leavesMax of an ultrapeer, 0.6
-     * @param fit the share of peers that may be ultrapeers, 0.6
+     * @param graph the topology for 0.4, in the syntax of {@link GraphKind#parse}
+     * @param degree the maximum number of links from an ultrapeer to other ultrapeers (0.6)
+     * @param leavesMax the maximum number of leaves per ultrapeer (0.6)
+     * @param fit the fraction of peers that can be ultrapeers (0.6)
      */
     public static Experiment gnutella(
             String version,
@@ -58,10 +58,10 @@ public final class SearchSimulations {
         }
         if (modern && (graph != null || asking.pings() != null)) {
             throw new IllegalArgumentException(
-                    "--graph and --pings are of 0.4: in 0.6 peers find their links and ping by themselves");
+                    "--graph and --pings apply only to 0.4: in 0.6 peers find their links and ping by themselves");
         }
         if (!modern && (degree != null || leavesMax != null || fit != null)) {
-            throw new IllegalArgumentException("--degree, --leaves and --fit are of 0.6");
+            throw new IllegalArgumentException("--degree, --leaves and --fit apply only to 0.6");
         }
         GnutellaExperiment.Tier usual = GnutellaExperiment.Tier.DEFAULT;
         return new GnutellaExperiment(
@@ -78,7 +78,7 @@ public final class SearchSimulations {
                         or(fit, usual.fit()), or(degree, usual.degree()), or(leavesMax, usual.leavesMax())));
     }
 
-    /** Napster; see {@link NapsterExperiment}. */
+    /** Creates a {@link NapsterExperiment}. */
     public static Experiment napster(
             int peers,
             @Nullable Double perSecond,
@@ -98,7 +98,7 @@ public final class SearchSimulations {
     }
 
     /**
-     * Walks, rings and floods.
+     * Creates an experiment that compares random walks, expanding rings and floods.
      *
      * @param replication uniform, proportional or square-root
      */
@@ -147,7 +147,7 @@ public final class SearchSimulations {
     }
 
     /**
-     * A swarm with free riders; see {@link SwarmExperiment}.
+     * Creates a {@link SwarmExperiment} with free riders.
      *
      * @param choking tit-for-tat or none
      * @param selection rarest or random
@@ -193,7 +193,7 @@ public final class SearchSimulations {
     }
 
     /**
-     * Spies; see {@link AnonymityExperiment}.
+     * Creates an {@link AnonymityExperiment}.
      *
      * @param protocol flood, gossip or dandelion
      */
@@ -223,7 +223,7 @@ public final class SearchSimulations {
     }
 
     /**
-     * Polluters; see {@link ReputationExperiment}.
+     * Creates a {@link ReputationExperiment}.
      *
      * @param method none, gossip or eigentrust
      */
@@ -238,6 +238,6 @@ public final class SearchSimulations {
                 return new ReputationExperiment(one, peers, or(polluters, 0.3), or(preTrusted, 5), or(cycles, 12));
             }
         }
-        throw new IllegalArgumentException("the method is none, gossip or eigentrust, not \"" + method + "\"");
+        throw new IllegalArgumentException("the method must be none, gossip or eigentrust, not \"" + method + "\"");
     }
 }

@@ -3,15 +3,15 @@ package dev.starling.testbed.lab;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Runs an experiment for seeds one after another, several at once where there are threads. */
+/** Runs an experiment for consecutive seeds, optionally in parallel. */
 public final class Series {
     private Series() {}
 
     /**
-     * Runs it.
+     * Runs the experiment for {@code runs} seeds.
      *
-     * @param threads how many run at once, from 1 on; the outcomes do not depend on it
-     * @param each told every outcome in the order of the seeds, as soon as all before it are there
+     * @param threads the number of concurrent runs, at least 1, which does not affect the outcomes
+     * @param each receives every outcome in the order of the seeds, as soon as all earlier ones are available
      */
     public static void run(Experiment experiment, long firstSeed, int runs, int threads, Consumer<Outcome> each) {
         if (threads <= 1 || runs == 1) {

@@ -10,7 +10,10 @@ import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Experiments from words and numbers, as people give them. Each throws {@link IllegalArgumentException} for what means nothing. */
+/**
+ * Creates experiments from command-line values. Each method throws {@link IllegalArgumentException} for an invalid
+ * value.
+ */
 public final class Simulations {
     private enum Policy {
         FOREVER,
@@ -20,7 +23,7 @@ public final class Simulations {
     private Simulations() {}
 
     /**
-     * Gossip in rounds.
+     * Creates a {@link GossipExperiment}.
      *
      * @param mode push, pull or push-pull
      * @param policy forever or die
@@ -36,7 +39,7 @@ public final class Simulations {
     }
 
     /**
-     * Rumor mongering.
+     * Creates a {@link RumorExperiment}.
      *
      * @param variant push or pull
      */
@@ -46,12 +49,12 @@ public final class Simulations {
     }
 
     /**
-     * Floods.
+     * Creates a {@link FloodExperiment}.
      *
-     * @param graph as {@link GraphKind#parse} reads it
-     * @param ttl null for none
-     * @param latencyTicks the most ticks that a message takes
-     * @param floods one after another
+     * @param graph the topology, in the syntax of {@link GraphKind#parse}
+     * @param ttl the hop limit, or null for no limit
+     * @param latencyTicks the maximum latency of a message, in ticks
+     * @param floods the number of consecutive floods
      */
     public static Experiment flood(
             String graph, int peers, @Nullable Integer ttl, double dead, double loss, int latencyTicks, int floods) {
@@ -65,14 +68,15 @@ public final class Simulations {
     }
 
     /**
-     * Trees.
+     * Creates a {@link TreeExperiment}.
      *
      * @param protocol stp, rstp, plumtree or bfs
-     * @param graph as {@link GraphKind#parse} reads it
+     * @param graph the topology, in the syntax of {@link GraphKind#parse}
      * @param failure peers, root or link
-     * @param told whether the neighbours of the dead see at once that their links broke
-     * @param threshold by how many links a branch of Plumtree is longer that is left for another; null as by default, 0 never
-     * @param between items published while the tree mends
+     * @param told whether the neighbours of dead peers are notified immediately
+     * @param threshold the number of hops that a new Plumtree branch must save to replace the current one; null selects
+     *     the default, and 0 disables the optimization
+     * @param between the number of items published during the repair
      */
     public static Experiment tree(
             String protocol,
@@ -96,11 +100,11 @@ public final class Simulations {
     }
 
     /**
-     * Anti-entropy, or bimodal multicast.
+     * Creates an experiment with anti-entropy or bimodal multicast.
      *
      * @param mode push, pull or push-pull
-     * @param offered rounds for which an item is offered; null for ever
-     * @param bimodal whether a multicast comes before it
+     * @param offered the rounds for which an item is offered, or null for no limit
+     * @param bimodal whether the run starts with a multicast
      */
     public static Experiment repair(
             String mode,
@@ -120,7 +124,7 @@ public final class Simulations {
                 bimodal);
     }
 
-    /** The constant of this name as people write it: in lower case, with dashes. */
+    /** Returns the enum constant with this command-line name, which is in lower case with dashes. */
     private static <T extends Enum<T>> T word(String what, String text, T[] constants) {
         for (T constant : constants) {
             if (word(constant).equals(text.toLowerCase(Locale.ROOT))) {

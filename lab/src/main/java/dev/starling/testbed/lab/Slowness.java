@@ -5,13 +5,14 @@ import dev.starling.lab.membership.MembershipCrowd;
 import dev.starling.sim.crowd.Crowd;
 
 /**
- * Peers whose messages wait, both ways, while their timers go on: overloaded machines, as Lifeguard's authors have them.
+ * Models overloaded machines as in the Lifeguard paper: a slow peer's messages are delayed in both directions while its
+ * timers keep running.
  *
- * @param share of the living
- * @param heldRounds how long messages wait each time; after that all is well for a quarter as long, at least for a round
+ * @param share the fraction of live peers that are slow
+ * @param heldRounds the length of each delay in rounds; it is followed by a quarter as many normal rounds, at least one
  */
 public record Slowness(double share, int heldRounds) {
-    /** Nobody is slow. */
+    /** No peer is slow. */
     public static final Slowness NONE = new Slowness(0, 1);
 
     private static final int ROUNDS_MAX = 1000;
@@ -23,7 +24,7 @@ public record Slowness(double share, int heldRounds) {
         }
     }
 
-    /** Who is slow. */
+    /** Selects the slow peers. */
     boolean[] choose(Casting cast, int peers) {
         boolean[] slow = new boolean[peers];
         for (int left = (int) (cast.living() * share); left > 0; ) {
@@ -34,7 +35,7 @@ public record Slowness(double share, int heldRounds) {
         return slow;
     }
 
-    /** At the beginning of a round. */
+    /** Starts a delay if one is due. It is called at the start of each round. */
     void hold(Crowd<?, ?, ?> crowd, boolean[] slow, int round) {
         if (share == 0 || round % (heldRounds + Math.max(1, heldRounds / 4)) != 0) {
             return;

@@ -8,23 +8,24 @@ import dev.starling.snapshot.SnapshotReport;
 import java.util.SplittableRandom;
 
 /**
- * Snapshots of banks that go on paying, checked one by one:
+ * Takes distributed snapshots of banks that keep transferring tokens, and checks each snapshot. The outcome contains:
  *
  * <ul>
- *   <li>{@code snapshots}: asked for; {@code done}: reported, {@code complete}: with every process and channel in it;
- *   <li>{@code conserved}, {@code contents}, {@code consistent}: how many of them keep the invariant of that name;
- *   <li>{@code errors}: those that break one, that never ended, or that are incomplete though nobody came or went;
- *   <li>{@code processes}, {@code channels}, {@code inFlight}, {@code missing}, {@code durationMs}: means a snapshot.
+ *   <li>{@code snapshots}: the number requested; {@code done}: the number reported; {@code complete}: the number that
+ *       include every process and channel;
+ *   <li>{@code conserved}, {@code contents}, {@code consistent}: the number that satisfy each invariant;
+ *   <li>{@code errors}: the number that violate an invariant, never ended, or are incomplete without churn;
+ *   <li>{@code processes}, {@code channels}, {@code inFlight}, {@code missing}, {@code durationMs}: means per snapshot.
  * </ul>
  *
- * @param laiYang instead of Chandy and Lamport
- * @param peers at first
- * @param degree links that each makes to those before it
- * @param loss of each transmission; the channel sends it again
- * @param reordering whether channels do not keep the order
- * @param churn whether banks come and go meanwhile
- * @param withChannels false leaves the channels out of what is checked, as a flood of markers alone would
- * @param snapshots one every 300 ms, so that they overlap
+ * @param laiYang whether to use Lai-Yang instead of Chandy-Lamport
+ * @param peers the initial number of banks
+ * @param degree the number of links that each bank opens to earlier banks
+ * @param loss the loss probability of a transmission, which the channel then repeats
+ * @param reordering whether channels reorder messages
+ * @param churn whether banks join and fail during the run
+ * @param withChannels false omits the channel contents from the check, as a plain flood of markers would
+ * @param snapshots the number of snapshots, started every 300 ms so that they overlap
  */
 public record SnapshotExperiment(
         boolean laiYang,
@@ -45,7 +46,7 @@ public record SnapshotExperiment(
         within("snapshots", snapshots, 1, 1000);
         within("payments' mean interval in ms", payEveryMs, 1, 60_000);
         if (!(loss >= 0 && loss <= 0.9)) {
-            throw new IllegalArgumentException("the loss of channels that repair it is 0 to 0.9, not " + loss);
+            throw new IllegalArgumentException("the loss rate must be from 0 to 0.9, not " + loss);
         }
     }
 
@@ -55,27 +56,27 @@ public record SnapshotExperiment(
         }
     }
 
-    /** Chandy and Lamport over ordered channels that lose and repair, everybody linked. */
+    /** Creates a Chandy-Lamport experiment on a complete graph of FIFO channels that retransmit lost messages. */
     public static SnapshotExperiment chandyLamport(int peers) {
         return new SnapshotExperiment(false, peers, peers, 0.02, false, false, true, 1, 20);
     }
 
-    /** Lai and Yang over channels that reorder and repeat. */
+    /** Creates a Lai-Yang experiment on channels that reorder and duplicate messages. */
     public static SnapshotExperiment laiYang(int peers) {
         return new SnapshotExperiment(true, peers, peers, 0.02, true, false, true, 1, 20);
     }
 
-    /** The same over channels that reorder, or do not. */
+    /** Returns a copy with or without reordering. */
     public SnapshotExperiment reordering(boolean other) {
         return new SnapshotExperiment(laiYang, peers, degree, loss, other, churn, withChannels, snapshots, payEveryMs);
     }
 
-    /** The same without the channels. */
+    /** Returns a copy that ignores the channel contents. */
     public SnapshotExperiment withoutChannels() {
         return new SnapshotExperiment(laiYang, peers, degree, loss, reordering, churn, false, snapshots, payEveryMs);
     }
 
-    /** The same with so many links each, so many snapshots, and banks that come and go or do not. */
+    /** Returns a copy with this degree and number of snapshots, with or without churn. */
     public SnapshotExperiment with(int links, int count, boolean comeAndGo) {
         return new SnapshotExperiment(
                 laiYang, peers, links, loss, reordering, comeAndGo, withChannels, count, payEveryMs);
@@ -96,7 +97,7 @@ public record SnapshotExperiment(
                 net.at(random.nextLong(firstNs - 200 * MS, lastNs + 500 * MS), net::kill);
             }
         }
-        // The last one's deadline, and a queue of them with Lai and Yang.
+        // Allow for the last snapshot's deadline, and for queued snapshots with Lai-Yang.
         long endNs = lastNs + 7_000 * MS * (laiYang ? 3 : 1);
         net.run(lastNs);
         for (long now = lastNs; now <= endNs && net.pending() > 0; now += 50 * MS) {

@@ -23,8 +23,9 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
- * Banks linked by channels of a random graph, in virtual time. A message takes its pair's latency, and a timeout more for
- * each time that it is lost. Ordered channels hold back what comes behind it; others do not, and bring some messages twice.
+ * Simulates banks that are linked by the channels of a random graph, in virtual time. A message takes the latency of
+ * its pair of banks, plus one timeout for each loss. FIFO channels delay the messages behind it; other channels do not,
+ * and may duplicate messages.
  */
 final class SnapshotNet {
     static final long TOKENS_EACH = 1000;
@@ -32,7 +33,7 @@ final class SnapshotNet {
     private static final long TIMEOUT_NS = 200 * MS;
     private static final double TWICE = 0.05;
 
-    /** A bank, its machine, and what it knows of the time. */
+    /** A bank with its snapshot machine and timer. */
     private final class Member implements Env<SnapshotOutput> {
         final Bytes name;
         final TokenBank bank;
@@ -137,7 +138,7 @@ final class SnapshotNet {
         nowNs = untilNs;
     }
 
-    /** One more bank, linked to some others, that pays now and then. */
+    /** Adds a bank that is linked to random others and makes transfers at random times. */
     void join() {
         Bytes name = Bytes.utf8("p" + born++);
         List<Bytes> others = new ArrayList<>(members.keySet());
@@ -161,7 +162,7 @@ final class SnapshotNet {
         if (experiment.laiYang() || nowNs == 0) {
             opens(far, member.name);
         } else {
-            // The other side hears of the channel as the first thing on it.
+            // The notification that the channel is open is the first message on it.
             carry(member.name, other, () -> opens(far, member.name));
         }
     }
@@ -184,14 +185,14 @@ final class SnapshotNet {
         });
     }
 
-    /** A random bank takes a snapshot. */
+    /** Starts a snapshot at a random bank. */
     void take() {
         Member member = randomMember();
         pending.merge(member.name, 1, Integer::sum);
         member.handle(new SnapshotInput.Take());
     }
 
-    /** Snapshots that have not ended although their initiators live. */
+    /** Returns the number of unfinished snapshots whose initiators are alive. */
     int pending() {
         return pending.entrySet().stream()
                 .filter(each -> members.containsKey(each.getKey()))
@@ -204,7 +205,7 @@ final class SnapshotNet {
         return all.get(random.nextInt(all.size()));
     }
 
-    /** A random bank ends without a word; its neighbours notice after what was under way. */
+    /** Crashes a random bank. Its neighbours notice after the messages in flight have arrived. */
     void kill() {
         if (members.size() <= 2) {
             return;

@@ -6,9 +6,9 @@ import dev.starling.core.OverlayInput;
 import dev.starling.core.OverlayOutput;
 import java.util.function.ToLongFunction;
 
-/** A peer that does what all do, and writes down who sent it what, and when. */
+/** A peer that follows the protocol and records the sender and time of each message that it receives. */
 final class Spy<M, C, E> implements Machine<OverlayInput<M, C>, OverlayOutput<M, E>> {
-    /** Takes what spies see. */
+    /** A callback for the observations of spies. */
     interface Notebook {
         void saw(long item, int from, long atNs);
     }

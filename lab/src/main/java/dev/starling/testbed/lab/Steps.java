@@ -1,14 +1,14 @@
 package dev.starling.testbed.lab;
 
-/** Takes what a laboratory has to tell while it runs. */
+/** A progress callback for lab runs. */
 @FunctionalInterface
 public interface Steps {
     /**
-     * A step goes on.
+     * Reports the progress of a step.
      *
-     * @param step what is done, for people
-     * @param done how much of it
-     * @param of how much in all
+     * @param step a human-readable name of the step
+     * @param done the amount completed
+     * @param of the total amount
      */
     void at(String step, int done, int of);
 }

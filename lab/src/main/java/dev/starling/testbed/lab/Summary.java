@@ -6,13 +6,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What several outcomes of one experiment have in common. */
+/** Summary statistics over several outcomes of one experiment. */
 public final class Summary {
     /**
-     * One number over all runs. Runs in which it did not happen (NaN) are counted and left out of the rest.
+     * The statistics of one measured value over all runs. Runs in which it is NaN are counted and otherwise excluded.
      *
-     * @param missing in how many runs it did not happen
-     * @param sd the standard deviation of a sample; 0 for a single run
+     * @param missing the number of runs in which the value is NaN
+     * @param sd the sample standard deviation, or 0 for a single run
      */
     public record Spread(
             String name,
@@ -29,7 +29,7 @@ public final class Summary {
     private final Map<String, Spread> spreads = new LinkedHashMap<>();
     private final Map<String, double[]> rows = new LinkedHashMap<>();
 
-    /** Of these outcomes, at least one. */
+    /** Summarizes one or more outcomes. */
     public Summary(List<Outcome> outcomes) {
         runs = outcomes.size();
         List<Outcome.Value> names = outcomes.getFirst().values();
@@ -48,35 +48,36 @@ public final class Summary {
         }
     }
 
-    /** How many runs. */
+    /** Returns the number of runs. */
     public int runs() {
         return runs;
     }
 
-    /** The numbers, in the order in which a run gives them. */
+    /** Returns the statistics of all numbers, in the order in which a run reports them. */
     public List<Spread> spreads() {
         return new ArrayList<>(spreads.values());
     }
 
     /**
-     * The spread of one number.
+     * Returns the statistics of one number.
      *
-     * @throws IllegalArgumentException where no number has this name
+     * @throws IllegalArgumentException if no number has this name
      */
     public Spread of(String name) {
         Spread spread = spreads.get(name);
         if (spread == null) {
-            throw new IllegalArgumentException("nothing named " + name + ", but " + spreads.keySet());
+            throw new IllegalArgumentException(
+                    "nothing named " + name + " was measured; the measurements are " + spreads.keySet());
         }
         return spread;
     }
 
-    /** The mean of one number. */
+    /** Returns the mean of one number. */
     public double mean(String name) {
         return of(name).mean();
     }
 
-    /** The means of the rows, place by place; a shorter row goes on with its last number. */
+    /** Returns the element-wise means of the rows. A shorter row is extended with its last element. */
     public Map<String, double[]> rows() {
         return rows;
     }
@@ -100,7 +101,7 @@ public final class Summary {
                 percentile(sorted, 100));
     }
 
-    /** The smallest number that is not below so many per cent of all. */
+    /** Returns a percentile by the nearest-rank method. */
     private static double percentile(double[] sorted, int percent) {
         if (sorted.length == 0) {
             return Double.NaN;

@@ -16,23 +16,26 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 /**
- * A swarm that fetches one file, with free riders in it, from the moment when all come at once or while they come and go. Uplinks are equal; downlinks
- * limit nothing. Who has the file stays and gives for {@code stayingSeconds}, then leaves; seeds stay. Numbers:
+ * Measures a swarm with free riders that downloads one file. Peers arrive all at once or gradually. Uplinks are equal,
+ * and downlinks are unlimited. A peer that has completed the file uploads for {@code stayingSeconds} and then leaves;
+ * the initial seeders stay. The outcome contains:
  *
  * <ul>
- *   <li>{@code contributorSeconds} and {@code riderSeconds}: mean time until the file is complete, and their percentiles
- *       {@code …P50}, {@code …P90}; who does not get it within the time is left out and counted in {@code …Missing}, a share;
- *   <li>{@code handicap}: the rate of contributors over that of free riders, while no contributor is done;
- *   <li>{@code contributorRate} and {@code riderRate}: in units of an uplink, until then; {@code predictedHandicap} of tit for tat
- *       without seeds: 1 + s/(1 − φ);
- *   <li>{@code firstPieces} and {@code lastPieces}: the mean seconds between pieces of a contributor's first and last twentieth,
- *       over that of all: which end is slow;
- *   <li>{@code bound}: the seconds that all uplinks together need for all copies, a lower bound of the last one's completion.
+ *   <li>{@code contributorSeconds} and {@code riderSeconds}: the mean download time, with the percentiles {@code …P50}
+ *       and {@code …P90}; peers that do not finish in time are excluded, and their fraction is {@code …Missing};
+ *   <li>{@code handicap}: the download rate of contributors divided by that of free riders, until the first contributor
+ *       finishes;
+ *   <li>{@code contributorRate} and {@code riderRate}: those rates, in multiples of an uplink;
+ *       {@code predictedHandicap}: 1 + s/(1 − φ), for tit-for-tat without seeders;
+ *   <li>{@code firstPieces} and {@code lastPieces}: the mean time per piece in the first and last 5 % of a
+ *       contributor's download, relative to the whole download;
+ *   <li>{@code bound}: the seconds that all uplinks together need for all copies, which is a lower bound of the last
+ *       completion time.
  * </ul>
  *
- * @param pieceSeconds how long an uplink takes for a piece
- * @param arrivals how many peers come a second, at random times (Poisson); 0 for all at once
- * @param headStart the share of pieces, at random, that each has at the beginning
+ * @param pieceSeconds the time to upload one piece
+ * @param arrivals the Poisson arrival rate per second; 0 means that all peers arrive at once
+ * @param headStart the fraction of pieces, chosen at random, that each peer has initially
  */
 public record SwarmExperiment(
         int peers,
@@ -64,16 +67,17 @@ public record SwarmExperiment(
             throw new IllegalArgumentException("times are from 0 to 1,000,000 s");
         }
         if (!(arrivals >= 0 && arrivals <= 1000)) {
-            throw new IllegalArgumentException("up to 1,000 peers come a second, not " + arrivals);
+            throw new IllegalArgumentException(
+                    "the arrival rate must be from 0 to 1,000 peers per second, not " + arrivals);
         }
     }
 
-    /** A hundred peers and a seed with 200 pieces of a second each. */
+    /** Creates a swarm of a hundred peers with one seeder and 200 pieces that take one second each. */
     public static SwarmExperiment of(double freeRiders) {
         return new SwarmExperiment(100, 1, freeRiders, SwarmingConfig.DEFAULT, 1, 0, 30, 0, 20_000, 0);
     }
 
-    /** The same with other rules. */
+    /** Returns a copy with this protocol configuration. */
     public SwarmExperiment config(SwarmingConfig other) {
         return new SwarmExperiment(
                 peers,
@@ -88,7 +92,7 @@ public record SwarmExperiment(
                 arrivals);
     }
 
-    /** The same with other peers, seeds and pieces to begin with. */
+    /** Returns a copy with these numbers of peers and seeders and this head start. */
     public SwarmExperiment swarm(int count, int ofThemSeeds, double share) {
         return new SwarmExperiment(
                 count,
@@ -103,7 +107,7 @@ public record SwarmExperiment(
                 arrivals);
     }
 
-    /** The same with peers that come one after another. */
+    /** Returns a copy in which peers arrive at this rate. */
     public SwarmExperiment arrivals(double perSecond) {
         return new SwarmExperiment(
                 peers,
@@ -122,7 +126,7 @@ public record SwarmExperiment(
     public Outcome run(long seed) {
         RunSeeds streams = new RunSeeds(seed);
         SplittableRandom random = streams.roles();
-        // Peers are alike: the first ones are the seeds, the last ones ride free.
+        // Peers are interchangeable, so the first ones are the seeders and the last ones the free riders.
         int riders = (int) Math.round((peers - seeds) * freeRiders);
         Tally tally = new Tally(peers, seeds, peers - riders, config.pieces());
         long pieceNs = Math.round(pieceSeconds * 1e9);
@@ -155,7 +159,7 @@ public record SwarmExperiment(
         return outcome(new Outcome(seed), tally, riders);
     }
 
-    /** Seeds first, then the others in any order. */
+    /** Returns the order of arrival: the seeders first, then the others in random order. */
     private int[] order(SplittableRandom random) {
         int[] order = new int[peers];
         Arrays.setAll(order, p -> p);
@@ -209,7 +213,7 @@ public record SwarmExperiment(
         private final int[] cameAt;
         private final int[] doneAt;
         private final int[] got;
-        /** When the first and the last twentieth of a peer's pieces had come, or began. */
+        /** The ticks at which the first 5 % of a peer's pieces were complete and at which the last 5 % began. */
         private final int[] firstAt;
 
         private final int[] lastFrom;
@@ -260,7 +264,7 @@ public record SwarmExperiment(
             return Math.max(1, (pieces - had[peer]) / 20);
         }
 
-        /** Pieces a second until the first contributor was done. */
+        /** Returns the pieces per second until the first contributor finished. */
         double rate(int from, int to) {
             double sum = 0;
             for (int peer = from; peer < to; peer++) {

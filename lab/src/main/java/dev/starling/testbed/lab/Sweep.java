@@ -4,16 +4,17 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * Runs of one experiment, with seeds one after another.
+ * The runs of one experiment for consecutive seeds.
  *
- * @param words by which another process makes the same experiment, since nothing else of it travels; empty where no other is to run it
+ * @param words the arguments from which another process recreates the experiment, which is not itself transmitted;
+ *     empty if it runs only locally
  */
 public record Sweep(List<String> words, Experiment experiment, long firstSeed, int runs) {
     public Sweep {
         words = List.copyOf(words);
     }
 
-    /** The seeds, in order. */
+    /** Returns the seeds in order. */
     public long[] seeds() {
         return LongStream.range(firstSeed, firstSeed + runs).toArray();
     }

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 
-/** Knows who is in a swarm, and links whoever comes, or has lost a neighbour, to others at random. */
+/** A simulated tracker that links each peer that joins the swarm, or has lost a neighbour, to random other peers. */
 final class Tracker {
     private static final int TRIES_MAX = 10;
 
@@ -22,7 +22,11 @@ final class Tracker {
     private final List<Integer> here = new ArrayList<>();
     private final List<Set<Integer>> links = new ArrayList<>();
 
-    /** @param degree how many neighbours a peer has on the average: it asks for half of them */
+    /**
+     * Creates a tracker.
+     *
+     * @param degree the mean number of neighbours per peer; a peer opens half of these links itself
+     */
     Tracker(
             Crowd<SwarmingMessage, SwarmingCommand, SwarmingEvent> crowd,
             SplittableRandom random,

@@ -12,20 +12,20 @@ import dev.starling.sim.crowd.RunSeeds;
 import dev.starling.tree.plumtree.PlumtreeConfig;
 
 /**
- * A tree over a random graph, and what a failure does to it. The tree is built; then the failure comes, of some peers at once
- * unless another is chosen; then one item is published, before anything is mended; then there is time to mend, and another is
- * published:
+ * Measures the effect of a failure on a broadcast tree over a random graph. The tree is built, the failure is injected
+ * (by default, several peers crash at once), and one item is published before any repair. After a repair period,
+ * another item is published. The outcome contains:
  *
  * <ul>
- *   <li>{@code reach}: the share of the living that the first item reaches, {@code reachHealed} the second;
- *   <li>{@code redundancy}: copies of the first item by those it reached besides the source, less 1: 0 for a tree; {@code
- *       redundancyFirst} that of the item that built the tree;
- *   <li>{@code lastHop}: the most links a first copy crossed; {@code lastHopHealed} of the last item, {@code excessHops} how
- *       many more than the shortest way to the farthest living peer has;
- *   <li>{@code convergenceMs}: until the tree stands still again (stp, rstp) or the first item has come to the last one it
- *       reaches (the others); {@code buildMs} until it stood for the first time;
- *   <li>{@code controlMessages}: everything but items, from the beginning to the end;
- *   <li>{@code theory}: for bfs, what the sum of (1 − δ)^depth expects for {@code reach}.
+ *   <li>{@code reach}, {@code reachHealed}: the fraction of live peers that the first and the last item reach;
+ *   <li>{@code redundancy}: the copies of the first item per receiver, minus 1, which is 0 for a tree;
+ *       {@code redundancyFirst}: the same for the item that built the tree;
+ *   <li>{@code lastHop}, {@code lastHopHealed}: the highest hop count of the first and the last item;
+ *       {@code excessHops}: by how much the latter exceeds the shortest path to the farthest live peer;
+ *   <li>{@code convergenceMs}: the time until the tree is stable again (stp, rstp) or the first item's last delivery
+ *       (the others); {@code buildMs}: the time to build the initial tree;
+ *   <li>{@code controlMessages}: all messages of the run other than items;
+ *   <li>{@code theory}: for bfs, the {@code reach} predicted by the sum of (1 − δ)^depth.
  * </ul>
  */
 public record TreeExperiment(
@@ -40,25 +40,25 @@ public record TreeExperiment(
         implements Experiment {
     private static final int SPREAD_TICKS = 10_000;
 
-    /** Who makes the tree. */
+    /** The protocol that builds the tree. */
     public enum Protocol {
-        /** 802.1D: the tree of the peer with the smallest number. */
+        /** The Spanning Tree Protocol (802.1D), rooted at the peer with the lowest number. */
         STP,
-        /** 802.1D-2004, the rapid one. */
+        /** The Rapid Spanning Tree Protocol (802.1D-2004). */
         RSTP,
-        /** A flood that pruned itself; mended by announcements. */
+        /** Plumtree, which prunes a flood to a tree and repairs it with lazy announcements. */
         PLUMTREE,
-        /** The breadth-first tree of the source, as a reference; nothing mends it. */
+        /** The breadth-first tree of the source, as a baseline without repair. */
         BFS
     }
 
-    /** What fails. */
+    /** The kind of failure. */
     public enum Failure {
-        /** A share of the peers, drawn by lot. */
+        /** A random fraction of the peers crashes. */
         PEERS,
-        /** The root. */
+        /** The root crashes. */
         ROOT,
-        /** A link of the tree, drawn by lot; both of its ends see that. */
+        /** A random link of the tree breaks, and both ends are notified. */
         LINK
     }
 
@@ -68,34 +68,36 @@ public record TreeExperiment(
         }
         if (threshold < 1 || between < 0) {
             throw new IllegalArgumentException(
-                    "the threshold is a link or more and items between are none or more, not " + threshold + " and "
-                            + between);
+                    "the threshold must be at least 1 hop and the number of items in between at least 0, not "
+                            + threshold + " and " + between);
         }
         if (failure != Failure.PEERS && dead > 0) {
             throw new IllegalArgumentException("either a share of the peers dies, or the root or a link fails");
         }
         if (failure != Failure.PEERS && protocol != Protocol.STP && protocol != Protocol.RSTP) {
-            throw new IllegalArgumentException(
-                    "the trees of stp and rstp alone have a root, and links, that can fail by name");
+            throw new IllegalArgumentException("a root or link failure requires the protocol stp or rstp");
         }
     }
 
-    /** A tree some of whose peers die unnoticed. */
+    /** Creates an experiment in which a fraction of the peers crashes undetected. */
     public TreeExperiment(Protocol protocol, GraphKind graph, int peers, double dead) {
         this(protocol, graph, peers, dead, Failure.PEERS, false, PlumtreeConfig.DEFAULT.thresholdHops(), 0);
     }
 
-    /** The same with another failure. */
+    /** Returns a copy with this kind of failure. */
     public TreeExperiment failure(Failure other) {
         return new TreeExperiment(protocol, graph, peers, dead, other, told, threshold, between);
     }
 
-    /** The same where the neighbours of the dead see at once that their links broke. */
+    /** Returns a copy that sets whether the neighbours of dead peers are notified immediately. */
     public TreeExperiment told(boolean atOnce) {
         return new TreeExperiment(protocol, graph, peers, dead, failure, atOnce, threshold, between);
     }
 
-    /** The same where Plumtree leaves branches that are longer by so many links, and with so many items to do so by. */
+    /**
+     * Returns a copy in which Plumtree replaces branches that are {@code thresholdHops} too long, and {@code items} are
+     * published to trigger this.
+     */
     public TreeExperiment optimized(int thresholdHops, int items) {
         return new TreeExperiment(protocol, graph, peers, dead, failure, told, thresholdHops, items);
     }
@@ -142,7 +144,7 @@ public record TreeExperiment(
                                 : Double.NaN);
     }
 
-    /** Lets happen what fails; how many live on. */
+    /** Injects the failure and returns the number of live peers. */
     private int fail(Casting cast, TreeCrowd crowd, Graph drawn) {
         switch (failure) {
             case PEERS -> cast.killIn(crowd.crowd());

@@ -27,20 +27,21 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A job lent out to volunteers, some of whom lie. Units and computers differ by up to three times; all liars give the same wrong answer
- * for a unit, which is the worst that they can do. The submitter's own computer is one more worker. Numbers:
+ * Measures a volunteer computing job in which some workers lie. The sizes of work units and the speeds of workers vary
+ * by up to a factor of three. All liars return the same wrong result for a unit, which is the worst case. The
+ * submitter's own computer is one more worker. The outcome contains:
  *
  * <ul>
- *   <li>{@code wrong}: the share of units with a wrong result in the end; {@code missing}: of those without any;
- *   <li>{@code perLiar}: wrong results for each liar; {@code perAnswer}: for each answer of a liar;
- *   <li>{@code computations}: begun for each unit;
- *   <li>{@code time}: as a multiple of what the workers need when each unit is computed once and nobody ever waits;
- *   <li>{@code caught}: liars who get nothing more; {@code banished}: honest workers for whom that holds.
+ *   <li>{@code wrong}, {@code missing}: the fractions of units that end with a wrong result and without a result;
+ *   <li>{@code perLiar}, {@code perAnswer}: the wrong results per liar, and per result that a liar returned;
+ *   <li>{@code computations}: the computations started per unit;
+ *   <li>{@code time}: the duration relative to the ideal, in which each unit is computed once and no worker idles;
+ *   <li>{@code caught}, {@code banished}: the numbers of liars and of honest workers that were excluded.
  * </ul>
  *
- * @param workers at any time; whoever goes has a successor
- * @param seconds that a unit takes on average
- * @param churn the share of workers that goes in an hour, without a word
+ * @param workers the number of concurrent workers; each one that leaves is replaced
+ * @param seconds the mean duration of a unit
+ * @param churn the fraction of workers that leave per hour, without notice
  */
 public record VolunteersExperiment(WorkRules rules, int workers, int units, double seconds, Liars liars, double churn)
         implements Experiment {
@@ -53,36 +54,36 @@ public record VolunteersExperiment(WorkRules rules, int workers, int units, doub
     private static final Answer TRUTH = new Answer(Bytes.of((byte) 0), 1);
     private static final Answer LIE = new Answer(Bytes.of((byte) 1), 1);
 
-    /** When liars lie. */
+    /** The strategy of the liars. */
     public enum Lies {
-        /** Whatever the submitter thinks of them. */
+        /** They lie regardless of their reputation. */
         ANY_TIME,
-        /** Only in what they got while nobody checks most of what they say. */
+        /** They lie only on units assigned while they are trusted and therefore rarely checked. */
         WHEN_TRUSTED,
-        /** Where another one of them has the same unit. */
+        /** They lie only if another liar has the same unit. */
         TOGETHER
     }
 
     /**
-     * Workers that give wrong answers.
+     * The workers that return wrong results.
      *
-     * @param share of the workers
-     * @param lying the share of their answers that is wrong, where they lie
+     * @param share the fraction of workers that are liars
+     * @param lying the probability of a wrong result when the strategy permits one
      */
     public record Liars(double share, double lying, Lies lies) {
-        /** Everybody is honest. */
+        /** All workers are honest. */
         public static final Liars NONE = new Liars(0, 1, Lies.ANY_TIME);
 
         public Liars {
             if (!(share >= 0 && share < 1) || !(lying >= 0 && lying <= 1)) {
                 throw new IllegalArgumentException(
-                        "liars take a share from 0 to below 1, and one of lies from 0 to 1, not " + share + ", "
-                                + lying);
+                        "the fraction of liars must be from 0 to below 1, and the fraction of lies from 0 to 1, not "
+                                + share + ", " + lying);
             }
         }
     }
 
-    /** How results are checked, by name: see {@link #rules(String)}. */
+    /** The validation rules by name; see {@link #rules(String)}. */
     private static final Map<String, WorkRules> RULES = Map.of(
             "one", plain(1, WorkRules.Alone.NOBODY),
             "two", plain(2, WorkRules.Alone.NOBODY),
@@ -90,16 +91,17 @@ public record VolunteersExperiment(WorkRules rules, int workers, int units, doub
             "boinc", plain(2, WorkRules.Alone.STREAK),
             "trust", WorkRules.DEFAULT);
 
-    /** The first so many that agree are right, whatever is known of them. */
+    /** Returns rules that accept the first {@code copies} matching results, regardless of reputation. */
     private static WorkRules plain(int copies, WorkRules.Alone alone) {
         WorkRules usual = WorkRules.DEFAULT;
         return new WorkRules(copies, alone, 0, usual.trustedAfter(), false, usual.tries(), usual.silence());
     }
 
     /**
-     * One, two or three results that agree; boinc, its adaptive replication; trust, which is what Starling does.
+     * Returns validation rules by name: {@code one}, {@code two} or {@code three} matching results, BOINC's adaptive
+     * replication ({@code boinc}), or Starling's rules ({@code trust}).
      *
-     * @throws IllegalArgumentException for another word
+     * @throws IllegalArgumentException for any other name
      */
     public static WorkRules rules(String name) {
         WorkRules found = RULES.get(name);
@@ -111,7 +113,7 @@ public record VolunteersExperiment(WorkRules rules, int workers, int units, doub
     }
 
     /**
-     * From words and numbers; null stands for the default.
+     * Creates an experiment from command-line values. A null value selects the default.
      *
      * @param lies any-time, when-trusted or together
      */
@@ -157,7 +159,7 @@ public record VolunteersExperiment(WorkRules rules, int workers, int units, doub
         return new Run(seed).outcome(seed);
     }
 
-    /** Something that happens at a tick. */
+    /** An event scheduled for a tick. */
     private record Due(int tick, long order, int peer, int unit) {
         static final int LEAVES = -1;
     }
@@ -173,7 +175,7 @@ public record VolunteersExperiment(WorkRules rules, int workers, int units, doub
         private final BitSet liar = new BitSet();
         private final double[] work = new double[units];
         private final BitSet wrong = new BitSet();
-        /** Units that somebody got when he was trusted. */
+        /** The assignments that were made while the worker was trusted. */
         private final Set<Long> hardlyChecked = new HashSet<>();
 
         private int next;
@@ -188,14 +190,14 @@ public record VolunteersExperiment(WorkRules rules, int workers, int units, doub
         Run(long seed) {
             RunSeeds seeds = new RunSeeds(seed);
             random = seeds.roles();
-            // Room for whoever comes in four times the ideal time.
+            // Reserve peers for all replacements within four times the ideal duration.
             double hours = 4.0 * units * seconds / workers / 3600 + 1;
             peers = FIRST + workers + (int) Math.ceil(workers * churn * hours);
             double begins = random.nextDouble();
             speeds = new double[peers];
             for (int peer = OWN; peer < peers; peer++) {
                 speeds[peer] = 0.5 + random.nextDouble();
-                // Of each hundred the same share, wherever it begins.
+                // A golden-ratio sequence gives every range of peers the same fraction of liars.
                 liar.set(peer, peer >= FIRST && (peer * GOLDEN + begins) % 1 < liars.share());
             }
             for (int unit = 0; unit < units; unit++) {
@@ -225,7 +227,7 @@ public record VolunteersExperiment(WorkRules rules, int workers, int units, doub
             int step = Math.max(1, (int) (seconds * SECOND_TICKS / 3));
             int last = (int) Math.min(Integer.MAX_VALUE - step, 10 * ideal + 10 * HOUR_TICKS);
             while (finishedAt == 0 && crowd.tick() < last) {
-                // Nothing that begins on the way is done before the end of such a step.
+                // A step is shorter than any unit, so a unit that starts within it cannot end within it.
                 int until = crowd.tick() + step;
                 crowd.runTo(due.isEmpty() ? until : Math.min(until, due.peek().tick()));
                 while (!due.isEmpty() && due.peek().tick() <= crowd.tick()) {

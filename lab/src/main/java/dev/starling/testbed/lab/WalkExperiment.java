@@ -16,21 +16,22 @@ import java.util.BitSet;
 import java.util.SplittableRandom;
 
 /**
- * Searches by random walkers, by expanding rings and by floods, one after another from random peers for random objects, on one
- * graph with one placement. Numbers are means a search; each begins with {@code walk}, {@code ring}, {@code flood} or
- * {@code biased}, which is walkers that go to whoever has most links first, among peers who know what their neighbours have:
+ * Compares random walks, expanding rings and floods on one graph with one placement of objects. Searches run
+ * consecutively, from random peers for random objects. The outcome contains means per search, with the prefix
+ * {@code walk}, {@code ring}, {@code flood} or {@code biased}. Biased walkers prefer high-degree peers, and those peers
+ * index their neighbours' objects.
  *
  * <ul>
- *   <li>{@code …Success}: the share of searches that find it;
- *   <li>{@code …Messages}: transmissions, with questions whether to go on and the answer that it is found;
- *   <li>{@code …Steps}: over how many links the first answer was found, of those that were;
- *   <li>{@code …Visits}: peers that the question came to, with repetitions by walkers;
- *   <li>{@code walkSaves}: floods' messages over walks'; {@code ringSaves} likewise; {@code biasedSaves}: walks'
- *       messages over biased ones';
- *   <li>{@code walkChecks}: of the walks' messages those that ask and answer whether to go on.
+ *   <li>{@code …Success}: the fraction of successful searches;
+ *   <li>{@code …Messages}: transmissions, including termination checks and the response;
+ *   <li>{@code …Steps}: the hop count of the first hit, for successful searches;
+ *   <li>{@code …Visits}: the peers that the query reached, including repeated visits by walkers;
+ *   <li>{@code walkSaves}, {@code ringSaves}: the ratio of flood messages to walk or ring messages;
+ *       {@code biasedSaves}: the ratio of walk messages to biased-walk messages;
+ *   <li>{@code walkChecks}: the walk messages that are termination checks or their responses.
  * </ul>
  *
- * @param copies of an object on the average, as a share of the peers
+ * @param copies the mean number of copies of an object, as a fraction of the peers
  */
 public record WalkExperiment(
         GraphKind graph,
@@ -47,13 +48,13 @@ public record WalkExperiment(
         implements Experiment {
     private static final int TICKS_MAX = 1 << 30;
 
-    /** How copies depend on how often an object is asked for. */
+    /** The relation between an object's popularity and its number of copies. */
     public enum Replication {
-        /** Not at all. */
+        /** All objects have the same number of copies. */
         UNIFORM(0),
-        /** As often as it is asked for: what downloads make. */
+        /** The number of copies is proportional to popularity, as results from downloading. */
         PROPORTIONAL(1),
-        /** With the square root. */
+        /** The number of copies is proportional to the square root of popularity. */
         SQUARE_ROOT(0.5);
 
         public final double power;
@@ -71,36 +72,39 @@ public record WalkExperiment(
         }
     }
 
-    /** As Lv et al. do it: 32 walkers that check every four steps, 100 objects on one per cent of the peers, Zipf 1.2. */
+    /**
+     * Creates the setup of Lv et al.: 32 walkers that check every four steps, and 100 objects with Zipf exponent 1.2,
+     * each on one per cent of the peers.
+     */
     public static WalkExperiment on(GraphKind graph, int peers) {
         return new WalkExperiment(graph, peers, 32, 1024, 4, 8, 100, 1.2, 0.01, Replication.UNIFORM, 100);
     }
 
-    /** The same with other walkers. */
+    /** Returns a copy with this number of walkers. */
     public WalkExperiment walkers(int count) {
         return new WalkExperiment(
                 graph, peers, count, walkTtl, check, ttl, objects, popularity, copies, replication, searches);
     }
 
-    /** The same with copies otherwise. */
+    /** Returns a copy with this replication. */
     public WalkExperiment copies(double share, Replication other) {
         return new WalkExperiment(
                 graph, peers, walkers, walkTtl, check, ttl, objects, popularity, share, other, searches);
     }
 
-    /** The same with another TTL of walkers, and of floods and rings. */
+    /** Returns a copy with these TTLs for walkers and for floods and rings. */
     public WalkExperiment ttls(int ofWalkers, int ofFloods) {
         return new WalkExperiment(
                 graph, peers, walkers, ofWalkers, check, ofFloods, objects, popularity, copies, replication, searches);
     }
 
-    /** The same with another popularity of objects. */
+    /** Returns a copy with this Zipf exponent of popularity. */
     public WalkExperiment popularity(double exponent) {
         return new WalkExperiment(
                 graph, peers, walkers, walkTtl, check, ttl, objects, exponent, copies, replication, searches);
     }
 
-    /** The same with so many searches. */
+    /** Returns a copy with this number of searches. */
     public WalkExperiment searches(int count) {
         return new WalkExperiment(
                 graph, peers, walkers, walkTtl, check, ttl, objects, popularity, copies, replication, count);
@@ -129,7 +133,7 @@ public record WalkExperiment(
                 .with("ringSaves", (double) flood.messages / ring.messages);
     }
 
-    /** Who has each object. Every object has one copy at least. */
+    /** Returns the holders of each object. Every object has at least one copy. */
     private BitSet[] placed(SplittableRandom random) {
         Zipf asked = new Zipf(objects, popularity);
         double sum = 0;
@@ -141,7 +145,7 @@ public record WalkExperiment(
             double share = Math.pow(asked.share(i), replication.power) / sum * objects * copies;
             int count = Math.clamp(Math.round(share * peers), 1, peers);
             BitSet having = new BitSet(peers);
-            // Each set of this size is equally likely (Floyd).
+            // Floyd's sampling algorithm makes every subset of this size equally likely.
             for (int j = peers - count; j < peers; j++) {
                 int one = random.nextInt(j + 1);
                 having.set(having.get(one) ? j : one);
@@ -183,7 +187,7 @@ public record WalkExperiment(
         }
     }
 
-    /** Knows what its neighbours have, and goes to whoever has most of them. */
+    /** A peer that indexes its neighbours' objects and prefers the neighbour with the highest degree. */
     private record Biased(int peer, Graph graph, BitSet[] holders) implements Surroundings {
         @Override
         public int holder(long key) {

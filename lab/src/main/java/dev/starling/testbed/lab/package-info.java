@@ -1,9 +1,10 @@
 /**
- * The laboratory: what people say about peer-to-peer networks, run on the code that ships.
+ * The lab, which tests published claims about peer-to-peer networks on the production code.
  *
- * <p>An {@link dev.starling.testbed.lab.Experiment} is settings and a function from a seed to an {@link
- * dev.starling.testbed.lab.Outcome}; {@link dev.starling.testbed.lab.Series} runs it for many seeds, on one thread or several with equal
- * results, and {@link dev.starling.testbed.lab.Summary} says what they have in common.
+ * <p>An {@link dev.starling.testbed.lab.Experiment} consists of settings and a function from a seed to an
+ * {@link dev.starling.testbed.lab.Outcome}. {@link dev.starling.testbed.lab.Series} runs it for many seeds, with the
+ * same results on any number of threads, and {@link dev.starling.testbed.lab.Summary} computes statistics over the
+ * outcomes.
  */
 @NullMarked
 package dev.starling.testbed.lab;

@@ -14,7 +14,7 @@ import dev.starling.testbed.lab.SwarmExperiment;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is said about free riders, failures, and spies. */
+/** Claims about free riders, reputation, peer removal and anonymity. */
 public final class BehaviourClaims implements ClaimSource {
     private static final GraphKind EIGHT = new GraphKind(GraphKind.Kind.REGULAR, 8);
 
@@ -53,7 +53,7 @@ public final class BehaviourClaims implements ClaimSource {
                                 Relation.AT_MOST,
                                 0.1)),
                 Verdict.NOT_REPRODUCIBLE,
-                "The crawl of 1,771 peers that the paper took apart is not at hand, and a graph of the same exponent is not the"
+                "The crawl of 1,771 peers that the paper analysed is not available, and a graph of the same exponent is not the"
                         + " same graph: with two links at least, the peers that are left hold together until a tenth is removed.");
     }
 
@@ -85,7 +85,7 @@ public final class BehaviourClaims implements ClaimSource {
         }
         return new Claim(
                 "tit-for-tat",
-                "Tit for tat leaves free riders what is given by luck",
+                "Tit for tat leaves free riders only the optimistic unchokes",
                 "Cohen 2003; Legout, Urvoy-Keller, Michiardi 2006",
                 "(1 − φ)/(s + 1) of an uplink, where contributors get that and s/(s + 1)",
                 "100 peers, no seed, half of 800 pieces each, s = 4, φ = 0.1 to 0.5, until the first contributor is done",
@@ -102,7 +102,7 @@ public final class BehaviourClaims implements ClaimSource {
                 usual.pieces(), 4, usual.rechokeEvery(), 3, usual.selection(), false, usual.neighboursMax());
         return new Claim(
                 "no-choking",
-                "Where uploads go by luck, free riders do as well as those who give",
+                "With random unchoking, free riders do as well as contributors",
                 "folklore",
                 "handicap 1",
                 "as for tit for tat, φ = 0.3",
@@ -130,9 +130,9 @@ public final class BehaviourClaims implements ClaimSource {
         }
         return new Claim(
                 "swarm-scales",
-                "How long a download takes does not depend on how many come",
+                "How long a download takes does not depend on the arrival rate",
                 "Qiu and Srikant 2004",
-                "T = 1/(ημ) with η ≈ 1, where the downlink limits nothing and who is done leaves: 200 s",
+                "T = 1/(ημ) with η ≈ 1, with unlimited downlinks, if peers leave on completion: 200 s",
                 "200 pieces of 1 s, one seed, arrivals at 0.02 to 0.5 a second",
                 "20 %",
                 "log10 λ",
@@ -188,7 +188,7 @@ public final class BehaviourClaims implements ClaimSource {
         }
         return new Claim(
                 "flood-origin",
-                "A flood tells a few spies who began it",
+                "A flood reveals its source to a few spies",
                 "the first-spy estimator; Fanti and Viswanath 2017",
                 "1 − (1 − p)^d over equal latencies: one neighbour that spies is enough",
                 "N = 2,000, d = 8, spies 5 % to 30 %",
@@ -214,7 +214,7 @@ public final class BehaviourClaims implements ClaimSource {
         }
         return new Claim(
                 "dandelion-origin",
-                "A stem leaves spies hardly more than the chance that the first one on it is theirs",
+                "With a Dandelion stem, spies find the source hardly more often than the first relay is a spy",
                 "Venkatakrishnan, Fanti, Viswanath 2017; Fanti et al. 2018",
                 "p",
                 "N = 2,000, d = 8, stems that end with q = 0.1, spies 5 % to 30 %",

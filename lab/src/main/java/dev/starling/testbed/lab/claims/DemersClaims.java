@@ -13,7 +13,7 @@ import dev.starling.testbed.lab.RumorExperiment;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The tables of Demers et al. 1987 and the equations behind them. */
+/** Claims from the tables and equations of Demers et al. 1987. */
 public final class DemersClaims implements ClaimSource {
     private static final String SOURCE = "Demers et al. 1987 (CSL-89-1)";
     private static final int RUNS = 100;
@@ -104,7 +104,7 @@ public final class DemersClaims implements ClaimSource {
                 points,
                 Verdict.NOT_REPRODUCIBLE,
                 "The plain reading, in which a contact knew already when the rumour came earlier in the same cycle, gives the"
-                        + " residues of rumor-residue. The paper does not say what its sites knew of a cycle under way; s = e^(−m) holds"
+                        + " residues of rumor-residue. The paper does not say what its sites knew of the current cycle; s = e^(−m) holds"
                         + " for its figures and for ours.");
     }
 
@@ -150,7 +150,7 @@ public final class DemersClaims implements ClaimSource {
         }
         return new Claim(
                 "demers-table-3",
-                "Pull with feedback and counter leaves next to nobody, for little more traffic",
+                "Pull with feedback and counter leaves almost no residue, for little more traffic",
                 SOURCE + ", table 3",
                 "residue s, traffic m, delays t_ave and t_last",
                 "N = 1,000, pull, feedback, counter, k = 1 to 3",

@@ -11,7 +11,7 @@ import dev.starling.testbed.lab.GraphKind;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is said about floods. */
+/** Claims about flooding. */
 public final class FloodClaims implements ClaimSource {
     @Override
     public List<Claim> claims() {
@@ -91,7 +91,7 @@ public final class FloodClaims implements ClaimSource {
                 "log10 N",
                 points,
                 Verdict.DOES_NOT_HOLD,
-                "The sum counts walks on a tree. On a graph ways meet: of 10,000 peers about 3,550 are reached, and the figure is"
+                "The sum counts walks on a tree. On a graph, paths merge: of 10,000 peers about 3,550 are reached, and the figure is"
                         + " only approached where there are far more peers than it.");
     }
 
@@ -101,7 +101,7 @@ public final class FloodClaims implements ClaimSource {
             points.add(new Point(
                     "dead=" + dead,
                     dead,
-                    // The giant component; a source outside of it reaches nobody, with the same probability.
+                    // The square of the giant component's size, because both source and receiver must be in it.
                     regular(6, 20_000).dead(dead).floods(40),
                     12,
                     "reachShare",

@@ -13,7 +13,7 @@ import dev.starling.testbed.lab.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is said about gossip in rounds. */
+/** Claims about round-based gossip. */
 public final class GossipClaims implements ClaimSource {
     private static final int N = 10_000;
 
@@ -26,7 +26,7 @@ public final class GossipClaims implements ClaimSource {
         return GossipExperiment.among(peers, Mode.PUSH, fanout);
     }
 
-    /** How much more of a number one experiment has than another, seed by seed. */
+    /** Returns an experiment that measures the ratio of one value between two experiments, seed by seed. */
     private static Experiment ratio(Experiment over, Experiment under, String number) {
         return seed -> new Outcome(seed)
                 .with("ratio", over.run(seed).number(number) / under.run(seed).number(number));
@@ -41,7 +41,7 @@ public final class GossipClaims implements ClaimSource {
         }
         return new Claim(
                 "push-rounds",
-                "Pushing reaches everybody in ln N/ln(1 + f) + ln N/f rounds",
+                "Push gossip reaches all peers in ln N/ln(1 + f) + ln N/f rounds",
                 "Pittel 1987 for f = 1",
                 "ln N/ln(1 + f) + ln N/f",
                 "N = 10,000, f = 1 to 5",
@@ -174,7 +174,7 @@ public final class GossipClaims implements ClaimSource {
         }
         return new Claim(
                 "infect-and-die",
-                "Passing on once to f others reaches the share that solves π = 1 − e^(−fπ); f = 3 misses 6 %",
+                "Forwarding once to f peers reaches the fraction that solves π = 1 − e^(−fπ); f = 3 misses 6 %",
                 "Kermarrec, Massoulié, Ganesh 2003",
                 "π = 1 − e^(−fπ)",
                 "N = 10,000, f = 2 to 6, independent targets",
@@ -201,7 +201,7 @@ public final class GossipClaims implements ClaimSource {
         }
         return new Claim(
                 "everybody",
-                "A fanout of ln N + c reaches everybody with probability e^(−e^(−c))",
+                "A fanout of ln N + c reaches all peers with probability e^(−e^(−c))",
                 "Kermarrec, Massoulié, Ganesh 2003, after Erdős and Rényi",
                 "e^(−N·e^(−f))",
                 "N = 1,000, infect and die, f = 5 to 11, share of runs that reach all",
@@ -234,7 +234,7 @@ public final class GossipClaims implements ClaimSource {
                 "Half of the peers dead doubles the messages",
                 "talks and textbooks",
                 "a ratio of 2, a surviving peer",
-                "N = 10,000, push until all living know, f = 1 and 3",
+                "N = 10,000, push until all live peers have the item, f = 1 and 3",
                 "0.1",
                 "fanout",
                 points,

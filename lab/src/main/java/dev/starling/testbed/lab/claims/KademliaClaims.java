@@ -11,7 +11,7 @@ import dev.starling.testbed.lab.KademliaHopsExperiment;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is said about Kademlia. */
+/** Claims about Kademlia. */
 public final class KademliaClaims implements ClaimSource {
     private static final int BUCKET = 20;
 
@@ -36,7 +36,7 @@ public final class KademliaClaims implements ClaimSource {
         }
         return new Claim(
                 "kademlia-hops",
-                "Kademlia finds anybody over a number of peers that grows with the logarithm of the network",
+                "Kademlia finds any node in a number of hops that grows with the logarithm of the network",
                 "Maymounkov and Mazières 2002",
                 "log2 N divided by the bits that a hop gains: 1 + Σ (1 − (1 − 2^−j)^k)",
                 "k = 20, 10 at once on 3 paths, full buckets, equal latencies",
@@ -51,7 +51,7 @@ public final class KademliaClaims implements ClaimSource {
         KademliaExperiment halved = new KademliaExperiment(300, 0.5, 10, 200);
         return new Claim(
                 "kademlia-churn",
-                "Members are found although half of the network leaves in an hour",
+                "Nodes are found although half of the network leaves in an hour",
                 "the aim of Starling's own network",
                 "99 % of the searches",
                 "300 members, 50 % an hour for 10 minutes, as many join",
@@ -65,7 +65,7 @@ public final class KademliaClaims implements ClaimSource {
     private static Claim eclipse() {
         return new Claim(
                 "kademlia-eclipse",
-                "Twenty members whose ids were made to be close to a key cannot hide what is kept there",
+                "Twenty nodes with IDs generated close to a key cannot hide the records stored there",
                 "the aim of Starling's own network",
                 "95 % of the searches for a provider with the defence",
                 "300 members, 20 hostile ones, half of the searches for what was provided after they came",

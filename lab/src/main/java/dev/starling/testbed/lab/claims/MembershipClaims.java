@@ -17,7 +17,7 @@ import dev.starling.testbed.lab.Slowness;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is said about membership protocols. */
+/** Claims about membership protocols. */
 public final class MembershipClaims implements ClaimSource {
     private static final String HYPARVIEW = "Leitão, Pereira, Rodrigues 2007 (HyParView)";
     private static final int N = 10_000;
@@ -128,7 +128,7 @@ public final class MembershipClaims implements ClaimSource {
     }
 
     private static Claim cyclonRandom() {
-        // Both directions: 40 neighbours of N.
+        // Counting both directions, each peer has 40 neighbours among N.
         List<Point> points = List.of(
                 new Point("clustering", 0, cyclon(), 3, "clustering", 40.0 / N, Relation.EQUAL, 0.0004),
                 new Point(
@@ -201,7 +201,7 @@ public final class MembershipClaims implements ClaimSource {
                 new Point("with: verdicts", 1, with, 10, "falsePositives", 0, Relation.EQUAL, 1));
         return new Claim(
                 "swim-suspicion",
-                "With 10 % loss SWIM takes living members for dead; time to refute ends that",
+                "With 10 % loss SWIM declares live members dead; the suspicion mechanism prevents that",
                 "Das, Gupta, Motivala 2002 (SWIM); the rate derived",
                 "1 − e^(−T(1 − q²)(1 − q⁴)^k) of the members in T periods; none with suspicion",
                 "N = 100, 10 % of messages lost, k = 3, T = 201",
@@ -233,7 +233,7 @@ public final class MembershipClaims implements ClaimSource {
                 () -> plain.getAsDouble() / 500));
         return new Claim(
                 "lifeguard",
-                "Lifeguard takes fewer healthy members for dead when some are slow: by more than 50 times",
+                "Lifeguard declares fewer healthy members dead when some are slow: by more than 50 times",
                 "Dadgar, Phillips, Currey 2017 (arXiv 1707.00788), abstract",
                 "at most a fiftieth of what SWIM with suspicion does on the same seed",
                 "N = 128, a tenth slow for 20 of every 25 periods, 300 periods",

@@ -2,7 +2,7 @@ package dev.starling.testbed.lab.claims;
 
 import java.util.function.DoubleSupplier;
 
-/** A number that takes long to compute: computed when somebody asks, once. */
+/** A value that is expensive to compute, and is therefore computed once on first use. */
 final class OnDemand implements DoubleSupplier {
     private final DoubleSupplier form;
     private boolean known;

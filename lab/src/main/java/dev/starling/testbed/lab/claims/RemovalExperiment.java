@@ -11,8 +11,8 @@ import java.util.Comparator;
 import java.util.SplittableRandom;
 
 /**
- * Peers removed from a graph, at random or those with most links. Numbers: {@code largest}, the share of those who are left
- * in the largest part that hangs together; {@code parts}, how many parts there are.
+ * Removes random or highest-degree peers from a graph. The outcome contains {@code largest}, the fraction of remaining
+ * peers in the largest connected component, and {@code parts}, the number of components.
  */
 record RemovalExperiment(GraphKind graph, int peers, double share, boolean targeted) implements Experiment {
     RemovalExperiment {
@@ -50,7 +50,7 @@ record RemovalExperiment(GraphKind graph, int peers, double share, boolean targe
                 .with("parts", parts);
     }
 
-    /** The size of a peer's part, which is marked as gone. */
+    /** Returns the size of a peer's component, and marks its peers as visited. */
     private static int part(Graph graph, boolean[] gone, int peer) {
         ArrayDeque<Integer> queue = new ArrayDeque<>();
         queue.add(peer);

@@ -11,7 +11,7 @@ import dev.starling.testbed.lab.RepairExperiment;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is said about finding what was lost. */
+/** Claims about anti-entropy and the repair of lost messages. */
 public final class RepairClaims implements ClaimSource {
     private static final int N = 10_000;
 
@@ -24,7 +24,7 @@ public final class RepairClaims implements ClaimSource {
         List<Point> points = new ArrayList<>();
         for (double residue : new double[] {0.5, 0.2, 0.1, 0.05}) {
             double expected = Theory.antiEntropy(mode, residue, 0, 1);
-            // A share of N trials: three standard errors of the mean of ten runs.
+            // Three standard errors of a proportion of N trials, averaged over ten runs.
             double within = 3 * Math.sqrt(expected * (1 - expected) / N / 10);
             points.add(new Point(
                     "residue=" + residue,
@@ -83,7 +83,7 @@ public final class RepairClaims implements ClaimSource {
         }
         return new Claim(
                 "bimodal-repair",
-                "A careless multicast and a few rounds of gossip about it reach almost everybody",
+                "An unreliable multicast and a few rounds of gossip about it reach almost all peers",
                 "Birman, Hayden, Ozkasap, Xiao, Budiu, Minsky 1999 (bimodal multicast); the recursion derived",
                 "s' = s·e^(−q³(1 − s)) from s = loss",
                 "N = 1,000, 5 % and 20 % of all messages lost, each peer offers an item for 5 and 10 rounds",

@@ -14,7 +14,7 @@ import dev.starling.testbed.lab.WalkExperiment.Replication;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is said about Napster, Gnutella and walks. */
+/** Claims about Napster, Gnutella and random walks. */
 public final class SearchClaims implements ClaimSource {
     private static final GraphKind GNUTELLA_2000 = new GraphKind(GraphKind.Kind.RANDOM, 3.4);
 
@@ -72,7 +72,7 @@ public final class SearchClaims implements ClaimSource {
                 "folklore",
                 "success 1 before, 0 after",
                 "200 peers that share, 100 different files, the server killed after half of the time",
-                "none: exact; one search may be under way",
+                "none: exact; one search may be in flight",
                 "after",
                 List.of(
                         new Point("before", 0, killed, 5, "success", 1, Relation.EQUAL, 0.005),
@@ -143,8 +143,8 @@ public final class SearchClaims implements ClaimSource {
                         new Point("answers", 1, network, 2, "topAnswers", 0.47, Relation.EQUAL, 0.05)),
                 Verdict.NOT_REPRODUCIBLE,
                 "The files are an input. Of files drawn independently the top per cent give a smaller share of the answers than of"
-                        + " the files, since whoever has thousands has every popular one, once. That they gave more says that"
-                        + " what they had was asked for more, which the paper says and no count of files implies.");
+                        + " the files, since a peer with thousands has each popular file only once. Their larger share shows that"
+                        + " their files were requested more often, which the paper states and no count of files implies.");
     }
 
     private static WalkExperiment lv(GraphKind.Kind kind, double parameter) {

@@ -13,7 +13,7 @@ import dev.starling.testbed.lab.TreeExperiment.Protocol;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is said about trees. */
+/** Claims about broadcast trees. */
 public final class TreeClaims implements ClaimSource {
     private static final GraphKind SIX = new GraphKind(GraphKind.Kind.REGULAR, 6);
     private static final int N = 1000;
@@ -65,7 +65,7 @@ public final class TreeClaims implements ClaimSource {
     private static Claim fragile() {
         List<Point> points = new ArrayList<>();
         for (double dead : new double[] {0.01, 0.05, 0.1, 0.2, 0.3}) {
-            // The sum over depths hardly differs between graphs of one kind: that of seed 1 stands for all.
+            // The sum over depths varies little within a graph family, so seed 1 represents all seeds.
             OnDemand theory = new OnDemand(() -> tree(Protocol.BFS, dead).run(1).number("theory"));
             points.add(new Point(
                     "dead=" + dead, dead, tree(Protocol.BFS, dead), 200, "reach", theory, Relation.EQUAL, () -> 0.03));
@@ -91,7 +91,7 @@ public final class TreeClaims implements ClaimSource {
         }
         return new Claim(
                 "stp-reconfigures",
-                "802.1D mends its tree within max age and twice the forward delay, 50 s",
+                "802.1D repairs its tree within max age and twice the forward delay, 50 s",
                 "IEEE 802.1D-1998",
                 "≤ 20 s + 2·15 s",
                 "N = 1,000, d = 6, dead 0 to 30 % at once",
@@ -115,7 +115,7 @@ public final class TreeClaims implements ClaimSource {
                 "A link of a rapid spanning tree is cut: an alternate port takes over in round trips, where 802.1D takes 30 s",
                 "IEEE 802.1w, 802.1D-2004",
                 "20 round trips of 20 ms",
-                "N = 1,000, d = 6, a link of the tree by lot, both ends see it",
+                "N = 1,000, d = 6, a random link of the tree, both ends see it",
                 "5 round trips: 0.1 s",
                 "event",
                 List.of(rapid("a link cut", 0, cut, "convergenceMs", RAPID_MS)),
@@ -131,7 +131,7 @@ public final class TreeClaims implements ClaimSource {
                 rapid("a tenth dead, silent", 2, dead, "convergenceMs", HELLOS_MISSED_MS + RAPID_MS));
         return new Claim(
                 "rstp-rapid",
-                "A rapid spanning tree of a thousand also stands in round trips when it is built or much of it fails",
+                "A rapid spanning tree of a thousand also converges in round trips when it is built or much of it fails",
                 "IEEE 802.1w, 802.1D-2004",
                 "20 round trips of 20 ms; 3 missed hellos more where failures are silent",
                 "N = 1,000, d = 6: the first tree; a tenth of the peers dead at once",
@@ -139,7 +139,7 @@ public final class TreeClaims implements ClaimSource {
                 "event",
                 points,
                 Verdict.DOES_NOT_HOLD,
-                "A port says six things at once and then one a second (TxHoldCount, 802.1D-2004 §17.13.12): in so large an"
+                "A port sends six BPDUs at once and then one a second (TxHoldCount, 802.1D-2004 §17.13.12): in so large an"
                         + " overlay the seventh change waits a second. Without that limit it is 70 ms, 60 ms and 6.07 s.");
     }
 
@@ -152,7 +152,7 @@ public final class TreeClaims implements ClaimSource {
                 RAPID_MS));
         return new Claim(
                 "rstp-root",
-                "Also when the root dies a rapid spanning tree mends in round trips",
+                "A rapid spanning tree recovers in round trips even when the root dies",
                 "folklore; denied by Elmeleegy, Cox, Ng 2006 (unverified)",
                 "20 round trips of 20 ms",
                 "N = 1,000, d = 6, the root dead and all its neighbours see it at once",
@@ -160,7 +160,7 @@ public final class TreeClaims implements ClaimSource {
                 "event",
                 points,
                 Verdict.DOES_NOT_HOLD,
-                "The dead root's word lives on in alternate ports and goes round until it has passed twenty bridges: counting to"
+                "Information about the dead root survives in alternate ports and circulates until it has passed twenty bridges: counting to"
                         + " infinity, at one BPDU a second and port.");
     }
 
@@ -202,7 +202,7 @@ public final class TreeClaims implements ClaimSource {
         }
         return new Claim(
                 "plumtree-heals",
-                "Plumtree reaches all living that any flood would, with nobody repairing the links",
+                "Plumtree reaches all live peers that a flood would, without repair of the overlay",
                 "Leitão, Pereira, Rodrigues 2007",
                 "1 − u^d, u = 1 − σ + σu^(d−1)",
                 "N = 1,000, d = 6, dead 10 % to 50 % at once, the first item after that",
@@ -224,7 +224,7 @@ public final class TreeClaims implements ClaimSource {
         }
         return new Claim(
                 "plumtree-optimizes",
-                "Plumtree's optimization keeps the longest branch within the threshold of the shortest way, at no copy more",
+                "Plumtree's optimization keeps the longest branch within the threshold of the shortest path, without extra copies",
                 "Leitão, Pereira, Rodrigues 2007, §3.8 (unverified)",
                 "last hop ≤ eccentricity + threshold; redundancy 0",
                 "N = 1,000, d = 6, dead 50 % at once and seen, the 22nd item after that, one source; thresholds 1, 3 and 7",

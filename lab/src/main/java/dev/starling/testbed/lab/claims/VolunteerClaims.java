@@ -12,7 +12,7 @@ import dev.starling.work.WorkRules;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is said about results that strangers compute. */
+/** Claims about the validation of results from untrusted volunteers. */
 public final class VolunteerClaims implements ClaimSource {
     private static final double FIFTH = 0.2;
     private static final double UNIT_SECONDS = 60;
@@ -26,7 +26,10 @@ public final class VolunteerClaims implements ClaimSource {
         return new VolunteersExperiment(VolunteersExperiment.rules(check), workers, units, UNIT_SECONDS, liars, 0);
     }
 
-    /** How likely liars have the first m results that agree, where each is one of theirs with this chance. */
+    /**
+     * Returns the probability that liars supply the first m matching results, if each result is a liar's with the
+     * probability {@code theirs}.
+     */
     private static double majority(int m, double theirs) {
         double sum = 0;
         double ways = 1;
@@ -77,10 +80,10 @@ public final class VolunteerClaims implements ClaimSource {
         Liars one = new Liars(0.05, s, Lies.ANY_TIME);
         return new Claim(
                 "volunteers-streak",
-                "BOINC's adaptive replication lets through a tenth of what a volunteer says who lies in one unit of five, and up to nearly half where he lies only while he is trusted",
+                "BOINC's adaptive replication lets through wrong results for a tenth of the units of a volunteer that lies in one unit of five, and for up to nearly half if it lies only while trusted",
                 "BOINC's scheduler, sched/ of 2026; the formula derived",
                 "s·U/(U + 1/s), U = Σ (n − 1)(1 − s)^n for n from 10 on; at most 9/20",
-                "20 volunteers, one of whom lies, 20,000 units; wrong results for each of his answers",
+                "20 volunteers, one of which lies, 20,000 units; wrong results per answer of the liar",
                 "0.03",
                 "lies",
                 List.of(
@@ -121,7 +124,7 @@ public final class VolunteerClaims implements ClaimSource {
         }
         return new Claim(
                 "volunteers-trust",
-                "Where being wrong once costs all that rests on one's word, a fifth who lie leave no wrong result",
+                "If one wrong result voids all of a worker's unconfirmed results, a fifth of the workers lying leaves no wrong result",
                 "Starling's rules (package dev.starling.work)",
                 "0",
                 "200 volunteers, 10,000 units, twenty seeds: 200,000 units; a fifth lies always, or only while it is trusted",
@@ -156,7 +159,7 @@ public final class VolunteerClaims implements ClaimSource {
         }
         return new Claim(
                 "volunteers-seldom",
-                "However seldom he lies, one liar leaves no more wrong results than spot checks allow",
+                "However seldom it lies, one liar leaves no more wrong results than spot checks allow",
                 "derived: n lies unseen with (1 − q)^n",
                 "at most 1/(e·q)",
                 "200 volunteers, 10,000 units, a fifth lies in one unit of ten; spot checks of q = 5 %, 10 % and 20 %",
@@ -170,7 +173,7 @@ public final class VolunteerClaims implements ClaimSource {
     private static Claim together() {
         return new Claim(
                 "volunteers-together",
-                "Against liars who compare notes no cheap rule helps: where both copies are theirs, the result is",
+                "No cheap rule helps against colluding liars: if they compute both copies, they decide the result",
                 "derived",
                 "c·f² = 0.008, with c = 0.2 of the units copied",
                 "200 volunteers, 10,000 units, a fifth lies where another one of them has the same unit",
@@ -220,7 +223,7 @@ public final class VolunteerClaims implements ClaimSource {
                 new VolunteersExperiment(WorkRules.DEFAULT, 1000, 100_000, UNIT_SECONDS, Liars.NONE, 0.3);
         return new Claim(
                 "volunteers-churn",
-                "A thousand volunteers, of whom a third goes each hour without a word, take 1.3 times as long as if nobody ever waited or computed in vain",
+                "A thousand volunteers, a third of which leave each hour without notice, take 1.3 times as long as without idle time or wasted work",
                 "Starling's aim",
                 "time 1.3, computations 1.25 a unit",
                 "1,000 volunteers, 100,000 units of a minute, 30 % go in an hour",

@@ -1,6 +1,6 @@
 /**
- * What people say about peer-to-peer networks, as claims with tolerances: a {@link dev.starling.testbed.lab.ClaimSource} for each
- * subject.
+ * Published claims about peer-to-peer networks, with tolerances. There is one
+ * {@link dev.starling.testbed.lab.ClaimSource} per subject.
  */
 @NullMarked
 package dev.starling.testbed.lab.claims;
