@@ -1,4 +1,4 @@
-/** The laboratory's runs on several machines of one owner. */
+/** Distributes the runs of lab experiments over several trusted machines. */
 @SuppressWarnings("requires-automatic") // Hazelcast has no module descriptor yet.
 module dev.starling.cluster {
     requires static transitive org.jspecify;

@@ -1,4 +1,4 @@
-/** Spans: where they are kept, looked up and sent. */
+/** Stores, searches and exports the spans of distributed traces. */
 @SuppressWarnings("requires-automatic") // OpenTelemetry has no module descriptors yet.
 module dev.starling.trace {
     requires static transitive org.jspecify;

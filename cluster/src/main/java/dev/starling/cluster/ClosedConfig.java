@@ -13,21 +13,21 @@ import dev.starling.core.Endpoint;
 import java.util.List;
 
 /**
- * Hazelcast as it is used here: it speaks with the addresses that it is given and with nobody else. As it comes, a member would tell its makers
- * that it runs, look for others by multicast, and ask the services of several clouds for them.
+ * Builds Hazelcast configurations that contact only the given addresses. By default, a member would send usage data to
+ * the vendor and discover other members by multicast and through the APIs of several cloud providers.
  */
 final class ClosedConfig {
-    /** Others may have a Hazelcast cluster of their own on these machines. */
+    /** The cluster name, which separates this cluster from other Hazelcast clusters on the same machines. */
     private static final String NAME = "starling-lab";
-    /** The member's threads that do runs. */
+    /** The name of the executor on which a member executes runs. */
     static final String RUNS = "runs";
 
     private static final int CONNECT_MS = 5_000;
-    /** For so long a client goes through the addresses again where nobody answers. */
+    /** The time for which a client retries the addresses when no member responds. */
     private static final int AGAIN_MS = 1_000;
 
     static {
-        // Said before there is a configuration; what matters the commands say themselves.
+        // This must be set before any configuration is created. The commands report important events themselves.
         if (System.getProperty("hazelcast.logging.type") == null) {
             System.setProperty("hazelcast.logging.type", "none");
         }
@@ -43,9 +43,9 @@ final class ClosedConfig {
                         "hazelcast.prefer.ipv4.stack",
                         String.valueOf(listen.ip().v4()))
                 .setProperty("hazelcast.shutdownhook.enabled", "false")
-                // Whoever is there is joined at once.
+                // Join running members without delay.
                 .setProperty("hazelcast.wait.seconds.before.join", "0")
-                // No data lies here, so there is nothing to divide or to watch.
+                // The cluster stores no data, so it needs neither partitioning nor monitoring.
                 .setProperty("hazelcast.partition.count", "1")
                 .setProperty("hazelcast.health.monitoring.level", "OFF")
                 .setProperty("hazelcast.slow.operation.detector.enabled", "false");
@@ -71,7 +71,7 @@ final class ClosedConfig {
                 .setAddresses(members)
                 .setAutoDetectionConfig(new AutoDetectionConfig().setEnabled(false))
                 .setConnectionTimeout(CONNECT_MS);
-        // A member that has gone is not waited for: its runs go to others.
+        // Do not wait for a lost member: its runs are reassigned.
         config.getConnectionStrategyConfig()
                 .setReconnectMode(ClientConnectionStrategyConfig.ReconnectMode.ASYNC)
                 .getConnectionRetryConfig()
@@ -80,7 +80,10 @@ final class ClosedConfig {
         return config;
     }
 
-    /** What travels is made by {@link TaskFactory}; of Java's own serialization only Hazelcast's and the JDK's classes are read. */
+    /**
+     * Registers {@link TaskFactory} for the tasks, and restricts Java deserialization to the classes of Hazelcast, the
+     * JDK and this package.
+     */
     private static void tasksOnly(SerializationConfig config) {
         config.addDataSerializableFactory(TaskFactory.ID, new TaskFactory());
         config.setJavaSerializationFilterConfig(new JavaSerializationFilterConfig()

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Members of a cluster as hands of a crew, also those that join later. We come as a client: we need no port that others reach, and they notice
- * nothing when we go.
+ * A Hazelcast client that registers the members of a cluster, including those that join later, as workers of a
+ * {@link Crew}. As a client, it needs no reachable port, and the members are unaffected when it disconnects.
  */
 public final class Cluster implements AutoCloseable {
     private final HazelcastInstance client;
@@ -35,11 +35,11 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Finds the members that these addresses lead to, and hires them.
+     * Connects to the cluster at these addresses and registers its members as workers.
      *
-     * @param version of Starling, as the members' {@link Lender}s have it
-     * @param notes told what befalls members, from any thread
-     * @throws Crew.Refused when nobody answers, or a member has another version
+     * @param version the Starling version, which must equal that of each member's {@link Lender}
+     * @param notes receives messages about members that fail or are rejected, on any thread
+     * @throws Crew.Refused if no member responds, or a member runs another version
      */
     public static Cluster join(List<Endpoint> addresses, String version, Crew crew, Consumer<String> notes) {
         HazelcastInstance client;
@@ -54,12 +54,11 @@ public final class Cluster implements AutoCloseable {
             client.getCluster().addMembershipListener(new MembershipAdapter() {
                 @Override
                 public void memberAdded(MembershipEvent event) {
-                    // On a thread of its own, since the member is asked something and Hazelcast's thread brings the
-                    // answer.
+                    // Use a separate thread, because this sends a request whose response arrives on Hazelcast's thread.
                     Thread.ofVirtual().start(() -> cluster.hireLater(event.getMember()));
                 }
             });
-            // Whoever came in between.
+            // Register the members that joined before the listener was added.
             client.getCluster().getMembers().forEach(cluster::hire);
             return cluster;
         } catch (RuntimeException e) {
@@ -68,12 +67,12 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    /** The members' threads, all together. */
+    /** Returns the total number of threads of all members. */
     public synchronized int threads() {
         return threads;
     }
 
-    /** How many members have been hired. */
+    /** Returns the number of members seen so far. */
     public synchronized int members() {
         return known.size();
     }
@@ -93,7 +92,7 @@ public final class Cluster implements AutoCloseable {
         MemberHand hand = new MemberHand(client, member);
         int lent = hand.greet(version);
         threads += lent;
-        // One more than it has threads, so that the next run is there when one is done.
+        // Use one slot more than the member has threads, so that the next run is already queued when one finishes.
         for (int i = 0; i <= lent; i++) {
             crew.hire("at " + address(member), hand, why -> {
                 if (hand.leaves()) {

@@ -8,7 +8,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.testbed.lab.Crew;
 import java.util.List;
 
-/** This process as a member: it does runs for whoever asks, until it is closed. */
+/** A cluster member in this process, which executes runs for any client until it is closed. */
 public final class ClusterMember implements AutoCloseable {
     private final HazelcastInstance instance;
 
@@ -17,11 +17,11 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /**
-     * Listens, and joins other members where some are named.
+     * Starts listening, and joins the given members, if any.
      *
-     * @param listen the address by which others reach this machine; with port 0 any port
-     * @param others some members' addresses; those lead to the rest
-     * @throws Crew.Refused where it cannot listen, or none of the others answers
+     * @param listen the address at which others reach this machine; port 0 selects a free port
+     * @param others the addresses of some members, through which the rest are discovered
+     * @throws Crew.Refused if the address cannot be bound, or none of the other members responds
      */
     public static ClusterMember start(Endpoint listen, List<Endpoint> others, Lender lender) {
         Config config = ClosedConfig.member(listen, Cluster.texts(others), lender.threads());
@@ -40,17 +40,19 @@ public final class ClusterMember implements AutoCloseable {
         return member;
     }
 
-    /** Where it listens. */
+    /** Returns the listen address. */
     public String address() {
         return Cluster.address(instance.getCluster().getLocalMember());
     }
 
-    /** How many members there are, this one among them. */
+    /** Returns the number of members, including this one. */
     public int members() {
         return instance.getCluster().getMembers().size();
     }
 
-    /** Leaves at once, as if it were killed: what it has not finished is done by others. */
+    /**
+     * Leaves the cluster immediately, as if the process were killed. Unfinished runs are reassigned to other workers.
+     */
     @Override
     public void close() {
         instance.getLifecycleService().terminate();

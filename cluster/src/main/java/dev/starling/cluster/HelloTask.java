@@ -8,7 +8,10 @@ import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/** Asks a member for its threads and its version, {@code 4 0.1.0 (abcdef)}. This stays as it is, or other versions could not be told apart. */
+/**
+ * Requests a member's thread count and version, as in {@code 4 0.1.0 (abcdef)}. This format must never change, because
+ * it is used to detect version mismatches.
+ */
 final class HelloTask implements Callable<String>, IdentifiedDataSerializable, HazelcastInstanceAware {
     private @Nullable HazelcastInstance member;
 
@@ -20,7 +23,7 @@ final class HelloTask implements Callable<String>, IdentifiedDataSerializable, H
     @Override
     public String call() {
         if (member == null) {
-            throw new IllegalStateException("not at a member");
+            throw new IllegalStateException("the task is not running on a cluster member");
         }
         Lender lender = Lender.of(member);
         return lender.threads() + " " + lender.version();

@@ -5,16 +5,16 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * A Kubernetes Job whose pods each do a share of a command's runs. Kubernetes numbers them in {@code JOB_COMPLETION_INDEX}, and starts one
- * again that has failed.
+ * A Kubernetes indexed Job whose pods each execute a part of a command's runs. Kubernetes numbers the pods in
+ * {@code JOB_COMPLETION_INDEX} and restarts those that fail.
  *
- * @param name of the Job; letters, digits and dashes
- * @param image the container that {@code dist/container} makes, by the name under which the cluster finds it
- * @param pods how many
- * @param arguments of {@code starling}, the same in each pod
+ * @param name the name of the Job, reduced to letters, digits and dashes
+ * @param image the image that {@code dist/container} builds, by the name under which the cluster finds it
+ * @param pods the number of pods
+ * @param arguments the arguments of {@code starling}, which are the same in each pod
  */
 public record IndexedJob(String name, String image, int pods, List<String> arguments) {
-    /** The pods' host names are the Job's with a number behind it, and have 63 characters at most. */
+    /** A pod's host name is the Job's name followed by a number, and is limited to 63 characters. */
     private static final int NAME_MAX = 50;
 
     public IndexedJob {
@@ -23,7 +23,7 @@ public record IndexedJob(String name, String image, int pods, List<String> argum
         arguments = List.copyOf(arguments);
     }
 
-    /** The manifest, for {@code kubectl apply}. */
+    /** Returns the manifest for {@code kubectl apply}. */
     public String yaml() {
         String list = arguments.stream()
                 .map(argument -> "        - " + quoted(argument) + "\n")
@@ -69,7 +69,7 @@ public record IndexedJob(String name, String image, int pods, List<String> argum
                 """.formatted(name, quoted(image), pods, Math.max(6, pods), list);
     }
 
-    /** A string as JSON has it, which YAML takes; without what Kubernetes would put variables in place of. */
+    /** Quotes a string as JSON, which is also valid YAML, and escapes Kubernetes variable references. */
     private static String quoted(String text) {
         StringBuilder quoted = new StringBuilder("\"");
         for (char c : text.replace("$(", "$$(").toCharArray()) {

@@ -8,11 +8,12 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * What a member brings.
+ * The worker configuration of a cluster member.
  *
- * @param version of Starling; numbers are compared between equal ones only
- * @param threads that do runs
- * @param experiments makes an experiment from its words; throws {@link IllegalArgumentException} where these mean nothing
+ * @param version the Starling version; results are comparable only between equal versions
+ * @param threads the number of threads that execute runs
+ * @param experiments creates an experiment from its arguments, and throws {@link IllegalArgumentException} if they are
+ *     invalid
  */
 public record Lender(String version, int threads, Function<List<String>, Experiment> experiments) {
     private static final String KEY = "dev.starling.lender";

@@ -13,15 +13,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Gives runs to one member. Its first outcome is compared with our own, so that a machine that computes something else is found. */
+/**
+ * A worker that sends runs to one cluster member. The member's first outcome is compared with a local run, to detect a
+ * machine that computes different results.
+ */
 final class MemberHand implements Crew.Hand {
     private static final long HELLO_SECONDS = 20;
-    /** A question and its answer take a millisecond of CPU, so short runs are asked for together: as many as take this long. */
+    /**
+     * The target duration of a batch. A request and its response cost a millisecond of CPU time, so short runs are
+     * batched.
+     */
     private static final long ANSWER_NS = 1_000_000_000;
 
     private static final int RUNS_AT_ONCE_MAX = 256;
 
-    /** How many runs of an experiment that was, the last time. */
+    /** The batch size that was last computed for an experiment. */
     private record Pace(List<String> words, int runs) {}
 
     private final HazelcastInstance client;
@@ -38,21 +44,21 @@ final class MemberHand implements Crew.Hand {
     }
 
     /**
-     * Asks who it is.
+     * Requests the member's version and thread count.
      *
-     * @return how many threads it lends
-     * @throws Crew.Refused where it is of no use to us
+     * @return the number of threads that the member offers
+     * @throws Crew.Refused if the member does not respond or runs another version
      */
     int greet(String version) {
         String hello;
         try {
             hello = ask(new HelloTask()).get(HELLO_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException | RuntimeException e) {
-            throw new Crew.Refused(
-                    "the member at " + address + " does not say who it is; is it another version of Starling?");
+            throw new Crew.Refused("the member at " + address
+                    + " did not report its version; check that it runs the same version of Starling");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new Crew.Refused("interrupted while the member at " + address + " was asked who it is");
+            throw new Crew.Refused("interrupted while waiting for the version of the member at " + address);
         }
         int space = hello.indexOf(' ');
         String theirs = hello.substring(space + 1);
@@ -94,7 +100,10 @@ final class MemberHand implements Crew.Hand {
         return outcomes;
     }
 
-    /** Nothing of it counts before the first comparison is over. */
+    /**
+     * Compares the member's first outcome with a local run. The lock holds back all its results until that comparison
+     * is complete.
+     */
     private synchronized void compare(Sweep sweep, long seed, Outcome theirs) {
         if (compared) {
             return;
@@ -121,7 +130,7 @@ final class MemberHand implements Crew.Hand {
         return client.getExecutorService(ClosedConfig.RUNS).submitToMember(task, member);
     }
 
-    /** Whether this is the first of its threads to say so. */
+    /** Marks the member as lost, and returns true for the first caller only. */
     boolean leaves() {
         return left.compareAndSet(false, true);
     }

@@ -11,7 +11,10 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a member answers to runs: outcomes with every bit of their numbers, or why there are none. */
+/**
+ * Encodes a member's response to a batch of runs: either the outcomes with their exact floating-point values, or an
+ * error message.
+ */
 final class Reply {
     private Reply() {}
 
@@ -58,7 +61,7 @@ final class Reply {
         return bytes.toByteArray();
     }
 
-    /** So many outcomes; a member that has none leaves. */
+    /** Decodes {@code count} outcomes. An error response throws {@link Crew.Left}, which removes the worker. */
     static List<Outcome> read(byte[] reply, int count) throws Crew.Left {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(reply));
         try {

@@ -13,13 +13,13 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/** Runs of one experiment, as words and seeds. The answer is a {@link Reply}. */
+/** A batch of runs of one experiment, given as arguments and seeds. The response is a {@link Reply}. */
 final class RunTask implements Callable<byte[]>, IdentifiedDataSerializable, HazelcastInstanceAware {
     private List<String> words = List.of();
     private long[] seeds = {};
     private @Nullable HazelcastInstance member;
 
-    /** To be read into. */
+    /** Creates an empty task for deserialization. */
     RunTask() {}
 
     RunTask(List<String> words, long[] seeds) {
@@ -32,7 +32,10 @@ final class RunTask implements Callable<byte[]>, IdentifiedDataSerializable, Haz
         member = instance;
     }
 
-    /** Also an error, such as too little memory, is an answer: others may do these runs. */
+    /**
+     * Executes the runs. An error such as running out of memory is returned as a response, so that other workers can
+     * take over.
+     */
     @Override
     public byte[] call() {
         try {

@@ -3,7 +3,7 @@ package dev.starling.cluster;
 import com.hazelcast.nio.serialization.DataSerializableFactory;
 import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 
-/** The two things that a member is asked, by their numbers on the wire. */
+/** Creates the two task types that a member accepts from their type IDs on the wire. */
 final class TaskFactory implements DataSerializableFactory {
     static final int ID = 5764;
     static final int HELLO = 1;
@@ -14,7 +14,9 @@ final class TaskFactory implements DataSerializableFactory {
         return switch (typeId) {
             case HELLO -> new HelloTask();
             case RUN -> new RunTask();
-            default -> throw new IllegalArgumentException("another version's task: " + typeId);
+            default ->
+                throw new IllegalArgumentException(
+                        "unknown task type " + typeId + "; the client may run another version");
         };
     }
 }

@@ -1,4 +1,7 @@
-/** The laboratory's runs on several machines of one owner: as members of a Hazelcast cluster, or as the pods of a Kubernetes Job. */
+/**
+ * Distributes the runs of lab experiments over several machines of one owner, either as members of a Hazelcast cluster
+ * or as the pods of a Kubernetes Job.
+ */
 @NullMarked
 package dev.starling.cluster;
 

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Turns the dynamic calls of one class, as far as their code is known, into calls of private methods that it gets for that. */
+/**
+ * Replaces the invokedynamic instructions of one class whose behaviour is known with calls to generated private
+ * methods.
+ */
 final class PlainCalls {
     private static final int FLAGS = ClassFile.ACC_PRIVATE | ClassFile.ACC_STATIC | ClassFile.ACC_SYNTHETIC;
 
@@ -28,7 +31,9 @@ final class PlainCalls {
         this.model = model;
     }
 
-    /** The class without those calls; as it is where it has none, so that a second time changes nothing. */
+    /**
+     * Returns the rewritten class, or the original if it has no such instructions. The rewrite is therefore idempotent.
+     */
     static byte[] in(ClassFile classes, byte[] original) {
         ClassModel model = classes.parse(original);
         if (model.methods().stream().noneMatch(PlainCalls::hasKnownCall)) {

@@ -21,13 +21,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A record's {@code equals} and {@code hashCode}, spelt out. The hashes are those of the JDK's {@code ObjectMethods}, so that tables have
- * the same order, and a simulation the same course, in the program and in the library.
+ * Generates explicit code for a record's {@code equals} and {@code hashCode}. The hashes equal those of the JDK's
+ * {@code ObjectMethods}, so that hash tables iterate in the same order, and simulations run identically, in the command
+ * line and in the library.
  */
 final class RecordMethods {
     private static final ClassDesc BOOTSTRAP = ClassDesc.of("java.lang.runtime.ObjectMethods");
     private static final ClassDesc OBJECTS = ClassDesc.of("java.util.Objects");
-    /** The record's class and the names of its components stand before them. */
+    /** The index of the first getter in the bootstrap arguments, after the record's class and the component names. */
     private static final int FIRST_GETTER = 2;
 
     private static final int THIS = 0;
@@ -45,7 +46,7 @@ final class RecordMethods {
             code.aload(slot).getfield(owner, name, type);
         }
 
-        /** The class whose static methods compare and hash it. */
+        /** Returns the class whose static methods compare and hash this component. */
         ClassDesc helper() {
             return switch (TypeKind.from(type)) {
                 case BOOLEAN -> CD_Boolean;
@@ -57,7 +58,7 @@ final class RecordMethods {
             };
         }
 
-        /** What those methods take it for. */
+        /** Returns the parameter type of those methods. */
         ClassDesc argument() {
             if (!type.isPrimitive()) {
                 return CD_Object;
@@ -66,7 +67,7 @@ final class RecordMethods {
         }
     }
 
-    /** A static method of the call's type that does the same; empty for other calls. */
+    /** Returns the body of an equivalent static method, or empty for any other call. */
     static Optional<Consumer<CodeBuilder>> body(InvokeDynamicInstruction call) {
         if (!call.bootstrapMethod().owner().equals(BOOTSTRAP)) {
             return Optional.empty();

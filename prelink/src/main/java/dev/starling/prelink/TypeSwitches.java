@@ -8,16 +8,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A {@code switch} over types as a row of {@code instanceof}, by the contract of {@code SwitchBootstraps.typeSwitch}. */
+/**
+ * Generates a sequence of {@code instanceof} tests for a type {@code switch}, following the contract of
+ * {@code SwitchBootstraps.typeSwitch}.
+ */
 final class TypeSwitches {
     private static final ClassDesc BOOTSTRAPS = ClassDesc.of("java.lang.runtime.SwitchBootstraps");
     private static final int SELECTOR = 0;
-    /** The first case that counts: behind one whose guard has failed. */
+    /** The parameter with the first case to test, which is the one after a case whose guard failed. */
     private static final int RESTART = 1;
 
     private TypeSwitches() {}
 
-    /** A static method of the call's type that does the same; empty for other calls, and where a case is a constant. */
+    /**
+     * Returns the body of an equivalent static method, or empty for other calls and for switches with constant cases.
+     */
     static Optional<Consumer<CodeBuilder>> body(InvokeDynamicInstruction call) {
         boolean overTypes = call.bootstrapMethod().owner().equals(BOOTSTRAPS)
                 && call.bootstrapMethod().methodName().equals("typeSwitch")

@@ -8,14 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Sends spans in batches from a thread of its own; what does not arrive is counted, and why. */
+/** Sends spans in batches on its own thread, and counts the lost ones with the reason. */
 final class Batches implements SpanSink {
-    /** Takes a batch somewhere. */
+    /** Transmits a batch. */
     interface Sender {
         /**
-         * Blocks until it is there.
+         * Blocks until the batch is delivered.
          *
-         * @throws IOException with the reason where all of it is lost
+         * @throws IOException if the whole batch is lost, with the reason
          */
         void send(List<SpanRecord> batch) throws IOException, InterruptedException;
     }
@@ -31,7 +31,7 @@ final class Batches implements SpanSink {
     private final Thread thread;
     private volatile String problem = "";
     private boolean closed;
-    /** Spans that the sender has, and has not said anything of yet. */
+    /** The number of spans that the sender is transmitting. */
     private int underWay;
 
     Batches(String name, Sender sender) {
@@ -75,7 +75,7 @@ final class Batches implements SpanSink {
                 send(batch);
             }
         } catch (InterruptedException givenUp) {
-            // Whoever interrupts has counted what was left.
+            // The interrupting thread has counted the remaining spans.
             Thread.currentThread().interrupt();
         }
     }
@@ -95,10 +95,10 @@ final class Batches implements SpanSink {
         }
     }
 
-    /** The next batch; empty at the end. */
+    /** Returns the next batch, or an empty list after the sink is closed. */
     private synchronized List<SpanRecord> next() throws InterruptedException {
         int waits = 0;
-        // What has come waits once for more.
+        // A partial batch waits one interval for more spans.
         while (!closed && queue.size() < BATCH_MAX && waits < 2) {
             wait(WAIT_MS);
             waits = queue.isEmpty() ? 0 : waits + 1;

@@ -11,9 +11,9 @@ public final class JsonLinesExporter implements SpanSink {
     private final Batches batches;
 
     /**
-     * Writes there.
+     * Creates an exporter.
      *
-     * @param out closed with this
+     * @param out the destination, which is closed with this exporter
      */
     public JsonLinesExporter(Writer out) {
         this.out = out;
@@ -49,7 +49,7 @@ public final class JsonLinesExporter implements SpanSink {
         try {
             out.close();
         } catch (IOException e) {
-            // Each batch was flushed, and counted where that failed.
+            // Each batch was already flushed, and any failure was counted.
             return;
         }
     }

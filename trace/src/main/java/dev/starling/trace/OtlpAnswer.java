@@ -3,10 +3,10 @@ package dev.starling.trace;
 import dev.starling.encoding.ProtoReader;
 
 /**
- * What a collector says of a batch that it took: {@code ExportTraceServiceResponse} of OTLP.
+ * A collector's response to an accepted batch: OTLP's {@code ExportTraceServiceResponse}.
  *
- * @param rejectedSpans of the batch, 0 where all were taken
- * @param message why
+ * @param rejectedSpans the number of rejected spans, or 0 if all were accepted
+ * @param message the reason for the rejection
  */
 record OtlpAnswer(long rejectedSpans, String message) {
     private static final int MESSAGE_BYTES_MAX = 4_096;
@@ -23,7 +23,7 @@ record OtlpAnswer(long rejectedSpans, String message) {
             }
             return answer;
         } catch (IllegalArgumentException notOtlp) {
-            // Proxies answer 200 with pages of their own; what they took is unknown, and not refused.
+            // Proxies may respond with 200 and their own page. Nothing is known to be rejected in that case.
             return ALL_TAKEN;
         }
     }

@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Sends spans to an OpenTelemetry collector by OTLP over HTTP; each peer is a service. OpenTelemetry's own exporter writes the
- * messages; posting them is ours, since it tells nobody what a collector has refused of a batch that it took.
+ * Sends spans to an OpenTelemetry collector by OTLP over HTTP, with each peer as a service. OpenTelemetry's exporter
+ * encodes the messages, but this class posts them, because that exporter does not report partially rejected batches.
  */
 public final class OtlpExporter implements SpanSink {
     private static final String PATH = "/v1/traces";
@@ -34,16 +34,16 @@ public final class OtlpExporter implements SpanSink {
     private byte[] answer = {};
     private String failure = "";
 
-    /** Sends there without further headers. */
+    /** Creates an exporter without additional headers. */
     public OtlpExporter(URI collector) {
         this(collector, Map.of());
     }
 
     /**
-     * Sends there.
+     * Creates an exporter.
      *
-     * @param collector such as {@code http://127.0.0.1:4318}; {@code /v1/traces} is added where it does not end so
-     * @param headers of each request, such as a key that a hosted collector wants
+     * @param collector a URL such as {@code http://127.0.0.1:4318}; {@code /v1/traces} is appended if it is missing
+     * @param headers headers for each request, such as the API key of a hosted collector
      */
     public OtlpExporter(URI collector, Map<String, String> headers) {
         URI target = SpanPost.below(collector, PATH);
@@ -68,7 +68,7 @@ public final class OtlpExporter implements SpanSink {
         return batches.problem();
     }
 
-    /** On the thread of the batches, as is all that the exporter does within. */
+    /** Sends a batch. This method and the exporter's callbacks run on the batching thread. */
     private void send(List<SpanRecord> batch) throws IOException {
         List<SpanData> data = batch.stream().<SpanData>map(OtlpSpan::new).toList();
         failure = "";
@@ -81,7 +81,7 @@ public final class OtlpExporter implements SpanSink {
         batches.lost(Math.min(said.rejectedSpans(), batch.size()), "the collector refused them: " + said.message());
     }
 
-    /** The exporter's way to the network. */
+    /** The HTTP transport that is plugged into OpenTelemetry's exporter. */
     private final class Senders implements ComponentLoader, HttpSenderProvider, HttpSender {
         @Override
         public <T> Iterable<T> load(Class<T> type) {
@@ -105,7 +105,8 @@ public final class OtlpExporter implements SpanSink {
                 Thread.currentThread().interrupt();
                 failure = "they could not be sent in time";
             }
-            // What went wrong is told by us; the exporter would write it to a log, with its stack.
+            // Always report success, because this class reports failures itself and the exporter would log a stack
+            // trace.
             answered.accept(new Taken());
         }
 

@@ -18,7 +18,7 @@ import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.data.StatusData;
 import java.util.List;
 
-/** A span as OpenTelemetry's exporters take it. */
+/** Adapts a span to the interface of OpenTelemetry's exporters. */
 final class OtlpSpan implements SpanData {
     private static final String SCOPE = "dev.starling";
     private static final AttributeKey<String> SERVICE = AttributeKey.stringKey("service.name");
@@ -64,7 +64,7 @@ final class OtlpSpan implements SpanData {
         SpanContext parent = context(span.parentSpanId());
         return switch (span.kind()) {
             case INTERNAL, CLIENT, PRODUCER -> parent;
-            // Whoever answers or takes what was sent does so for another peer.
+            // The parent of a server or consumer span is on another peer.
             case SERVER, CONSUMER ->
                 SpanContext.createFromRemoteParent(
                         parent.getTraceId(), parent.getSpanId(), parent.getTraceFlags(), parent.getTraceState());

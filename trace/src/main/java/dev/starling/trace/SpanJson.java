@@ -10,13 +10,13 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/** Spans as JSON: in a line of our own, or as Zipkin's version 2 has them. */
+/** Encodes spans as JSON, either in Starling's line format or in Zipkin's version 2. */
 final class SpanJson {
     private static final JsonFactory FACTORY = new JsonFactory();
 
     private SpanJson() {}
 
-    /** One object without line breaks; the fields are listed in docs/protocol/tracing.md. */
+    /** Encodes a span as one line. The fields are listed in docs/protocol/tracing.md. */
     static String line(SpanRecord span) {
         StringWriter text = new StringWriter();
         try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
@@ -47,7 +47,7 @@ final class SpanJson {
         return text.toString();
     }
 
-    /** An array for {@code POST /api/v2/spans} (https://zipkin.io/zipkin-api/, version 2). */
+    /** Encodes an array for {@code POST /api/v2/spans} (https://zipkin.io/zipkin-api/, version 2). */
     static String zipkin(List<SpanRecord> spans) {
         StringWriter text = new StringWriter();
         try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
@@ -70,7 +70,7 @@ final class SpanJson {
             out.writeStringProperty("kind", span.kind().name());
         }
         out.writeNumberProperty("timestamp", span.startNs() / 1000);
-        // Zero would mean that it is not known.
+        // Zero would mean that the duration is unknown.
         out.writeNumberProperty("duration", Math.max(1, (span.endNs() - span.startNs()) / 1000));
         out.writeObjectPropertyStart("localEndpoint");
         out.writeStringProperty("serviceName", span.peer());

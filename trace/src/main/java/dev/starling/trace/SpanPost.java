@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Posts batches to a collector, again where that may help: answers that OTLP's specification calls retryable (429, 502, 503,
- * 504) and connections that fail, after the time that the server asks for or ever longer ones.
+ * Posts batches to a collector. It retries connection failures and the statuses that OTLP defines as retryable (429,
+ * 502, 503, 504), honouring Retry-After and otherwise using exponential backoff.
  */
 final class SpanPost implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -37,7 +37,7 @@ final class SpanPost implements AutoCloseable {
         this.headers = headers;
     }
 
-    /** The address below a server's base address, or the address itself where it has the path already. */
+    /** Appends a path to a server's base URL, unless the URL already ends with it. */
     static URI below(URI server, String path) {
         String base = server.toString().replaceFirst("[?#].*$", "").replaceFirst("/+$", "");
         String query = server.getRawQuery() == null ? "" : "?" + server.getRawQuery();
@@ -45,10 +45,10 @@ final class SpanPost implements AutoCloseable {
     }
 
     /**
-     * Posts, and waits for the answer.
+     * Posts a body and waits for the response.
      *
-     * @return the answer's body
-     * @throws IOException that says what the server answered last, or why there is no answer
+     * @return the response body
+     * @throws IOException with the server's last status, or the reason why it did not respond
      */
     byte[] send(byte[] body) throws IOException, InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(target)
@@ -76,7 +76,7 @@ final class SpanPost implements AutoCloseable {
                                 .map(Long::parseLong)
                                 .orElse(0L);
             } catch (ConnectException e) {
-                why = "nobody answers at " + target;
+                why = "cannot connect to " + target;
             } catch (HttpTimeoutException e) {
                 why = target + " did not answer within " + TIMEOUT.toSeconds() + " s";
             }
@@ -87,7 +87,10 @@ final class SpanPost implements AutoCloseable {
         }
     }
 
-    /** Whether there is another try: at the end nobody waits but for a server that has asked for it. */
+    /**
+     * Waits for the next attempt and returns whether to make it. During shutdown, it waits only if the server sent
+     * Retry-After.
+     */
     private synchronized boolean awaitNext(long waitMs, long askedMs) throws InterruptedException {
         long untilNs = System.nanoTime() + Math.max(waitMs, askedMs) * 1_000_000;
         for (long leftNs = untilNs - System.nanoTime(); leftNs > 0; leftNs = untilNs - System.nanoTime()) {
@@ -99,7 +102,7 @@ final class SpanPost implements AutoCloseable {
         return true;
     }
 
-    /** No more batches are coming. */
+    /** Signals the shutdown, which cuts the backoff short. */
     synchronized void hurry() {
         ending = true;
         notifyAll();

@@ -2,23 +2,23 @@ package dev.starling.trace;
 
 import dev.starling.core.SpanRecord;
 
-/** Takes spans that are over. From any thread; neither blocks nor throws. */
+/** Receives finished spans. It is called from any thread and must neither block nor throw. */
 @FunctionalInterface
 public interface SpanSink extends AutoCloseable {
-    /** One span; spans of a trace come in any order. */
+    /** Receives one span. The spans of a trace arrive in any order. */
     void accept(SpanRecord span);
 
-    /** Spans that were lost on their way; final once it is closed. */
+    /** Returns the number of lost spans, which is final once the sink is closed. */
     default long dropped() {
         return 0;
     }
 
-    /** Why the last of them were, for people; empty where none was. */
+    /** Returns a human-readable reason for the last loss, or an empty string. */
     default String problem() {
         return "";
     }
 
-    /** Sends or writes what is left, within seconds. */
+    /** Flushes the remaining spans, which takes at most seconds. */
     @Override
     default void close() {}
 }

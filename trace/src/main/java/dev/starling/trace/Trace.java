@@ -11,26 +11,26 @@ import java.util.TreeSet;
 import java.util.function.LongConsumer;
 
 /**
- * A trace as far as it is known.
+ * The known spans of a trace.
  *
  * @param traceId 32 hexadecimal digits
- * @param spans in the order of their starts
+ * @param spans the spans, ordered by start time
  */
 public record Trace(String traceId, List<SpanRecord> spans) {
     /**
-     * A span in its place.
+     * A span in the trace's tree.
      *
-     * @param delayNs how long after its parent's start it began; 0 for one without
-     * @param orphan whether its parent is named but not known
+     * @param delayNs the time from its parent's start to its own, or 0 without a parent
+     * @param orphan whether it names a parent that is unknown
      */
     public record Node(SpanRecord span, long delayNs, boolean orphan, List<Node> children) {}
 
     /**
-     * A trace in a list.
+     * The summary of a trace.
      *
-     * @param name of its first span
-     * @param peers how many took part
-     * @param failed whether some span did
+     * @param name the name of its first span
+     * @param peers the number of peers involved
+     * @param failed whether any span failed
      */
     public record Summary(
             String traceId, String name, String peer, long startNs, long endNs, int spans, int peers, boolean failed) {}
@@ -42,7 +42,7 @@ public record Trace(String traceId, List<SpanRecord> spans) {
                 .toList();
     }
 
-    /** The peers that took part. */
+    /** Returns the peers involved. */
     public SortedSet<String> peers() {
         SortedSet<String> peers = new TreeSet<>();
         spans.forEach(span -> peers.add(span.peer()));
@@ -66,7 +66,7 @@ public record Trace(String traceId, List<SpanRecord> spans) {
                 spans.stream().anyMatch(SpanRecord::failed));
     }
 
-    /** The tree; more than one root where parents are not known, or not yet. */
+    /** Returns the roots of the span tree. There are several if some parents are unknown. */
     public List<Node> roots() {
         Map<Long, SpanRecord> byId = new LinkedHashMap<>();
         spans.forEach(span -> byId.putIfAbsent(span.context().spanId(), span));
@@ -79,7 +79,7 @@ public record Trace(String traceId, List<SpanRecord> spans) {
         List<Node> roots = new ArrayList<>();
         nodes.forEach((id, node) -> {
             Node parent = nodes.get(node.span().parentSpanId());
-            // Who answers in time order cannot be his own ancestor, unless clocks differ: then he is a root.
+            // A span whose chain of parents forms a cycle is treated as a root.
             if (parent == null || descends(nodes, parent, id)) {
                 roots.add(node);
             } else {
@@ -102,7 +102,10 @@ public record Trace(String traceId, List<SpanRecord> spans) {
         return steps > nodes.size();
     }
 
-    /** How long each way from one peer to another took: between the starts of a span and of its child at another peer. */
+    /**
+     * Reports the duration of each hop between peers, from the start of a span to the start of its child on another
+     * peer.
+     */
     public void hops(LongConsumer eachNs) {
         Map<Long, SpanRecord> byId = new LinkedHashMap<>();
         spans.forEach(span -> byId.putIfAbsent(span.context().spanId(), span));

@@ -10,33 +10,33 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
-/** The last traces, in memory: when there is no more room the oldest trace goes. */
+/** An in-memory store of recent traces, which evicts the oldest trace when it is full. */
 public final class TraceStore implements SpanSink {
-    /** What a span takes besides its texts, about. */
+    /** The approximate size of a span without its strings. */
     private static final int SPAN_BYTES = 240;
 
     private static final int ENTRY_BYTES = 96;
 
     /**
-     * What is kept.
+     * The statistics of a store.
      *
-     * @param dropped spans that went with their traces, or for which there was no room
-     * @param peersInLargestTrace the most peers that one trace has
-     * @param hopsP50Ms the median way from one peer to another; NaN where there is none
+     * @param dropped the number of spans that were evicted or did not fit
+     * @param peersInLargestTrace the highest number of peers in one trace
+     * @param hopsP50Ms the median duration of a hop between peers, or NaN if there are no hops
      */
     public record Statistics(
             int traces, int spans, long bytes, long dropped, int peersInLargestTrace, double hopsP50Ms) {}
 
     /**
-     * What to look for.
+     * A search query.
      *
-     * @param text in a span's name, peer, attributes or trace id; empty for any
-     * @param peer that took part; empty for any
-     * @param longerThanNs from the first start to the last end
-     * @param limit of answers
+     * @param text a text to find in a span's name, peer, attributes or trace ID; empty matches all
+     * @param peer a peer that must be involved; empty matches all
+     * @param longerThanNs the minimum time from the first start to the last end
+     * @param limit the maximum number of results
      */
     public record Query(String text, String peer, long longerThanNs, int limit) {
-        /** All, the newest so many. */
+        /** Returns a query for the newest traces. */
         public static Query newest(int limit) {
             return new Query("", "", 0, limit);
         }
@@ -60,7 +60,7 @@ public final class TraceStore implements SpanSink {
 
     private final int spansMax;
     private final long bytesMax;
-    /** By trace id, in the order of their first spans. */
+    /** The spans by trace ID, in the order of each trace's first span. */
     private final LinkedHashMap<String, List<SpanRecord>> traces = new LinkedHashMap<>();
 
     private int spans;
@@ -68,15 +68,15 @@ public final class TraceStore implements SpanSink {
     private long dropped;
 
     /**
-     * An empty store.
+     * Creates an empty store.
      *
-     * @param spansMax how many spans it keeps at most
-     * @param bytesMax how much memory they take at most, about
+     * @param spansMax the maximum number of spans
+     * @param bytesMax the approximate memory limit
      */
     public TraceStore(int spansMax, long bytesMax) {
         if (spansMax < 1 || bytesMax < 1) {
             throw new IllegalArgumentException(
-                    "a trace store has room for something, not for " + spansMax + " spans and " + bytesMax + " bytes");
+                    "a trace store's limits must be positive, not " + spansMax + " spans and " + bytesMax + " bytes");
         }
         this.spansMax = spansMax;
         this.bytesMax = bytesMax;
@@ -97,7 +97,7 @@ public final class TraceStore implements SpanSink {
         bytes += size;
     }
 
-    /** Removes the oldest trace; false where that is this one, or there is none. */
+    /** Evicts the oldest trace. Returns false if the store is empty or the oldest trace is {@code except}. */
     private boolean evicts(String except) {
         if (traces.isEmpty() || traces.firstEntry().getKey().equals(except)) {
             return false;
@@ -127,7 +127,7 @@ public final class TraceStore implements SpanSink {
         return all.reversed();
     }
 
-    /** Traces that match, newest first. */
+    /** Returns the matching traces, newest first. */
     public List<Trace.Summary> search(Query query) {
         return all().stream()
                 .filter(query::matches)
@@ -137,7 +137,7 @@ public final class TraceStore implements SpanSink {
     }
 
     /**
-     * One trace.
+     * Returns one trace.
      *
      * @param traceId 32 hexadecimal digits
      */
@@ -146,7 +146,7 @@ public final class TraceStore implements SpanSink {
         return of == null ? Optional.empty() : Optional.of(new Trace(traceId, of));
     }
 
-    /** Everything at a glance; goes through all spans. */
+    /** Computes the statistics, which visits all spans. */
     public Statistics statistics() {
         List<Trace> all = all();
         LongStream.Builder hops = LongStream.builder();

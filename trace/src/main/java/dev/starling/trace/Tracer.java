@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
-/** Gives out ids, samples by rate, and hands spans to sinks. */
+/** Generates IDs, samples traces at a fixed rate, and passes spans to sinks. */
 public final class Tracer implements Tracing, AutoCloseable {
     private final LongSupplier clockNs;
     private final RandomGenerator random;
@@ -15,11 +15,11 @@ public final class Tracer implements Tracing, AutoCloseable {
     private final List<SpanSink> sinks;
 
     /**
-     * A tracer.
+     * Creates a tracer.
      *
-     * @param clockNs nanoseconds since 1970
-     * @param random of the ids; used by one thread at a time
-     * @param rate of traces that are recorded, 0 to 1
+     * @param clockNs returns nanoseconds since 1970
+     * @param random the source of IDs, which is used by one thread at a time
+     * @param rate the fraction of traces that are recorded, from 0 to 1
      */
     public Tracer(LongSupplier clockNs, RandomGenerator random, double rate, List<? extends SpanSink> sinks) {
         if (!(rate >= 0 && rate <= 1)) {
@@ -64,9 +64,8 @@ public final class Tracer implements Tracing, AutoCloseable {
 
     @Override
     public boolean samples(TraceContext trace) {
-        // By the amount of the id's low half, as OpenTelemetry's ratio sampler: the same traces everywhere. The least
-        // long has
-        // no amount and stays negative, there as here.
+        // Like OpenTelemetry's ratio sampler, use the absolute value of the ID's low half, so that all peers sample the
+        // same traces. In both, Long.MIN_VALUE stays negative and is sampled.
         return samplesBelow == Long.MAX_VALUE || Math.abs(trace.traceLow()) < samplesBelow;
     }
 

@@ -15,10 +15,10 @@ public final class ZipkinExporter implements SpanSink {
     private final Batches batches;
 
     /**
-     * Sends there.
+     * Creates an exporter.
      *
-     * @param server such as {@code http://127.0.0.1:9411}, or with the path {@code /api/v2/spans}, as OpenTelemetry's
-     *     exporters take it
+     * @param server a URL such as {@code http://127.0.0.1:9411}, optionally with the path {@code /api/v2/spans}, as
+     *     OpenTelemetry's exporters accept it
      */
     public ZipkinExporter(URI server) {
         post = new SpanPost(SpanPost.below(server, PATH), "application/json", Map.of());

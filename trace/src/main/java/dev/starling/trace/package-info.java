@@ -1,10 +1,10 @@
 /**
- * What becomes of spans. A {@link dev.starling.trace.Tracer} is what peers are given; it hands the spans that are over to
- * {@link dev.starling.trace.SpanSink}s: the {@link dev.starling.trace.TraceStore} in memory, a file of JSON lines, a Zipkin
- * server, an OpenTelemetry collector.
+ * The collection and export of spans. Peers use a {@link dev.starling.trace.Tracer}, which passes finished spans to
+ * {@link dev.starling.trace.SpanSink}s: the in-memory {@link dev.starling.trace.TraceStore}, a file of JSON lines, a
+ * Zipkin server or an OpenTelemetry collector.
  *
- * <p>The ids and the data model are OpenTelemetry's, and its exporter sends them; its tracer is not used, because ids here
- * follow from packets and time may be virtual (ADR 21).
+ * <p>The IDs, the data model and the OTLP exporter are OpenTelemetry's. Its tracer is not used, because IDs here are
+ * derived from packets and time may be virtual (ADR 21).
  */
 @NullMarked
 package dev.starling.trace;

@@ -111,7 +111,7 @@ class ExportersTest {
         nowhere.accept(Spans.eventful());
         nowhere.close();
         assertThat(nowhere.dropped()).isEqualTo(1);
-        assertThat(nowhere.problem()).startsWith("nobody answers at http://127.0.0.1:");
+        assertThat(nowhere.problem()).startsWith("cannot connect to http://127.0.0.1:");
     }
 
     @Test
