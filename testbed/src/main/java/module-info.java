@@ -1,5 +1,5 @@
-/** Scenarios, checkers and a page that shows them: the same code over real sockets and in the simulation. */
-@SuppressWarnings("module") // whom it exports to is built later
+/** Scenarios, invariant checkers and a web UI, which run the same code over real sockets and in the simulator. */
+@SuppressWarnings("module") // the target of the qualified exports is built later
 module dev.starling.testbed {
     requires static transitive org.jspecify;
     requires transitive dev.starling.overlays;

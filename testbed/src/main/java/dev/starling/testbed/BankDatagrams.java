@@ -20,12 +20,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bank's channels over the Stream Relay Protocol's STREAM packets, which get lost and overtake each other. Each message is
- * sent until it is acknowledged, so that channels lose nothing; they keep no order. A neighbour that
- * acknowledges nothing for several seconds is gone.
+ * A bank's channels over SRP STREAM packets, which can be lost or reordered. Each message is retransmitted until it is
+ * acknowledged, so the channels are reliable but unordered. A neighbour that acknowledges nothing for several seconds
+ * counts as lost.
  *
- * <p>A payload is how many messages are acknowledged, their numbers, and at the end, where there is one, a message and its
- * number. What is to be acknowledged waits a moment for a message that goes there anyway: each payload is signed and sealed.
+ * <p>A payload contains the number of acknowledgements, their sequence numbers, and optionally one message with its
+ * sequence number. Acknowledgements are delayed briefly so that they can be piggybacked, because each payload is signed
+ * and encrypted.
  */
 final class BankDatagrams implements BankWire {
     static final String EVENT = "snapshot";
@@ -33,13 +34,16 @@ final class BankDatagrams implements BankWire {
     private static final Bytes EVENT_HASH =
             Bytes.wrap(Hashes.sha256(Bytes.utf8(EVENT).shared()));
     private static final Duration STEP = Duration.ofMillis(250);
-    /** Before the first repetition; doubled for each further one. */
+    /** The steps before the first retransmission. The interval doubles for each further one. */
     private static final int STEPS_FIRST = 4;
 
     private static final int TRIES_MAX = 4;
     private static final int LATELY_MAX = 1024;
     private static final int ACKNOWLEDGED_MAX = 64;
-    /** Numbers of messages begin with that of the channels' opening, so that late ones of an earlier life are known. */
+    /**
+     * The high bits of a sequence number hold the channel's epoch, which identifies late messages from an earlier
+     * opening.
+     */
     private static final int EPOCH_SHIFT = 32;
 
     private static final class Waiting {
@@ -53,7 +57,7 @@ final class BankDatagrams implements BankWire {
             this.message = message;
         }
 
-        /** Whether it is time to send it again. */
+        /** Advances the timer by one step and returns whether a retransmission is due. */
         boolean due() {
             if (++steps < STEPS_FIRST << (tries - 1)) {
                 return false;
@@ -64,7 +68,7 @@ final class BankDatagrams implements BankWire {
         }
     }
 
-    /** A neighbour, what it has not acknowledged, and what is to be acknowledged to it. */
+    /** A neighbour, with its unacknowledged messages and the pending acknowledgements to it. */
     private static final class Neighbour {
         final Bytes peerId;
         final Bytes name;
@@ -82,12 +86,15 @@ final class BankDatagrams implements BankWire {
             sent = epoch << EPOCH_SHIFT;
         }
 
-        /** Whether it was sent since the channels were opened last. */
+        /** Returns whether a sequence number belongs to the current epoch. */
         boolean isOfNow(long number) {
             return number >> EPOCH_SHIFT == epoch;
         }
 
-        /** What has come twice lately is acknowledged twice, and no more; the machine counts older ones once as well. */
+        /**
+         * Returns false for a recent duplicate, which is only acknowledged again. The snapshot machine removes older
+         * duplicates.
+         */
         boolean isNew(long number) {
             if (lately.size() >= LATELY_MAX) {
                 lately.pollFirst();
@@ -121,9 +128,9 @@ final class BankDatagrams implements BankWire {
     }
 
     /**
-     * Opens the channels with a neighbour, which has to do the same.
+     * Opens the channels to a neighbour, which must do the same.
      *
-     * @param epoch the same at both ends, and higher than at any earlier opening
+     * @param epoch a number that is equal at both ends and higher than at any earlier opening
      */
     void open(Bytes peerId, Bytes name, long epoch) {
         synchronized (bank) {
@@ -142,7 +149,7 @@ final class BankDatagrams implements BankWire {
         }
     }
 
-    /** Ends the channels with a neighbour; what is under way is lost. */
+    /** Closes the channels to a neighbour. Messages in flight are lost. */
     void end(Bytes name) {
         synchronized (bank) {
             Neighbour neighbour = byName.remove(name);
@@ -163,7 +170,7 @@ final class BankDatagrams implements BankWire {
         }
     }
 
-    /** What is to be acknowledged, and a message where there is one. */
+    /** Sends the pending acknowledgements, and a message if one is given. */
     private void stream(Neighbour neighbour, @Nullable Waiting waiting) {
         ByteArrayOutputStream payload = new ByteArrayOutputStream();
         int count = Math.min(ACKNOWLEDGED_MAX, neighbour.received.size());
@@ -178,7 +185,7 @@ final class BankDatagrams implements BankWire {
         try {
             cluster.stream(neighbour.peerId, EVENT, payload.toByteArray());
         } catch (PeerException busyOrClosed) {
-            // As if it had got lost on its way: it is sent again.
+            // This is treated like packet loss: the message is retransmitted.
         }
     }
 
@@ -186,13 +193,13 @@ final class BankDatagrams implements BankWire {
         synchronized (bank) {
             Neighbour neighbour = byPeerId.get(message.from());
             if (neighbour == null || !message.eventHash().equals(EVENT_HASH)) {
-                // Not acknowledged either: it comes again, and by then the channel may be open here.
+                // Do not acknowledge it: the channel may be open by the time it is retransmitted.
                 return;
             }
             try {
                 read(neighbour, message.payload());
             } catch (IllegalArgumentException garbage) {
-                // Whoever sends that is no bank.
+                // The sender is not a bank, so ignore the payload.
             }
         }
     }
@@ -217,7 +224,7 @@ final class BankDatagrams implements BankWire {
         }
     }
 
-    /** A peer without channels has nothing to repeat: of many such, none shall wake four times a second. */
+    /** Starts the retransmission timer on first use, so that peers without channels do not wake four times a second. */
     private void repeatFromNowOn() {
         if (!repeating) {
             repeating = true;
@@ -231,7 +238,7 @@ final class BankDatagrams implements BankWire {
         }
     }
 
-    /** Whether that is the end of it. */
+    /** Performs one retransmission step and returns whether the channels are closed. */
     private boolean repeated() {
         synchronized (bank) {
             for (Neighbour neighbour : List.copyOf(byName.values())) {

@@ -32,8 +32,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One peer's bank and its part in snapshots, above channels that somebody else drives. Everything happens under this
- * object's lock, where nothing waits.
+ * One peer's bank and snapshot machine, on top of channels that a {@link BankWire} provides. All work happens under
+ * this object's lock and never blocks.
  */
 final class BankPeer {
     static final long TOKENS = 1000;
@@ -42,12 +42,12 @@ final class BankPeer {
     private static final int RECORDED_MAX = 100;
     private static final Duration DEADLINE_MIN = Duration.ofSeconds(5);
     private static final Duration DEADLINE_MAX = Duration.ofHours(1);
-    /** For a marker to go one link further, and a report to come back over it. */
+    /** The time allowed per hop for a marker and for the returning report. */
     private static final Duration A_HOP = Duration.ofMillis(300);
 
-    /** What a job's banks share. */
+    /** The configuration shared by all banks of a job. */
     record Setting(World world, JobTraces traces, Duration deadline) {
-        /** Snapshots get the time that the longest way takes, as far as the job's patience goes. */
+        /** Derives the snapshot deadline from the topology's longest path, limited by the job's timeout. */
         Setting(World world, JobTraces traces, MainJob.Settings job) {
             this(world, traces, deadlineOf(job));
         }
@@ -58,7 +58,7 @@ final class BankPeer {
                 case RING -> job.peers() / 2;
                 case FULL, RANDOM -> 1;
             };
-            // The initiator waits a quarter longer.
+            // The initiator waits a quarter longer than the deadline.
             long mostMs = Math.min(job.patience().toMillis() * 3 / 4, DEADLINE_MAX.toMillis());
             return Duration.ofMillis(Math.max(DEADLINE_MIN.toMillis(), Math.min(hops * A_HOP.toMillis(), mostMs)));
         }
@@ -73,7 +73,7 @@ final class BankPeer {
     private final TreeSet<Bytes> neighbours = new TreeSet<>();
     private final Outputs outputs = new Outputs();
     private final List<Pending<SnapshotReport>> waiting = new ArrayList<>();
-    /** When its state went into each of the latest snapshots. */
+    /** The time at which this bank recorded its state for each recent snapshot. */
     private final Map<String, Long> recorded = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1;
 
@@ -87,7 +87,11 @@ final class BankPeer {
     private long tickNs = Env.NEVER;
     private boolean closed;
 
-    /** @param ordered whether its channels keep the order */
+    /**
+     * Creates a bank.
+     *
+     * @param ordered whether its channels are FIFO
+     */
     BankPeer(Setting setting, String label, boolean ordered, SplittableRandom random) {
         this.setting = setting;
         world = setting.world();
@@ -100,7 +104,7 @@ final class BankPeer {
                 : new LaiYangMachine(self, config, bank::state);
     }
 
-    /** Its channels; once, before anything else. */
+    /** Sets the channels. It must be called once, before any other method. */
     synchronized void over(BankWire channels) {
         wire = channels;
     }
@@ -114,8 +118,8 @@ final class BankPeer {
     }
 
     /**
-     * What the channels between two banks had under way when they broke is made up for: before they are opened again, and while
-     * they are closed at both ends.
+     * Recovers the transfers that were in flight when the channels between two banks broke. The channels must be closed
+     * at both ends.
      */
     static void settle(BankPeer one, BankPeer other) {
         one.makeUp(other.self, other.state());
@@ -130,13 +134,13 @@ final class BankPeer {
         bank.makeUp(from, sender);
     }
 
-    /** Channels with a neighbour are open. */
+    /** Reports that the channels to a neighbour are open. */
     synchronized void opened(Bytes neighbour) {
         neighbours.add(neighbour);
         handle(new SnapshotInput.ChannelOpened(neighbour));
     }
 
-    /** They are gone. */
+    /** Reports that the channels to a neighbour are closed. */
     synchronized void closed(Bytes neighbour) {
         if (neighbours.remove(neighbour) && !closed) {
             handle(new SnapshotInput.ChannelClosed(neighbour));
@@ -153,7 +157,7 @@ final class BankPeer {
         handle(new SnapshotInput.Received(from, message));
     }
 
-    /** Pays a random neighbour now and then, until it is closed. */
+    /** Sends transfers to random neighbours at random intervals, until the bank is closed. */
     void trade(Duration mean) {
         world.spawn(self.text() + " trades", () -> {
             while (true) {
@@ -172,7 +176,7 @@ final class BankPeer {
     private synchronized boolean pay() {
         if (!closed && !neighbours.isEmpty()) {
             Bytes to = List.copyOf(neighbours).get(random.nextInt(neighbours.size()));
-            // Nobody pays what he has not got: a debt would add up as well, and puzzle whoever looks at the states.
+            // Never overdraw: a negative balance would satisfy the invariants, but confuse users who read the states.
             long amount = Math.min(1 + random.nextLong(AMOUNT_MAX), bank.balance());
             if (amount > 0) {
                 handle(new SnapshotInput.Send(to, bank.pay(to, amount)));
@@ -181,7 +185,7 @@ final class BankPeer {
         return !closed;
     }
 
-    /** Takes a snapshot; resolves when it is over. */
+    /** Starts a snapshot. The result completes when the snapshot ends. */
     synchronized Pending<SnapshotReport> take() {
         Pending<SnapshotReport> pending = world.pending();
         waiting.add(pending);
@@ -189,7 +193,7 @@ final class BankPeer {
         return pending;
     }
 
-    /** When each of these recorded its state for a snapshot, in nanoseconds of the world, by name. */
+    /** Returns, by name, the world time in nanoseconds at which each bank recorded its state for a snapshot. */
     static Map<Bytes, Long> recordedNs(Collection<BankPeer> banks, SnapshotId snapshot) {
         Map<Bytes, Long> times = new HashMap<>();
         banks.forEach(bank -> bank.recordedNs(snapshot).ifPresent(time -> times.put(bank.self, time)));
@@ -229,7 +233,7 @@ final class BankPeer {
                 recorded.put(trace(id), outputs.nowNs());
                 spanOf(id, from);
             }
-            // Those of one process end in the order in which they were asked for, or nearly; each is as good.
+            // One process's snapshots end roughly in the order of the requests, and any of them satisfies a request.
             case SnapshotOutput.Done(SnapshotReport report) -> {
                 if (!waiting.isEmpty()) {
                     waiting.removeFirst().complete(report);
@@ -240,21 +244,24 @@ final class BankPeer {
         }
     }
 
-    /** A span for each process, below that of the process whose marker made it record. */
+    /** Records a span for this process, as a child of the process whose marker triggered the recording. */
     private void spanOf(SnapshotId id, Bytes from) {
         String parent = from.equals(self) ? "" : from.text();
         String name = parent.isEmpty() ? "snapshot" : "record";
         setting.traces().moment(trace(id), self.text(), parent, self.text(), name, Kind.CONSUMER, Map.of());
     }
 
-    /** A span for each marker. */
+    /** Records a span for a marker. */
     private void spanOf(String from, SnapshotId id) {
         String span = from + " to " + self.text();
         Map<String, String> attributes = Map.of("from", from);
         setting.traces().moment(trace(id), span, from, self.text(), "marker", Kind.CONSUMER, attributes);
     }
 
-    /** With Lai and Yang a process may record before it knows who has begun, so that the epoch names the trace. */
+    /**
+     * Returns the trace name. With Lai-Yang it is the epoch, because a process may record before it knows the
+     * initiator.
+     */
     private String trace(SnapshotId id) {
         return "snapshot " + (machine instanceof LaiYangMachine ? Long.toString(id.number()) : id.toString());
     }

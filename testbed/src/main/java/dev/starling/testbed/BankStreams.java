@@ -19,23 +19,23 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bank's channels over libp2p: with every neighbour one stream for as long as both live, whose two directions are the two
- * ordered channels; transfers and markers share it. What is sent is queued and written by a thread that lives while there is
- * something to write.
+ * A bank's channels over libp2p. There is one long-lived stream per neighbour, whose two directions are the two FIFO
+ * channels for transfers and markers. Outgoing messages are queued and written by a thread that runs while the queue is
+ * not empty.
  */
 final class BankStreams implements BankWire {
     static final String PROTOCOL = "/starling/snapshot/1.0.0";
 
     private static final int QUEUE_MAX = 4096;
 
-    /** Sees each message where the bank has sent it, and where the bank is given it. */
+    /** A callback for each message at the moment when the bank sends or receives it. */
     interface Onlooker {
         void sends(PeerId to, byte[] message);
 
         void receives(PeerId from, byte[] message);
     }
 
-    /** The stream with a neighbour, and what is to be written there. */
+    /** The stream to a neighbour and its write queue. */
     private static final class Line {
         final Stream stream;
         final ArrayDeque<byte[]> queue = new ArrayDeque<>();
@@ -50,7 +50,10 @@ final class BankStreams implements BankWire {
     private final Function<PeerId, Optional<Bytes>> names;
     private final Onlooker onlooker;
     private final Map<Bytes, Line> lines = new LinkedHashMap<>();
-    /** Whose streams are taken: one that was under way when its channels were ended would open them again. */
+    /**
+     * The neighbours whose streams are accepted. Otherwise, a stream that was in flight when the channels were closed
+     * would reopen them.
+     */
     private final Set<Bytes> expected = new HashSet<>();
 
     private BankStreams(BankPeer bank, Function<PeerId, Optional<Bytes>> names, Onlooker onlooker) {
@@ -60,9 +63,9 @@ final class BankStreams implements BankWire {
     }
 
     /**
-     * Serves the streams of others, too.
+     * Creates the channels and starts accepting streams.
      *
-     * @param names of the peers that take part, by their ids; where there is none its streams are refused
+     * @param names maps a peer ID to its bank's name; streams from peers without a name are rejected
      */
     static BankStreams of(BankPeer bank, Peer peer, Function<PeerId, Optional<Bytes>> names, Onlooker onlooker) {
         BankStreams streams = new BankStreams(bank, names, onlooker);
@@ -71,7 +74,7 @@ final class BankStreams implements BankWire {
         return streams;
     }
 
-    /** Opens the channels with a neighbour. */
+    /** Opens the channels to a neighbour. */
     void open(Connection connection) {
         Optional<Bytes> name = names.apply(connection.remote());
         if (name.isEmpty()) {
@@ -104,7 +107,7 @@ final class BankStreams implements BankWire {
                 return false;
             }
             lines.put(name, new Line(stream));
-            // Nothing is negotiated before something is written.
+            // The protocol is negotiated only on the first write.
             send(name, new SnapshotMessage.Hello(0));
             bank.opened(name);
             return true;
@@ -121,7 +124,7 @@ final class BankStreams implements BankWire {
         }
     }
 
-    /** Seen and taken at one moment: a snapshot of the bank lies before both, or behind both. */
+    /** Observes and delivers a message atomically, so that a snapshot cannot fall between the two. */
     private void take(Bytes name, PeerId from, byte[] message) {
         synchronized (bank) {
             onlooker.receives(from, message);
@@ -144,7 +147,7 @@ final class BankStreams implements BankWire {
         throw new IllegalArgumentException("a message is longer than " + SnapshotCodec.MESSAGE_BYTES_MAX + " bytes");
     }
 
-    /** Ends the channels with a neighbour: a connection is not over as long as a stream is. */
+    /** Closes the channels to a neighbour, since an open stream would keep the connection alive. */
     void end(Bytes name) {
         synchronized (bank) {
             expected.remove(name);
@@ -152,7 +155,7 @@ final class BankStreams implements BankWire {
         }
     }
 
-    /** From now on there may be channels with this neighbour, whichever side opens them. */
+    /** Allows channels to this neighbour, opened by either side. */
     void expect(Bytes name) {
         synchronized (bank) {
             expected.add(name);
@@ -179,7 +182,7 @@ final class BankStreams implements BankWire {
         byte[] frame = new byte[Varint.length(bytes.length) + bytes.length];
         System.arraycopy(bytes, 0, frame, Varint.encode(bytes.length, frame, 0), bytes.length);
         if (line.queue.size() >= QUEUE_MAX) {
-            // A channel that has lost one message is no channel any more.
+            // A channel that drops a message is no longer reliable, so close it.
             bank.world().spawn(bank.name().text() + " gives up " + to.text(), () -> down(to));
             return;
         }

@@ -3,11 +3,11 @@ package dev.starling.testbed;
 import dev.starling.core.Bytes;
 import dev.starling.snapshot.SnapshotMessage;
 
-/** The channels of a {@link BankPeer}. Called under its lock: nothing here waits. */
+/** The channels of a {@link BankPeer}. The methods are called under the bank's lock and must not block. */
 interface BankWire {
-    /** Sends on the channel to a neighbour, where there is one. */
+    /** Sends a message to a neighbour if a channel to it is open. */
     void send(Bytes to, SnapshotMessage message);
 
-    /** Ends all channels. */
+    /** Closes all channels. */
     void close();
 }

@@ -21,11 +21,12 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 /**
- * Many peers edit one document in virtual time: packets are lost, some peers crash and come back, and the network is two halves for a while. In
- * the end all have the same, with every word that anybody wrote.
+ * Checks that a document converges when many peers edit it under packet loss, crashes and a partition, in virtual time.
+ * At the end, all peers must have the same content, including every word that was written.
  *
- * <p>A run: the peers open, each told of two others, and meet; for a minute somebody edits now and then. From the tenth second on the halves
- * are apart; some crash in the 20th and come back in the 40th. Each second it is checked that whoever knows of the same changes has the same.
+ * <p>Each peer bootstraps from two others. Random peers then edit for a minute. The network splits into halves at
+ * second 10; some peers crash at second 20 and restart at second 40. Every second, the experiment checks that peers
+ * with the same set of changes have the same content.
  */
 public final class DocumentsExperiment {
     private static final Duration MEETING = Duration.ofSeconds(15);
@@ -37,15 +38,15 @@ public final class DocumentsExperiment {
     private static final String NAME = "plan";
 
     /**
-     * One run's settings.
+     * The settings of a run.
      *
-     * @param edits in all, by one after another of those who are there
-     * @param loss share of the packets
-     * @param crashing share of the peers
-     * @param apartSeconds how long the halves do not reach each other
+     * @param edits the total number of edits, which the online peers make in turn
+     * @param loss the packet loss rate
+     * @param crashing the fraction of peers that crash
+     * @param apartSeconds the duration of the partition
      */
     public record Settings(int peers, int edits, double loss, double crashing, int apartSeconds) {
-        /** Checks the values. */
+        /** Validates the settings. */
         public Settings {
             if (peers < 2 || peers > 100_000) {
                 throw new IllegalArgumentException("--peers takes 2 to 100000, not " + peers);
@@ -63,15 +64,15 @@ public final class DocumentsExperiment {
     }
 
     /**
-     * What a run came to.
+     * The results of a run.
      *
-     * @param equal peers that have what most have, at the end
-     * @param editors peers that have edited
-     * @param missing words that somebody wrote and most do not have
-     * @param contradictions peers that knew of the same changes as others and had something else, at any second
-     * @param togetherSeconds from the last edit until all had the same
-     * @param documentBytes as it is stored
-     * @param events of the trace
+     * @param equal the number of peers that end with the most common content
+     * @param editors the number of peers that edited
+     * @param missing the number of written words that the most common content lacks
+     * @param contradictions how often peers with the same changes had different content, checked every second
+     * @param togetherSeconds the time from the last edit to convergence
+     * @param documentBytes the stored size of the document
+     * @param events the number of events in the trace
      */
     public record Run(
             long seed,
@@ -87,7 +88,7 @@ public final class DocumentsExperiment {
             long events,
             String traceHash,
             double cpuSeconds) {
-        /** Whether all went as it has to. */
+        /** Returns whether all peers converged without lost words or contradictions. */
         public boolean isRight() {
             return equal == peers && missing == 0 && contradictions == 0;
         }
@@ -110,7 +111,7 @@ public final class DocumentsExperiment {
         random = new SplittableRandom(seed);
     }
 
-    /** Runs with one seed; the same settings and seed give the same trace in every process. */
+    /** Executes one run. The same settings and seed give the same trace in every process. */
     public static Run run(Settings settings, long seed, Progress progress) {
         Duration before = cpu();
         try (SimulatedWorld world = SimulatedWorld.seeded(seed).loss(settings.loss())) {
@@ -180,7 +181,7 @@ public final class DocumentsExperiment {
         return crashing;
     }
 
-    /** With what they had on disk; what they wrote last may be known to nobody else. */
+    /** Restarts the crashed peers from their stores, which may hold edits that no other peer has. */
     private void comeBack() {
         absent.forEach((number, one) -> {
             Peer peer = world.restart(one);
@@ -190,7 +191,7 @@ public final class DocumentsExperiment {
         absent.clear();
     }
 
-    /** In an order by chance, and nobody a second time before all who are there have had their turn. */
+    /** Returns the next editor. The order is random, and every online peer has a turn before any has a second. */
     private int whoseTurn() {
         if (absent.keySet().containsAll(turns)) {
             List<Integer> all =
@@ -212,7 +213,7 @@ public final class DocumentsExperiment {
         String word = "w" + written++ + " ";
         documents.get(one).edit(document -> {
             int length = document.text("words").length();
-            // Between two words, wherever others write at the same moment.
+            // Insert at a word boundary, so that concurrent edits do not split words.
             int at = document.text("words").toString().indexOf(' ', length == 0 ? 0 : random.nextInt(length)) + 1;
             document.text("words").insert(at, word);
             document.map("last").set("by " + random.nextInt(5), word);

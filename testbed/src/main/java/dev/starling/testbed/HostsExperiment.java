@@ -13,27 +13,27 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Many libp2p hosts in one process and virtual time, with all their bytes: each dials others at random, shakes hands, agrees
- * on a muxer, is identified, and pings once.
+ * Runs many complete libp2p hosts in one process and in virtual time. Each host dials random others, performs the
+ * handshake, negotiates a muxer, runs identify and pings once.
  *
- * <p>A run: the hosts open; each dials within the first {@link #DIALING} at a moment of its own; the run ends when all have
- * got their answers, or after {@link Settings#duration()}.
+ * <p>Each host starts dialling at a random time within {@link #DIALING}. The run ends when all hosts are done, or after
+ * {@link Settings#duration()}.
  */
 public final class HostsExperiment {
     private static final Duration DIALING = Duration.ofSeconds(20);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     /**
-     * One run's settings.
+     * The settings of a run.
      *
-     * @param peers hosts
-     * @param links others that each dials
-     * @param security what the hosts offer: {@code noise} or {@code tls}
-     * @param latencyMin one way, drawn once a pair
+     * @param peers the number of hosts
+     * @param links the number of hosts that each one dials
+     * @param security the security protocol: {@code noise} or {@code tls}
+     * @param latencyMin the minimum one-way latency; the latency is drawn once per pair of hosts
      */
     public record Settings(
             int peers, int links, String security, Duration latencyMin, Duration latencyMax, Duration duration) {
-        /** Checks the values. */
+        /** Validates the settings. */
         public Settings {
             if (peers < 2 || peers > 1_000_000) {
                 throw new IllegalArgumentException("--peers takes 2 to 1000000, not " + peers);
@@ -49,15 +49,15 @@ public final class HostsExperiment {
     }
 
     /**
-     * What a run came to.
+     * The results of a run.
      *
-     * @param connections that stand at the end, each counted once
-     * @param handshakes that both sides have completed
-     * @param pings answered
-     * @param failed dials and pings that came to nothing
-     * @param events of the trace
-     * @param cpuSeconds of the process, opening the hosts included
-     * @param heapBytes live at the end, after a collection
+     * @param connections the number of open connections at the end, each counted once
+     * @param handshakes the number of completed handshakes
+     * @param pings the number of answered pings
+     * @param failed the number of failed dials and pings
+     * @param events the number of events in the trace
+     * @param cpuSeconds the CPU time of the process, including the start of the hosts
+     * @param heapBytes the live heap at the end, after a garbage collection
      */
     public record Run(
             long seed,
@@ -87,7 +87,7 @@ public final class HostsExperiment {
         this.world = world;
     }
 
-    /** Runs with one seed; the same settings and seed give the same trace in every process. */
+    /** Executes one run. The same settings and seed give the same trace in every process. */
     public static Run run(Settings settings, long seed, Progress progress) {
         Duration before = cpu();
         try (SimulatedWorld world = SimulatedWorld.seeded(seed).latency(settings.latencyMin(), settings.latencyMax())) {
@@ -166,7 +166,7 @@ public final class HostsExperiment {
                 heapBytes());
     }
 
-    /** All at once: one after another, each farewell would let the others live on for a while. */
+    /** Closes all hosts concurrently. Closing them in turn would keep simulating the others during each shutdown. */
     private void close() {
         AtomicInteger closed = new AtomicInteger();
         for (Peer peer : peers) {

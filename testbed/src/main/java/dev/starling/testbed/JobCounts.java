@@ -11,14 +11,20 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a main job has asked for and what came of it. The receivers may be counted from any thread. */
+/** Counts the pings, publications and snapshots of a main job and their results. It is thread-safe. */
 final class JobCounts {
     private static final Duration STEP = Duration.ofMillis(50);
 
-    /** Older messages and round trips are in the sums only, so that a testbed can run for weeks. */
+    /**
+     * The number of messages and RTTs that are retained. Older ones count only in the totals, so that a testbed can run
+     * for weeks.
+     */
     private static final int KEPT_MAX = 10_000;
 
-    /** Who has a message, which may be before it is known whom it is for; and who of those has not. */
+    /**
+     * The peers that have received a message, possibly before its recipients are known, and the recipients that have
+     * not.
+     */
     private static final class Receivers {
         final BitSet have = new BitSet();
         final BitSet waiting = new BitSet();
@@ -60,7 +66,11 @@ final class JobCounts {
         return rtt;
     }
 
-    /** @param peers that it should have; where something is cut it has fewer, and is no picture of all */
+    /**
+     * Records a snapshot.
+     *
+     * @param peers the expected number of processes; a snapshot with fewer, as after a cut, counts as failed
+     */
     synchronized Optional<SnapshotResult> snapshot(int peers, Optional<SnapshotResult> taken) {
         snapshot = taken;
         snapshotsHold &= taken.filter(result -> result.conserved() && result.consistent())
@@ -80,7 +90,7 @@ final class JobCounts {
         }
     }
 
-    /** Nobody waits for him any more. */
+    /** Stops expecting deliveries to a peer that has left. */
     synchronized void left(int peer) {
         gone.set(peer);
         for (Receivers its : receivers.values()) {
@@ -92,7 +102,7 @@ final class JobCounts {
         }
     }
 
-    /** Whom a message is for that is published now. */
+    /** Returns the recipients of a message that is published now. */
     static BitSet others(int from, Collection<Integer> there) {
         BitSet others = new BitSet();
         there.forEach(others::set);
@@ -100,7 +110,7 @@ final class JobCounts {
         return others;
     }
 
-    /** Waits until those of them who live have received a message, or the time is over. */
+    /** Waits until all live recipients have received a message, or the timeout expires. */
     MainJob.Delivery awaitReceivers(Bytes message, BitSet others, World world, Duration patience, Progress progress) {
         Receivers its = expect(message, others);
         Duration deadline = world.elapsed().plus(patience);

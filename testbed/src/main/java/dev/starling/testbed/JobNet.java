@@ -22,9 +22,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The network among the peers of a job: who has which number, what they say to each other, and who may not talk to whom.
- * Cuts hold in both worlds: datagrams are stopped at both ends, connections refused, and in the simulation nothing passes
- * between the sites.
+ * The network among the peers of a job. It maps addresses to peer numbers, reports their messages and enforces cuts.
+ * Cuts apply in both worlds: datagrams are dropped at both ends, connections are refused, and the simulator also drops
+ * all traffic between the sites.
  */
 final class JobNet {
     private final World world;
@@ -32,7 +32,7 @@ final class JobNet {
     private final Flights flights;
     private final Cuts cuts = new Cuts();
     private final Map<Endpoint, Integer> byEndpoint = new ConcurrentHashMap<>();
-    /** Where those were who have been killed: others go on writing to them. */
+    /** The endpoints of killed peers, to which others keep sending. */
     private final Map<Endpoint, Integer> dead = new ConcurrentHashMap<>();
 
     private final Map<PeerId, Integer> byPeerId = new ConcurrentHashMap<>();
@@ -88,7 +88,7 @@ final class JobNet {
         return world.elapsed().toNanos();
     }
 
-    /** A peer is there, under the address that others know it by. */
+    /** Registers a started peer with the address under which others know it. */
     void joined(int number, Peer peer, String address) {
         byPeerId.put(peer.peerId(), number);
         byId.put(peer.id(), number);
@@ -99,7 +99,7 @@ final class JobNet {
         watch.saw(new Observation.PeerUp(nowNs(), number, id, address, number < 0 ? "seed" : "peer"));
     }
 
-    /** Datagrams to and from there are this peer's. */
+    /** Associates an endpoint with a peer. */
     void reachable(int number, Endpoint endpoint) {
         byEndpoint.put(endpoint, number);
     }
@@ -125,7 +125,7 @@ final class JobNet {
         return Optional.ofNullable(byId.get(id));
     }
 
-    /** Whom a peer may connect with: everybody that no cut lies between. */
+    /** Returns a gate that allows a peer's connections unless they cross a cut. */
     ConnectionGate gate(int number) {
         return (remote, peer, outbound) -> cuts.none()
                 || peer.flatMap(this::number)
@@ -133,7 +133,7 @@ final class JobNet {
                         .orElse(true);
     }
 
-    /** What sees, and stops where a cut is, the datagrams of a peer. */
+    /** Returns a tap that observes a peer's datagrams and drops those that cross a cut. */
     DatagramTap tap(int number) {
         return new DatagramTap() {
             @Override
@@ -144,7 +144,7 @@ final class JobNet {
                     return true;
                 }
                 if (cuts.apart(number, other)) {
-                    // To somebody who was a neighbour before the topology changed; it finds out by itself.
+                    // The destination was a neighbour before the topology changed. The sender detects the loss itself.
                     return false;
                 }
                 boolean passes = cuts.passes(number, other);
@@ -161,7 +161,7 @@ final class JobNet {
                 Integer other = byEndpoint.get(from);
                 if (other != null && !cuts.passes(number, other)) {
                     if (watch.on()) {
-                        // It was on its way when the cut came.
+                        // The datagram was in flight when the link was cut.
                         flights.lost(nowNs, other, number, data, "cut");
                     }
                     return false;
@@ -191,7 +191,7 @@ final class JobNet {
         }
     }
 
-    /** What observations call a packet that was published. */
+    /** Returns the item name under which observations report a published packet. */
     static String item(Bytes packetId) {
         return packetId.hex().substring(0, 16);
     }
@@ -203,28 +203,32 @@ final class JobNet {
         };
     }
 
-    /** A peer writes a whole message to another. */
+    /** Reports that a peer has written a complete message to another. */
     void says(int from, PeerId to, String kind, byte[] content) {
         if (watch.on()) {
             number(to).ifPresent(other -> flights.sent(nowNs(), from, other, kind, content));
         }
     }
 
-    /** A peer writes a published item to another. */
+    /** Reports that a peer has forwarded a published item to another. */
     void passesOn(int from, PeerId to, String item, byte[] content) {
         if (watch.on()) {
             number(to).ifPresent(other -> flights.sent(nowNs(), from, other, "MESSAGE", content, item));
         }
     }
 
-    /** A peer has read a whole message. */
+    /** Reports that a peer has read a complete message. */
     void hears(int number, PeerId from, byte[] content) {
         if (watch.on()) {
             flights.received(nowNs(), number(from), number, content);
         }
     }
 
-    /** @param atNs when it was, which may be some time ago: where an item gets its name only later */
+    /**
+     * Reports a publication.
+     *
+     * @param atNs the time of publication, which may be in the past if the item's name became known later
+     */
     void published(int number, String item, String text, long atNs) {
         watch.saw(new Observation.Published(atNs, number, item, text));
     }
@@ -234,9 +238,9 @@ final class JobNet {
     }
 
     /**
-     * The links that there are now; what has changed since the last time is told.
+     * Sets the current links and reports the changes since the last call.
      *
-     * @param now sorted, each once
+     * @param now the links, sorted and without duplicates
      */
     synchronized void links(List<Topology.Edge> now) {
         long nowNs = nowNs();

@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/** What a job's peers record, in the world's time: wall clock, or virtual time since the first of 2026. */
+/**
+ * The traces that a job's peers record, timed by the world's clock: the wall clock, or virtual time from 1 January
+ * 2026.
+ */
 public final class JobTraces implements AutoCloseable {
     private static final int SPANS_MAX = 200_000;
     private static final long BYTES_MAX = 256L << 20;
@@ -38,22 +41,22 @@ public final class JobTraces implements AutoCloseable {
     }
 
     /**
-     * All traces or a part of them, kept in memory.
+     * Creates an in-memory store of all traces or a sample of them.
      *
-     * @param seed of the ids
-     * @param rate of traces that are recorded, 0 to 1
-     * @param others who get the spans as well; closed with this
+     * @param seed the seed for trace and span IDs
+     * @param rate the fraction of traces that are recorded, from 0 to 1
+     * @param others further sinks that receive the spans, and are closed with this object
      */
     public static JobTraces of(World world, long seed, double rate, List<? extends SpanSink> others) {
         return new JobTraces(world, seed, rate, others);
     }
 
-    /** The calendar time at which the world began, nanoseconds since 1970. */
+    /** Returns the calendar time at which the world started, in nanoseconds since 1970. */
     public long beginningNs() {
         return beginningNs;
     }
 
-    /** The last traces. */
+    /** Returns the store of recent traces. */
     public TraceStore store() {
         return store;
     }
@@ -63,11 +66,11 @@ public final class JobTraces implements AutoCloseable {
     }
 
     /**
-     * Records a moment whose trace and spans are named by texts that all who take part know.
+     * Records an instantaneous span whose IDs are derived from names that all participants know.
      *
-     * @param trace names the trace
-     * @param span names the span within the trace
-     * @param parent names its parent; empty for none
+     * @param trace the name of the trace
+     * @param span the name of the span within the trace
+     * @param parent the name of the parent span, or empty for a root span
      */
     void moment(
             String trace,
@@ -80,7 +83,7 @@ public final class JobTraces implements AutoCloseable {
         spanning(trace, span, parent, peer, name, kind, tracer.nowNs(), attributes);
     }
 
-    /** As {@link #moment}, of something that began before and ends now. */
+    /** Records a span like {@link #moment}, but one that started at {@code startNs} and ends now. */
     void spanning(
             String trace,
             String span,
@@ -105,7 +108,7 @@ public final class JobTraces implements AutoCloseable {
         return Bytes.wrap(Hashes.sha256(Bytes.utf8(text).shared()));
     }
 
-    /** Hands on what is left; what became of spans that did not arrive where they were sent, a sentence for each place. */
+    /** Flushes the remaining spans, and returns a message for each sink that lost spans. */
     public List<String> finish() {
         close();
         return others.stream()
@@ -114,7 +117,7 @@ public final class JobTraces implements AutoCloseable {
                 .toList();
     }
 
-    /** Hands on what is left. */
+    /** Flushes the remaining spans. */
     @Override
     public void close() {
         tracer.close();

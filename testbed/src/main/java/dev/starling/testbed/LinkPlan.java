@@ -8,13 +8,13 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 
-/** The links that a job's peers are to have: those of its topology, and those of peers that came later. */
+/** The links that a job's peers should have: those of the topology, and those of peers that were added later. */
 final class LinkPlan {
     private final SortedSet<Topology.Edge> wanted = new ConcurrentSkipListSet<>();
 
     LinkPlan() {}
 
-    /** These and no others from now on. */
+    /** Replaces the planned links. */
     void become(Collection<Topology.Edge> edges) {
         wanted.clear();
         wanted.addAll(edges);
@@ -36,7 +36,7 @@ final class LinkPlan {
         wanted.removeIf(edge -> edge.low() == peer || edge.high() == peer);
     }
 
-    /** What is wanted and not there, although nothing is cut between the two. */
+    /** Returns the planned links that are absent although they are not cut. */
     List<Topology.Edge> missing(Collection<Topology.Edge> present, Cuts cuts) {
         Set<Topology.Edge> there = new HashSet<>(present);
         return wanted.stream()

@@ -11,19 +11,20 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * The main job: N peers, linked as a topology says, ping each other, and everybody has to receive what one publishes.
- * Written once for both worlds; commands may go on changing it while it is up.
+ * The testbed's main job: N peers that are linked in a topology ping each other, and all must receive what one
+ * publishes. The same code runs on real sockets and in the simulator, and commands can change the network while it
+ * runs.
  */
 public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob {
-    /** How the peers talk. */
+    /** The transport between the peers. */
     enum Transport {
-        /** The Stream Relay Protocol, with two seeds. */
+        /** The Stream Relay Protocol, with two bootstrap nodes. */
         UDP,
-        /** libp2p over TCP: a stream for each message. */
+        /** libp2p over TCP, with one stream per message. */
         TCP,
         /** libp2p over WebSocket. */
         WS,
-        /** libp2p over QUIC, which the real world has. */
+        /** libp2p over QUIC, which is available only on real sockets. */
         QUIC;
 
         /**
@@ -41,9 +42,9 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
         }
 
         /**
-         * Refuses what the simulated world does not have.
+         * Returns this transport if the simulator supports it.
          *
-         * @throws IllegalArgumentException with what to take instead
+         * @throws IllegalArgumentException otherwise, naming an alternative
          */
         public Transport simulated() {
             if (this == QUIC) {
@@ -52,7 +53,7 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
             return this;
         }
 
-        /** What follows host and port in an address to listen on, port 0. */
+        /** Returns the part of a listen multiaddr that follows the host, with port 0. */
         String listenSuffix() {
             return switch (this) {
                 case UDP, TCP -> "/tcp/0";
@@ -68,13 +69,13 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
     }
 
     /**
-     * What to run.
+     * The settings of a job.
      *
-     * @param peers how many, from 2
-     * @param listenHost the address to bind, 127.0.0.1 for real peers
-     * @param seed of the topology and of the choice of partners
-     * @param banks whether peers pay each other all the time, so that there is something to take snapshots of
-     * @param patience how long each step may take
+     * @param peers the number of peers, at least 2
+     * @param listenHost the address to bind, which is 127.0.0.1 for real peers
+     * @param seed the seed for the topology and the choice of partners
+     * @param banks whether peers continuously transfer tokens, which gives snapshots a state to record
+     * @param patience the timeout of each step
      */
     record Settings(
             Transport transport,
@@ -84,13 +85,13 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
             long seed,
             Duration patience,
             boolean banks) {
-        /** With banks. */
+        /** Creates settings with banks. */
         public Settings(
                 Transport transport, int peers, Topology topology, String listenHost, long seed, Duration patience) {
             this(transport, peers, topology, listenHost, seed, patience, true);
         }
 
-        /** Without banks: no snapshots, and none of the traffic for them. */
+        /** Returns a copy without banks, and therefore without snapshots or their traffic. */
         public Settings withoutBanks() {
             return new Settings(transport, peers, topology, listenHost, seed, patience, false);
         }
@@ -102,26 +103,26 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
             }
         }
 
-        /** With the defaults: full topology on loopback. */
+        /** Returns the default settings, with a full mesh on loopback. */
         public static Settings of(Transport transport, int peers) {
             return new Settings(transport, peers, Topology.EVERYBODY, "127.0.0.1", 1, Duration.ofSeconds(15));
         }
     }
 
-    /** A job in a world that the caller closes. */
+    /** Creates a job in a world that the caller closes. */
     static MainJob of(World world, Settings settings, Progress progress) {
         return of(world, settings, progress, JobTraces.of(world, settings.seed(), 1, List.of()), Watch.NONE);
     }
 
-    /** The same, with somebody who sees what happens among the peers. */
+    /** Creates a job with an observer of the events among the peers. */
     static MainJob of(World world, Settings settings, Progress progress, Watch watch) {
         return of(world, settings, progress, JobTraces.of(world, settings.seed(), 1, List.of()), watch);
     }
 
     /**
-     * The same, with its traces going where the caller wants them.
+     * Creates a job that records into the given traces.
      *
-     * @param watch sees what happens among the peers
+     * @param watch the observer of the events among the peers
      */
     static MainJob of(World world, Settings settings, Progress progress, JobTraces traces, Watch watch) {
         return switch (settings.transport()) {
@@ -130,144 +131,152 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
         };
     }
 
-    /** The traces of everything that the peers do. */
+    /** Returns the traces of all peers. */
     TraceStore traces();
 
-    /** The world for a run in virtual time: 20 to 120 ms between peers, nothing lost. */
+    /** Returns a simulated world with latencies of 20 to 120 ms and no loss. */
     static World simulatedWorld(long seed) {
         return SimulatedWorld.seeded(seed);
     }
 
-    /** Starts and links everybody; false when that took too long. */
+    /** Starts and links all peers, and returns false on a timeout. */
     boolean start();
 
-    /** More pings than that make no round: of more peers, so many are chosen, evenly all around. */
+    /** The maximum number of pings in a round. In a larger network, the senders are spread evenly. */
     int ROUND_MAX = 1000;
 
     /** Pings from peer 0 to a random other one, then from each peer, up to {@link #ROUND_MAX} of them, to the next. */
     void pingAround();
 
     /**
-     * One ping.
+     * Sends one ping.
      *
-     * @return the round trip, or empty when no answer came within 5 s
-     * @throws IllegalArgumentException when there is no such peer
+     * @return the RTT, or empty if no response arrived within 5 s
+     * @throws IllegalArgumentException if there is no such peer
      */
     Optional<Duration> ping(int from, int to);
 
-    /** Publishes from a peer; returns how many of the others have received it within the patience. */
+    /** Publishes from a peer, and returns the number of other peers that received the message before the timeout. */
     int publish(int from, String text);
 
-    /** @param of those who were there when it was published, but for who was killed before he had it */
+    /**
+     * The result of a publication.
+     *
+     * @param of the number of recipients at the time of publication, minus those killed before they received it
+     */
     record Delivery(int received, int of) {}
 
-    /** As {@link #publish}, and says whom it was for. */
+    /** Publishes like {@link #publish}, and also returns the number of recipients. */
     default Delivery deliver(int from, String text) {
         int others = numbers().size() - 1;
         return new Delivery(publish(from, text), others);
     }
 
     /**
-     * Takes a snapshot of all peers that this one reaches, while they go on; empty where the transport has none.
+     * Takes a distributed snapshot of all peers that the initiator reaches, while they keep running. Returns empty if
+     * snapshots are unavailable.
      *
-     * @throws IllegalArgumentException when there is no such peer
+     * @throws IllegalArgumentException if there is no such peer
      */
     Optional<SnapshotResult> snapshot(int initiator);
 
-    /** Why {@link #snapshot} takes none; empty where it does. */
+    /** Returns the reason why {@link #snapshot} is unavailable, or empty if it is available. */
     default Optional<String> whyNoSnapshot() {
         return Optional.empty();
     }
 
-    /** Ends a peer without farewell. */
+    /** Stops a peer abruptly. */
     void kill(int number);
 
     /** Starts one more peer, linked to up to seven random others; returns its number. */
     int add();
 
     /**
-     * Nothing passes between two peers any more, until {@link #heal}.
+     * Blocks all traffic between two peers until {@link #heal}.
      *
-     * @throws IllegalArgumentException when there is no such peer, here and below
+     * @throws IllegalArgumentException if there is no such peer, as do {@link #heal} and {@link #partition}
      */
     void cut(int one, int other);
 
-    /** What {@link #cut} cut passes again; over streams the link is made again at once. */
+    /** Undoes a {@link #cut}. Stream transports reconnect immediately. */
     void heal(int one, int other);
 
-    /** Only peers of the same list still reach each other; all others, and the seeds, form one more part. */
+    /**
+     * Partitions the network so that only peers in the same list reach each other. The unlisted peers and the bootstrap
+     * nodes form one more part.
+     */
     void partition(List<List<Integer>> parts);
 
-    /** How long {@link #mend} tries: whoever has something to ask waits for it. */
+    /** The timeout of {@link #mend}, during which other commands have to wait. */
     Duration MEND_PATIENCE = Duration.ofSeconds(3);
 
-    /** Ends all cuts and partitions, and makes the links of the topology again. */
+    /** Ends all cuts and partitions, and restores the links of the topology. */
     void healAll();
 
     /**
-     * Makes links of the topology again that are gone although nothing is cut there, as after a machine has slept.
+     * Restores the links of the topology that were lost without a cut, for example after the machine was suspended.
      *
-     * @return how many are still missing
+     * @return the number of links that are still missing
      */
     default int mend() {
         return 0;
     }
 
-    /** From now on the peers that run are linked like this, in the order of their numbers. */
+    /** Relinks the running peers in this topology, in the order of their numbers. */
     void shape(Topology topology);
 
-    /** What is cut: pairs as {@code cut A B}, and {@code partition …}, sorted. */
+    /** Returns the active cuts, sorted, in the forms {@code cut A B} and {@code partition …}. */
     List<String> cuts();
 
     /**
-     * A job as it is at one moment.
+     * The status of a job at one moment.
      *
-     * @param rows a line for each peer
-     * @param links that there are among them, sorted
-     * @param summary of everything since the start
+     * @param rows a row for each peer
+     * @param links the links among the peers, sorted
+     * @param summary the totals since the start
      */
     record Picture(List<Row> rows, List<Topology.Edge> links, Summary summary) {}
 
-    /** All there is to see, each peer asked once: with ten thousand peers that takes a while. */
+    /** Returns the complete status. It queries each peer once, which is slow with ten thousand peers. */
     Picture picture();
 
-    /** The links that there are, sorted. */
+    /** Returns the current links, sorted. */
     default List<Topology.Edge> links() {
         return picture().links();
     }
 
-    /** The numbers of the peers that run. */
+    /** Returns the numbers of the running peers. */
     List<Integer> numbers();
 
     /**
-     * A peer's line in the table.
+     * A peer's row in the status table.
      *
-     * @param natType what is known of its NAT; {@code -} where the protocol does not ask
-     * @param links to how many others of the job
-     * @param cached packets it keeps for others
+     * @param natType the detected NAT type, or {@code -} if the protocol does not detect it
+     * @param links the number of links to other peers of the job
+     * @param cached the number of packets that it caches for others
      */
     record Row(int number, String id, String address, String natType, int links, int received, int cached) {}
 
-    /** A line for each peer. */
+    /** Returns a row for each peer. */
     default List<Row> table() {
         return picture().rows();
     }
 
-    /** One peer's line. */
+    /** Returns one peer's row. */
     Row row(int number);
 
-    /** What one peer counts, by name. */
+    /** Returns one peer's counters by name. */
     SortedMap<String, Long> counters(int number);
 
     /**
-     * What has been done so far.
+     * The totals of a job so far.
      *
-     * @param links between peers, counted once
-     * @param rttMsP50 NaN when nothing was answered
-     * @param delivered receivers over all published messages
-     * @param snapshot the last one taken; empty where none was
-     * @param ok whether all links stand that nothing cuts, and everything has arrived
-     * @param linksMissing links of the topology that do not stand although nothing is cut there
+     * @param links the number of links between peers, each counted once
+     * @param rttMsP50 the median RTT, or NaN if no ping was answered
+     * @param delivered the number of deliveries of all published messages
+     * @param snapshot the last snapshot, if any
+     * @param ok whether all uncut links are up and everything was delivered
+     * @param linksMissing the number of links of the topology that are down although they are not cut
      */
     record Summary(
             String world,
@@ -283,7 +292,7 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
             TraceStore.Statistics traces,
             boolean ok,
             int linksMissing) {
-        /** One that lacks no links. */
+        /** Creates a summary without missing links. */
         public Summary(
                 String world,
                 String transport,
@@ -314,7 +323,7 @@ public sealed interface MainJob extends AutoCloseable permits SrpJob, StreamJob 
         }
     }
 
-    /** The summary of everything since the start. */
+    /** Returns the totals since the start. */
     default Summary summary() {
         return picture().summary();
     }

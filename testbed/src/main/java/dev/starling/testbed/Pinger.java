@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * PING and PONG between applications: over STREAM where the other peer is linked, over QUERY, whose answer comes back
- * along the relays, where it is not. One for each peer and group; answers the pings of others from its first moment.
+ * An application-level ping over SRP. It uses STREAM if the other peer is linked, and otherwise QUERY, whose response
+ * returns along the relays. There is one instance per peer and group, which answers pings as soon as it is created.
  */
 public final class Pinger implements AutoCloseable {
     private static final String EVENT = "ping";
@@ -29,7 +29,7 @@ public final class Pinger implements AutoCloseable {
     private final Optional<JobTraces> traces;
     private int next;
 
-    /** Begins to answer. */
+    /** Starts answering pings. */
     public Pinger(World world, Peer peer, Cluster cluster) {
         this(world, peer, cluster, Optional.empty());
     }
@@ -68,7 +68,7 @@ public final class Pinger implements AutoCloseable {
         }
     }
 
-    /** The time from PING to PONG, or empty when none came within {@code timeout}. */
+    /** Returns the time from PING to PONG, or empty if no PONG arrived within {@code timeout}. */
     public Optional<Duration> ping(Bytes target, Duration timeout) {
         Duration sent = world.elapsed();
         return pong(target, timeout).map(answered -> answered.minus(sent));

@@ -2,17 +2,17 @@ package dev.starling.testbed;
 
 import dev.starling.testbed.lab.Steps;
 
-/** Takes what a scenario has to tell while it runs; ignoring everything is fine. */
+/** A progress callback for scenarios. An implementation may ignore every call. */
 public interface Progress extends Steps {
-    /** Tells nobody. */
+    /** Discards all progress reports. */
     Progress NONE = (step, done, of) -> {};
 
     /**
-     * A step goes on.
+     * Reports the progress of a step.
      *
-     * @param step what is done, for people
-     * @param done how much of it
-     * @param of how much in all
+     * @param step a human-readable name of the step
+     * @param done the amount completed
+     * @param of the total amount
      */
     @Override
     void at(String step, int done, int of);

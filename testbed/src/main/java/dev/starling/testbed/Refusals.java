@@ -3,7 +3,7 @@ package dev.starling.testbed;
 import java.util.Collection;
 import java.util.Collections;
 
-/** What both jobs say when they cannot do what is asked. */
+/** The error messages that both job implementations share. */
 final class Refusals {
     private Refusals() {}
 
@@ -12,7 +12,7 @@ final class Refusals {
                 + (there.isEmpty() ? "" : ", from " + Collections.min(there) + " to " + Collections.max(there)));
     }
 
-    /** Why a network of this size takes no snapshots. */
+    /** Returns the reason why a job takes no snapshots. */
     static String noSnapshot(MainJob.Settings settings, int channelsMax) {
         return settings.banks()
                 ? "snapshots are taken of networks that have never had more than " + channelsMax / 2

@@ -10,12 +10,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A snapshot of the testbed's banks, checked.
+ * A snapshot of the testbed's banks, with the results of the invariant checks.
  *
- * @param conserved no token was made or lost, and each channel holds what it has to
- * @param consistent nothing was received that was not sent
- * @param violations in words, where one of these is false
- * @param recordedNs when each peer recorded its state, in nanoseconds of the world, by name; without those who are gone
+ * @param conserved whether the tokens are conserved and each channel has the expected contents
+ * @param consistent whether the cut is consistent, so that nothing was received before it was sent
+ * @param violations a description of each violation
+ * @param recordedNs the world time in nanoseconds at which each peer recorded its state, by name, excluding peers that
+ *     have left
  */
 public record SnapshotResult(
         SnapshotReport report,
@@ -23,7 +24,7 @@ public record SnapshotResult(
         boolean consistent,
         List<String> violations,
         Map<Bytes, Long> recordedNs) {
-    /** What each of the testbed's banks begins with. */
+    /** The initial balance of each bank. */
     public static final long TOKENS_EACH = BankPeer.TOKENS;
 
     /** Copies the list and the map. */
@@ -32,12 +33,12 @@ public record SnapshotResult(
         recordedNs = Map.copyOf(recordedNs);
     }
 
-    /** One of which nobody knows when the states were recorded. */
+    /** Creates a result without recording times. */
     public SnapshotResult(SnapshotReport report, boolean conserved, boolean consistent, List<String> violations) {
         this(report, conserved, consistent, violations, Map.of());
     }
 
-    /** Checks a report of these banks; {@code conserved} says that states and channels add up to what each began with. */
+    /** Checks a report of these banks against all invariants. */
     static SnapshotResult of(SnapshotReport report, List<BankPeer> banks) {
         List<String> lost = new ArrayList<>(new Conservation(TOKENS_EACH).violations(report));
         lost.addAll(new ChannelContents().violations(report));

@@ -15,35 +15,37 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * How far and how fast a message of the Stream Relay Protocol spreads, in the simulated world: the question behind the
- * original claim (docs/protocol/srp.md §15), with every mechanism on a switch.
+ * Measures the coverage and latency of SRP broadcasts in the simulator, to test the protocol's original claim
+ * (docs/protocol/srp.md §15). Each mechanism can be switched off.
  *
- * <p>A run: two seeds and the peers start, meet for {@link Settings#warmUp()}, are watched idle for a minute, then subscribers
- * publish one message a second; the run ends {@link Settings#duration()} after the first.
+ * <p>Two bootstrap nodes and the peers start, connect for {@link Settings#warmUp()}, and are measured while idle for a
+ * minute. Then subscribers publish one message per second. The run ends {@link Settings#duration()} after the first
+ * message.
  */
 public final class SrpExperiment {
-    /** Two heartbeats of a network where nobody publishes. */
+    /** The idle measurement period, which covers two heartbeats. */
     private static final Duration IDLE = Duration.ofSeconds(60);
 
     private static final Duration EARLY = Duration.ofMillis(2500);
     private static final String APP = "experiment";
 
     /**
-     * One run's settings.
+     * The settings of a run.
      *
-     * @param peers besides two seeds
-     * @param natHard share of peers behind symmetric NATs
-     * @param subscribers share of peers that read the group
-     * @param loss share of datagrams lost
-     * @param churnPerMin peers replaced by new ones, in shares of all peers a minute
-     * @param fanout random peers that a packet is relayed to
-     * @param extras whether an indexed peer and one of the group are added to them, as the reference does
+     * @param peers the number of peers, excluding the two bootstrap nodes
+     * @param natHard the fraction of peers behind symmetric NATs
+     * @param subscribers the fraction of peers that subscribe to the group
+     * @param loss the datagram loss rate
+     * @param churnPerMin the fraction of peers that are replaced per minute
+     * @param fanout the number of random peers to which a packet is relayed
+     * @param extras whether a packet is also relayed to an indexed peer and a group member, as in the reference
+     *     implementation
      * @param antiEntropy whether neighbours compare caches periodically
      * @param firstSync whether caches are compared on first contact
-     * @param gaps whether known gaps are asked for
-     * @param messages how many are published
-     * @param peersPerHome how many of the peers share each router
-     * @param homesPerNetwork how many of the homes share a /24
+     * @param gaps whether packets known to be missing are requested
+     * @param messages the number of messages published
+     * @param peersPerHome the number of peers behind each NAT router
+     * @param homesPerNetwork the number of routers in each /24
      */
     public record Settings(
             int peers,
@@ -63,7 +65,7 @@ public final class SrpExperiment {
             Duration duration,
             int peersPerHome,
             int homesPerNetwork) {
-        /** Each peer in a home of its own, each home in a network of its own. */
+        /** Creates settings in which each peer has its own router and each router its own /24. */
         public Settings(
                 int peers,
                 double natHard,
@@ -100,7 +102,7 @@ public final class SrpExperiment {
                     1);
         }
 
-        /** The same with so many peers behind each router, and so many of these homes in a /24. */
+        /** Returns a copy with these numbers of peers per router and routers per /24. */
         public Settings crowded(int inHome, int inNetwork) {
             return new Settings(
                     peers,
@@ -157,15 +159,15 @@ public final class SrpExperiment {
     }
 
     /**
-     * What one seed gave.
+     * The results of a run.
      *
-     * @param coverageAt2500ms mean share of subscribers that had a message 2.5 s after it was published
-     * @param coverage mean share at the end of the run
+     * @param coverageAt2500ms the mean fraction of subscribers that had a message 2.5 s after its publication
+     * @param coverage the same fraction at the end of the run
      * @param lastDeliveryMs the longest time from a publication to a first delivery
-     * @param datagramsPerNodePerMessage PUBLISH datagrams sent, per peer and message
-     * @param idleDatagramsPerNodePerSec all datagrams sent while nobody published, per peer and second
-     * @param events of the simulation
-     * @param traceHash equal for equal settings and seed
+     * @param datagramsPerNodePerMessage the PUBLISH datagrams sent per peer and message
+     * @param idleDatagramsPerNodePerSec the datagrams sent per peer and second while idle
+     * @param events the number of simulation events
+     * @param traceHash a hash that is equal for equal settings and seed
      */
     public record Run(
             long seed,
@@ -214,7 +216,7 @@ public final class SrpExperiment {
         churn = world.simulator().random("churn", 0);
     }
 
-    /** One run; takes about a CPU second for 128 peers. */
+    /** Executes one run, which takes about one CPU second for 128 peers. */
     public static Run run(Settings settings, long seed) {
         Duration before = cpu();
         try (SimulatedWorld world = SimulatedWorld.seeded(seed)
@@ -279,7 +281,7 @@ public final class SrpExperiment {
 
     private void start(boolean subscriber) {
         Peer peer = world.peer(options -> seeded(options.listen("0.0.0.0:0")));
-        // Relays live in the same cluster, but cannot read the group.
+        // Non-subscribers relay in the same cluster, but cannot read the group.
         Cluster cluster = subscriber ? peer.cluster(APP, "subscribers") : peer.cluster(APP, "others");
         Member member = new Member(peer, cluster, subscriber, world.elapsed().toNanos());
         if (subscriber) {
@@ -290,7 +292,7 @@ public final class SrpExperiment {
         all.add(member);
     }
 
-    /** One message a second, with churn meanwhile. */
+    /** Publishes one message per second and applies churn. */
     private void publishAll() {
         long begin = world.elapsed().toNanos();
         long end = begin + settings.duration().toNanos();
@@ -352,7 +354,10 @@ public final class SrpExperiment {
         return peer.status().counters().getOrDefault("srp.out.publish", 0L);
     }
 
-    /** Mean over messages of the share of those subscribers that were there all the while and had it in time. */
+    /**
+     * Returns the mean, over all messages, of the fraction of continuously online subscribers that received the message
+     * in time.
+     */
     private double coverage(long withinNs) {
         long now = world.elapsed().toNanos();
         double sum = 0;

@@ -27,7 +27,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The main job over the Stream Relay Protocol: two seeds introduce the peers, which publish to one group. */
+/** The main job over the Stream Relay Protocol. Two bootstrap nodes introduce the peers, which publish to one group. */
 public final class SrpJob implements MainJob {
     private static final int SEEDS = 2;
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
@@ -57,7 +57,7 @@ public final class SrpJob implements MainJob {
             channels = BankDatagrams.of(bank, cluster);
         }
 
-        /** Both ends of the channels between two that are linked. */
+        /** Opens both ends of the bank channels to a linked peer. */
         void open(Member other) {
             if (snapshots) {
                 long epoch = openings.incrementAndGet();
@@ -71,13 +71,16 @@ public final class SrpJob implements MainJob {
             other.channels.end(bank.name());
         }
 
-        /** Closes them, and makes up for what they had under way. */
+        /** Closes the bank channels and recovers the transfers that were in flight. */
         void part(Member other) {
             closeChannels(other);
             BankPeer.settle(bank, other.bank);
         }
 
-        /** Opens them again where one end has given them up, as after a cut or when the machine was busy for long. */
+        /**
+         * Reopens the bank channels if either end has closed them, for example after a cut or a long stall of the
+         * machine.
+         */
         void reopen(Member other) {
             if (snapshots && (!channels.isOpen(other.bank.name()) || !other.channels.isOpen(bank.name()))) {
                 part(other);
@@ -86,7 +89,7 @@ public final class SrpJob implements MainJob {
         }
     }
 
-    /** With more than that there are no banks: each marker is signed and sealed. */
+    /** Above this number of channels, banks are disabled, because each marker is signed and encrypted. */
     private static final int CHANNELS_MAX = 1000;
 
     private final World world;
@@ -148,14 +151,14 @@ public final class SrpJob implements MainJob {
         return started;
     }
 
-    /** About 40 transfers a second altogether: each is signed and sealed. */
+    /** Starts transfers at about 40 per second in total. The rate is low because each is signed and encrypted. */
     private void trade(Member member) {
         if (snapshots) {
             member.bank.trade(Duration.ofMillis(25L * Math.max(8, settings.peers())));
         }
     }
 
-    /** Starts one more peer, linked to these. */
+    /** Starts one more peer, linked to these neighbours. */
     private Member add(List<Integer> neighbours) {
         int number = nextNumber.getAndIncrement();
         Peer peer = world.peer(options -> {
@@ -177,7 +180,7 @@ public final class SrpJob implements MainJob {
         return member;
     }
 
-    /** The topology is ours to make: introductions add nothing. */
+    /** Prevents introductions from adding links, because the job controls the topology. */
     private static SrpConfig withoutFurtherLinks(SrpConfig config) {
         return config.limits(config.limits().degree(0, config.limits().peers()));
     }
@@ -230,7 +233,7 @@ public final class SrpJob implements MainJob {
         return one != null && other != null && one.peer.link(other.peer.id()).isPresent();
     }
 
-    /** Several things may be asked for at the same time. */
+    /** Draws a random number. It is synchronized because commands can run concurrently. */
     private synchronized int draw(int bound) {
         return random.nextInt(bound);
     }
@@ -385,7 +388,10 @@ public final class SrpJob implements MainJob {
         plan.missing(List.of(), net.cuts()).forEach(edge -> member(edge.low()).reopen(member(edge.high())));
     }
 
-    /** Introduces them to each other until all are linked, or the patience is over; how many are not. */
+    /**
+     * Introduces the ends of the missing links until all are up or the timeout expires, and returns the number still
+     * missing.
+     */
     private int mend(List<Topology.Edge> missing, Duration patience) {
         Duration until = world.elapsed().plus(patience);
         List<Topology.Edge> left = missing;
@@ -416,7 +422,7 @@ public final class SrpJob implements MainJob {
         return wanted;
     }
 
-    /** Who is linked already stays so only where the new shape wants it: other pairs are parted, and what is missing is begun. */
+    /** Removes the links that the new topology lacks, and starts to establish the missing ones. */
     @Override
     public void shape(Topology topology) {
         Set<Topology.Edge> wanted = wanted(topology);
@@ -458,7 +464,7 @@ public final class SrpJob implements MainJob {
             try {
                 status = member.peer.status();
             } catch (PeerException gone) {
-                // Killed meanwhile.
+                // The peer was killed in the meantime.
                 continue;
             }
             Row row = row(member, status);
@@ -503,7 +509,7 @@ public final class SrpJob implements MainJob {
                 status.natType(),
                 (int) status.links().stream()
                         .filter(link -> !link.indexed())
-                        // Each peer finds out by itself that a link is gone, which takes half a minute.
+                        // Hide removed links at once, since a peer takes half a minute to detect the loss.
                         .filter(link -> net.number(link.peerId())
                                 .filter(other -> !net.cuts().apart(member.number, other))
                                 .isPresent())

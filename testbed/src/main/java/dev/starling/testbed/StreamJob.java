@@ -29,20 +29,20 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The main job over libp2p streams: each message is a stream of its own, PING is answered by PONG, and both sides hang up.
- * A published message floods the links: each peer passes it on once to every peer it is connected with.
+ * The main job over libp2p streams. Each message uses its own stream; a PING is answered by a PONG, after which both
+ * sides close. A published message is flooded: each peer forwards it once to every connected peer.
  */
 public final class StreamJob implements MainJob {
     private static final String PING = "/starling/testbed/ping/1.0.0";
     private static final String MESSAGE = "/starling/testbed/message/1.0.0";
     private static final int MESSAGE_BYTES_MAX = 64 << 10;
-    /** With more than that there are no banks: each channel is a stream with a thread at each end. */
+    /** Above this number of channels, banks are disabled, because each channel needs a thread at each end. */
     private static final int CHANNELS_MAX = 20_000;
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration AGAIN = Duration.ofMillis(250);
-    /** In virtual time; real handshakes share the machine, and one that waits too long for it fails. */
+    /** Concurrent dials in virtual time. Real handshakes compete for the CPU, so their limit is lower. */
     private static final int LINKS_AT_ONCE = 500;
 
     private static final int REAL_LINKS_AT_ONCE = 48;
@@ -55,7 +55,7 @@ public final class StreamJob implements MainJob {
         final BankPeer bank;
         final BankStreams channels;
         private final Set<Bytes> seen = ConcurrentHashMap.newKeySet();
-        /** The numbers of connections that were hung up and have not finished closing. */
+        /** The numbers of the connections that the job has closed and that are still shutting down. */
         private final Set<Long> ended = ConcurrentHashMap.newKeySet();
 
         Member(int number, Peer peer) {
@@ -114,7 +114,7 @@ public final class StreamJob implements MainJob {
             stream.write(answer);
         }
 
-        /** Connections that nobody has hung up: where packets are dropped their end lasts until they pass again. */
+        /** Returns the open links. Across a cut, a closed connection lingers until packets pass again. */
         List<Connection> links() {
             return peer.connections().stream()
                     .filter(connection -> !ended.contains(connection.number()))
@@ -136,7 +136,7 @@ public final class StreamJob implements MainJob {
             return channels.isOpen(other.bank.name());
         }
 
-        /** Anew where they broke: what was under way then is made up for. */
+        /** Opens or reopens the bank channels, after recovering any transfers that were lost in flight. */
         void openChannels(Member other, Connection connection) {
             channels.end(other.bank.name());
             other.channels.end(bank.name());
@@ -148,7 +148,7 @@ public final class StreamJob implements MainJob {
 
         void publish(byte[] message) {
             seen.add(Bytes.wrap(message));
-            // Without the number that it begins with.
+            // Strip the leading sequence number.
             String text = Bytes.wrap(message).text().split(" ", 2)[1];
             net.published(number, item(message), text, net.nowNs());
             traced("publish", SpanRecord.Kind.PRODUCER, () -> passOn(message, Optional.empty()));
@@ -174,7 +174,7 @@ public final class StreamJob implements MainJob {
                 net.passesOn(number, connection.remote(), item(message), message);
                 stream.write(message);
             } catch (PeerException gone) {
-                // A peer that was killed meanwhile: the others carry the message.
+                // The peer was killed in the meantime. The other peers forward the message.
                 lost.incrementAndGet();
             }
         }
@@ -205,7 +205,7 @@ public final class StreamJob implements MainJob {
         random = new SplittableRandom(settings.seed());
     }
 
-    /** What a message is called: the number that it begins with. */
+    /** Returns a message's item name, which is its leading sequence number. */
     private static String item(byte[] message) {
         return Bytes.wrap(message).text().split(" ", 2)[0];
     }
@@ -222,7 +222,7 @@ public final class StreamJob implements MainJob {
         return link(edges);
     }
 
-    /** Makes these links, those that fail again and again until the patience is over; whether all stand. */
+    /** Establishes these links, retrying until the timeout expires, and returns whether all are up. */
     private boolean link(List<Topology.Edge> edges) {
         Duration until = world.elapsed().plus(settings.patience());
         List<Topology.Edge> left = tried(edges, edges.size(), settings.patience());
@@ -233,7 +233,7 @@ public final class StreamJob implements MainJob {
         return left.isEmpty();
     }
 
-    /** Makes some links at the same time: one after the other, thousands of peers would take hours of virtual time. */
+    /** Dials links concurrently, since thousands in turn would take hours. Returns those that failed. */
     private List<Topology.Edge> tried(List<Topology.Edge> edges, int all, Duration patience) {
         int atOnce = world instanceof SimulatedWorld ? LINKS_AT_ONCE : REAL_LINKS_AT_ONCE;
         List<Topology.Edge> failed = new ArrayList<>();
@@ -255,7 +255,7 @@ public final class StreamJob implements MainJob {
         return failed;
     }
 
-    /** Whether it stands; true also where one of the two has been killed meanwhile. */
+    /** Establishes a link and returns whether it is up. It also returns true if either peer has been killed. */
     private boolean link(Topology.Edge edge, Duration patience) {
         Member from = members.get(edge.high());
         Member to = members.get(edge.low());
@@ -280,7 +280,7 @@ public final class StreamJob implements MainJob {
                 ? 0
                 : tried(missing, missing.size(), MEND_PATIENCE).size();
         if (snapshots) {
-            // A channel may be lost while its link stands.
+            // A bank channel can be lost while its link is up.
             plan.missing(List.of(), net.cuts()).forEach(this::reopen);
         }
         return left;
@@ -306,8 +306,8 @@ public final class StreamJob implements MainJob {
     }
 
     /**
-     * About 400 transfers a second altogether, and fewer where there are more than 200 peers: each carries a vector clock
-     * with an entry for every peer.
+     * Returns the transfer interval for about 400 transfers per second in total. The rate is lower above 200 peers,
+     * because each transfer carries a vector clock with an entry per peer.
      */
     private static Duration tradeEvery(int peers) {
         return Duration.ofMillis(Math.max(50, peers * 5L / 2) * Math.max(200, peers) / 200);
@@ -337,7 +337,7 @@ public final class StreamJob implements MainJob {
         }
     }
 
-    /** Several things may be asked for at the same time. */
+    /** Draws a random number. It is synchronized because commands can run concurrently. */
     private synchronized int draw(int bound) {
         return random.nextInt(bound);
     }
@@ -370,14 +370,14 @@ public final class StreamJob implements MainJob {
             Optional<Duration> rtt = pong(source, target, source.number + "-" + to);
             span.event(rtt.isPresent() ? "PONG" : "no answer", "");
             if (!linked && !plan.wants(Topology.Edge.of(from, to))) {
-                // The connection was for this ping, and is no link of the topology.
+                // The connection was opened only for this ping and is not part of the topology.
                 hangUp(source, other);
             }
             return rtt;
         }));
     }
 
-    /** The time from PING to PONG on a stream of its own; connects where there is no link. */
+    /** Returns the time from PING to PONG on a new stream, connecting first if there is no link. */
     private Optional<Duration> pong(Member source, List<Multiaddr> target, String id) {
         try {
             Connection connection = source.peer.connect(target, PING_TIMEOUT);
@@ -415,7 +415,7 @@ public final class StreamJob implements MainJob {
     public Delivery deliver(int from, String text) {
         Member source = member(from);
         BitSet others = JobCounts.others(from, members.keySet());
-        // The same text twice is two messages.
+        // The sequence number distinguishes two messages with the same text.
         byte[] message =
                 Bytes.utf8(publishedSoFar.incrementAndGet() + " " + text).toArray();
         world.spawn("publish from " + from, () -> source.publish(message));

@@ -7,10 +7,10 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
 /**
- * Who is connected to whom.
+ * The topology of a job's network.
  *
  * @param kind the shape
- * @param degree links that each peer makes, for RANDOM only
+ * @param degree the number of links that each peer opens, for RANDOM only
  */
 public record Topology(Kind kind, int degree) {
     /** The shapes. */
@@ -21,7 +21,7 @@ public record Topology(Kind kind, int degree) {
         RANDOM
     }
 
-    /** Everybody with everybody. */
+    /** The full mesh. */
     public static final Topology EVERYBODY = new Topology(Kind.FULL, 0);
 
     /**
@@ -59,8 +59,8 @@ public record Topology(Kind kind, int degree) {
     }
 
     /**
-     * The links among {@code peers} peers, sorted. A random one contains a ring, so that it is connected, and makes up
-     * the rest by uniform draws.
+     * Returns the sorted links among {@code peers} peers. A random topology contains a ring, so that it is connected,
+     * and draws the other links uniformly.
      */
     public List<Edge> edges(int peers, RandomGenerator random) {
         SortedSet<Edge> edges = new TreeSet<>();

@@ -9,9 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 
 /**
- * Something done for each of many peers that takes time, such as a ping. Up to a hundred take turns; of more, a hundredth
- * goes at the same time: one after the other, a thousand round trips of 150 ms would take minutes, in which all peers have
- * to be kept alive.
+ * Runs a slow operation, such as a ping, for many peers, with one worker thread per hundred operations. Run in
+ * sequence, a thousand round trips of 150 ms would take minutes, during which all peers must be kept alive.
  */
 final class Turns {
     private static final int EACH = 100;
@@ -23,10 +22,10 @@ final class Turns {
     }
 
     /**
-     * Returns when all have had their turn.
+     * Runs all operations and waits for them.
      *
-     * @param most how long one turn takes at most
-     * @param each takes 0…count-1, once each
+     * @param most the maximum duration of one operation
+     * @param each is called once with each index from 0 to count − 1
      */
     void run(int count, Duration most, IntConsumer each) {
         AtomicInteger next = new AtomicInteger();

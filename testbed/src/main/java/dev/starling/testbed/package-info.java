@@ -1,6 +1,6 @@
 /**
- * Scenarios that start peers, connect them and check what must hold, in either world; and experiments that measure the
- * protocols in the simulated one.
+ * Jobs that start and connect peers and check invariants, on real sockets or in the simulator, and experiments that
+ * measure the protocols in the simulator.
  */
 @NullMarked
 package dev.starling.testbed;

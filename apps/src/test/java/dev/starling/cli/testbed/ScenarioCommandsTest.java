@@ -94,7 +94,7 @@ class ScenarioCommandsTest {
                         .exitCode())
                 .isZero();
         assertThat(new Cli().call("testbed", "run", recording.toString()).err())
-                .contains("it is a recording; starling testbed replay makes its run again");
+                .contains("it is a recording; replay it with starling testbed replay");
         assertThat(new Cli().call("testbed", "replay", scenario.toString()).err())
                 .contains("s.yaml is no recording; starling testbed run plays scenarios");
     }

@@ -11,24 +11,24 @@ import java.util.TreeMap;
 public record BankState(long balance, SortedMap<Bytes, Long> clock, SortedMap<Bytes, Account> accounts) {
     private static final Account NONE = new Account(0, 0, 0, 0, Collections.emptySortedSet());
 
-    /** All that two banks have exchanged, as one of them sees it. */
+    /** The transfers between two banks, as seen by one of them. */
     public record Account(
             long sent, long sentTokens, long receivedTokens, long receivedUpTo, SortedSet<Long> receivedBeyond) {
-        /** Whether a transfer has come. */
+        /** Returns whether the transfer with this number has been received. */
         public boolean has(long number) {
             return number <= receivedUpTo || receivedBeyond.contains(number);
         }
     }
 
-    /** The account with another bank, empty where there is none. */
+    /** Returns the account with another bank, or an empty account if they have exchanged nothing. */
     public Account account(Bytes other) {
         return accounts.getOrDefault(other, NONE);
     }
 
     /**
-     * Reads a state.
+     * Decodes a state.
      *
-     * @throws IllegalArgumentException for other bytes
+     * @throws IllegalArgumentException if the bytes are malformed
      */
     public static BankState read(Bytes state) {
         dev.starling.lab.bank.BankState read = dev.starling.lab.bank.BankState.read(state);

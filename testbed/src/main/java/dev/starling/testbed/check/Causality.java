@@ -4,7 +4,7 @@ import dev.starling.testbed.observe.Observation;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Nothing arrives that was not sent, before it was sent, or at another peer than the one that it was sent to. */
+/** Checks that every received message was sent earlier, and to the peer that received it. */
 final class Causality implements Checker {
     private final Map<Long, Observation.Sent> open = new HashMap<>();
     private String broken = "";
@@ -32,14 +32,14 @@ final class Causality implements Checker {
                 && sent.to() == received.to()
                 && sent.bytes() == received.bytes();
         if (!right && broken.isEmpty()) {
-            broken = "the arrival " + received + " belongs to " + (sent == null ? "no sending" : sent);
+            broken = "the arrival " + received + " does not match " + (sent == null ? "any sent message" : sent);
         }
     }
 
     @Override
     public Verdict verdict(Ending ending) {
         return broken.isEmpty()
-                ? Verdict.held(arrivals + " arrivals, " + open.size() + " under way")
+                ? Verdict.held(arrivals + " arrivals, " + open.size() + " in flight")
                 : Verdict.broken(broken);
     }
 }

@@ -2,11 +2,11 @@ package dev.starling.testbed.check;
 
 import dev.starling.testbed.observe.Observation;
 
-/** Watches over one invariant. Used by one thread at a time. */
+/** Checks one invariant. It is used by one thread at a time. */
 public interface Checker {
-    /** Sees one observation; they come in order of time, as far as their peers' clocks agree. */
+    /** Processes one observation. Observations arrive in order of time, as far as the peers' clocks agree. */
     default void saw(Observation observation) {}
 
-    /** Whether it held, once everything is over. */
+    /** Returns whether the invariant held, after the run has ended. */
     Verdict verdict(Ending ending);
 }

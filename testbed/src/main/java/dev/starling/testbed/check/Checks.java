@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
-/** The checkers by the names that scenario files use. */
+/** Creates checkers by the names that scenario files use. */
 public final class Checks {
     private static final Map<String, Function<String, Checker>> BY_NAME =
             Collections.unmodifiableMap(new TreeMap<>(Map.of(
@@ -30,9 +30,9 @@ public final class Checks {
     private Checks() {}
 
     /**
-     * The checker for {@code name = value}.
+     * Returns the checker for {@code name = value}.
      *
-     * @throws IllegalArgumentException when there is none, or the value is none of its
+     * @throws IllegalArgumentException if the name is unknown or the value is invalid
      */
     public static Checker of(String name, String value) {
         Function<String, Checker> make = BY_NAME.get(name);
@@ -46,7 +46,7 @@ public final class Checks {
         }
     }
 
-    /** All names, sorted. */
+    /** Returns all names, sorted. */
     public static Set<String> names() {
         return BY_NAME.keySet();
     }

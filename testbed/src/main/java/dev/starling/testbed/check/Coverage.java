@@ -8,7 +8,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** Each published item is delivered to at least a share of the peers that run at the end and ran when it was published. */
+/**
+ * Checks that each published item is delivered to a minimum fraction of the peers that ran from its publication to the
+ * end.
+ */
 final class Coverage implements Checker {
     private record Item(int from, long timeNs, Set<Integer> receivers) {}
 
@@ -26,7 +29,7 @@ final class Coverage implements Checker {
         if (observation instanceof Observation.PeerUp up) {
             since.put(up.peer(), up.timeNs());
         } else if (observation instanceof Observation.Published item) {
-            // The first may have it before the publisher's own word of it comes.
+            // A delivery may be observed before the publication is.
             Set<Integer> receivers = early.getOrDefault(item.item(), new HashSet<>());
             items.put(item.item(), new Item(item.peer(), item.timeNs(), receivers));
         } else if (observation instanceof Observation.Delivered delivered) {

@@ -8,7 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** No message that is sent while a cut lies between two peers arrives. */
+/** Checks that no message sent across a cut is delivered. */
 final class CutsHold implements Checker {
     private final Cuts cuts = new Cuts();
     private final Set<Long> doomed = new HashSet<>();
@@ -19,7 +19,7 @@ final class CutsHold implements Checker {
 
     @Override
     public void saw(Observation observation) {
-        // What is cut counts as cut when that is done, what is healed as healed when that begins.
+        // A cut takes effect when its command completes, and a heal when its command starts.
         if (observation instanceof Observation.Obeyed done && done.ok()) {
             cut(ControlText.parse(done.command()));
         } else if (observation instanceof Observation.Asked asked) {
@@ -51,7 +51,7 @@ final class CutsHold implements Checker {
         } else if (control instanceof Control.HealAll) {
             cuts.healAll();
         } else if (control instanceof Control.Shape) {
-            // Which links a new shape heals is drawn; no shape reaches across a partition.
+            // A new topology heals a random set of links, but never a partition.
             cuts.healLinks();
         }
     }

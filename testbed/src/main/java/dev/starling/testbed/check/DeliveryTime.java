@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Each delivery comes within a time after the publication. */
+/** Checks that each delivery occurs within a time limit after the publication. */
 final class DeliveryTime implements Checker {
     private final Duration most;
     private final Map<String, Long> published = new HashMap<>();

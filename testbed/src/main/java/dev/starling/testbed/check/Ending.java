@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * How a testbed was left.
+ * The final state of a testbed.
  *
- * @param timeNs time since the world began
- * @param peers the numbers of those that run
- * @param links between them
+ * @param timeNs the time since the world started
+ * @param peers the numbers of the running peers
+ * @param links the links between them
  */
 public record Ending(long timeNs, List<Integer> peers, List<Topology.Edge> links, MainJob.Summary summary) {
-    /** How many parts the peers fall into that have no link between them; a lone peer is a part. */
+    /** Returns the number of connected components. An isolated peer counts as one. */
     int parts() {
         Map<Integer, List<Integer>> neighbours = new HashMap<>();
         peers.forEach(peer -> neighbours.put(peer, new ArrayList<>()));

@@ -2,7 +2,7 @@ package dev.starling.testbed.check;
 
 import java.util.function.ToDoubleFunction;
 
-/** A figure of the ending lies within bounds. */
+/** Checks that a metric of the final state is within bounds. */
 record Figures(String what, ToDoubleFunction<Ending> figure, double least, double most) implements Checker {
     @Override
     public Verdict verdict(Ending ending) {

@@ -4,7 +4,7 @@ import dev.starling.testbed.observe.Observation;
 import java.util.HashSet;
 import java.util.Set;
 
-/** No item is delivered twice to one peer's application. */
+/** Checks that no item is delivered twice to one peer's application. */
 final class OnceOnly implements Checker {
     private record Delivery(int peer, String item) {}
 

@@ -7,6 +7,6 @@ import java.util.List;
 @Deprecated(since = "0.2")
 @FunctionalInterface
 public interface SnapshotChecker {
-    /** What breaks it, in words; empty where it holds. */
+    /** Returns a description of each violation, or an empty list if the invariant holds. */
     List<String> violations(SnapshotReport report);
 }

@@ -7,36 +7,40 @@ import dev.starling.core.Bytes;
 public final class TokenBank {
     private final dev.starling.lab.bank.TokenBank bank;
 
-    /** @param tokens at first */
+    /**
+     * Creates a bank.
+     *
+     * @param tokens the initial balance
+     */
     public TokenBank(Bytes self, long tokens) {
         bank = new dev.starling.lab.bank.TokenBank(self, tokens);
     }
 
-    /** Takes tokens out; the answer carries them to the other bank. */
+    /** Withdraws tokens and returns the encoded transfer to send to the other bank. */
     public Bytes pay(Bytes to, long amount) {
         return bank.pay(to, amount);
     }
 
     /**
-     * Puts tokens in, once for each transfer.
+     * Deposits the tokens of a transfer, ignoring duplicates.
      *
-     * @throws IllegalArgumentException for bytes that are no transfer
+     * @throws IllegalArgumentException if the payload is not a valid transfer
      */
     public void receive(Bytes from, Bytes payload) {
         bank.receive(from, payload);
     }
 
-    /** How many tokens there are. */
+    /** Returns the number of tokens. */
     public long balance() {
         return bank.balance();
     }
 
-    /** Transfers that came again and changed nothing. */
+    /** Returns the number of duplicate transfers that were ignored. */
     public long repeated() {
         return bank.repeated();
     }
 
-    /** What a snapshot records. */
+    /** Returns the encoded state for a snapshot. */
     public Bytes state() {
         return bank.state();
     }

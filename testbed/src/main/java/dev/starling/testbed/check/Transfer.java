@@ -7,9 +7,9 @@ import java.util.SortedMap;
 @Deprecated(since = "0.2")
 public record Transfer(long number, long amount, SortedMap<Bytes, Long> clock) {
     /**
-     * Reads what {@link TokenBank#pay} has made.
+     * Decodes a transfer created by {@link TokenBank#pay}.
      *
-     * @throws IllegalArgumentException for other bytes
+     * @throws IllegalArgumentException if the bytes are malformed
      */
     public static Transfer read(Bytes payload) {
         dev.starling.lab.bank.Transfer read = dev.starling.lab.bank.Transfer.read(payload);

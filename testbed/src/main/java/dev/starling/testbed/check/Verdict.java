@@ -1,10 +1,10 @@
 package dev.starling.testbed.check;
 
 /**
- * What a checker says.
+ * The result of a checker.
  *
  * @param held whether the invariant held
- * @param detail the figures, or the first thing that broke it
+ * @param detail the measured figures, or the first violation
  */
 public record Verdict(boolean held, String detail) {
     static Verdict held(String detail) {

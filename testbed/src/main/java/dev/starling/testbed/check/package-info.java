@@ -1,7 +1,7 @@
 /**
- * Invariants, one class each: a checker sees what happens in a testbed, observation by observation, and says at the end
- * whether what it watches over held; {@link dev.starling.testbed.check.Checks} knows them by name. What is deprecated here are the
- * banks' former names.
+ * Invariant checkers. A checker receives each observation of a testbed and reports at the end whether its invariant
+ * held. {@link dev.starling.testbed.check.Checks} creates checkers by name. The deprecated types are the former names
+ * of the bank classes.
  */
 @NullMarked
 package dev.starling.testbed.check;

@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * A world on one machine whose peers are as far from each other as {@link PairDelays} says: each holds back what comes from
- * another. Peers have numbers in the order in which they are opened.
+ * A world on one machine that emulates the latencies of {@link PairDelays}: each peer delays the data that it receives
+ * from another. Peers are numbered in the order in which they are opened.
  */
 final class DelayedWorld implements World {
     private final World world;
@@ -30,7 +30,7 @@ final class DelayedWorld implements World {
         this.delays = delays;
     }
 
-    /** The way to one peer. */
+    /** The inbound delays of one peer. */
     private final class Path implements PathDelay {
         private final int number;
 
@@ -69,7 +69,7 @@ final class DelayedWorld implements World {
         return peer;
     }
 
-    /** Without delays: what is compared runs on peers. */
+    /** Returns the link driver without delays, because the compared job uses only peers. */
     @Override
     public LinkDriver links() {
         return world.links();

@@ -14,27 +14,31 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * What was published and delivered in one world.
+ * The publications and deliveries in one world.
  *
- * @param wanted how many deliveries there should be
- * @param deliveries to all peers together
- * @param delaysNs from each publication to each delivery, ascending
+ * @param wanted the expected number of deliveries
+ * @param deliveries the total number of deliveries to all peers
+ * @param delaysNs the times from publication to delivery, ascending
  * @param carried the messages that carried the items of the warm-up
  */
 public record WorldRun(
         boolean started, int published, int wanted, int deliveries, long[] delaysNs, List<Carried> carried) {
     /**
-     * A message from one peer's hand to the next one's.
+     * The timing of one message between two neighbours.
      *
-     * @param tookNs how long it took
-     * @param apartNs how far the two are apart
+     * @param tookNs the time from sending to receipt
+     * @param apartNs the one-way latency between the two peers
      */
     public record Carried(long tookNs, long apartNs) {}
 
-    /** Between two publications: what follows the one is over before the next one. */
+    /** The interval between publications, which lets the traffic of one end before the next starts. */
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** @param warmUp publications that are not compared, but show what the machine adds */
+    /**
+     * The parameters of a run.
+     *
+     * @param warmUp the number of publications that measure the machine's overhead and are not compared
+     */
     record Plan(MainJob.Settings settings, int warmUp, int publications, PairDelays delays) {
         Plan listeningAt(String host) {
             MainJob.Settings other = new MainJob.Settings(
@@ -48,19 +52,21 @@ public record WorldRun(
             return new Plan(other, warmUp, publications, delays);
         }
 
-        /** Which of a protocol's messages carry items. */
+        /** Returns the kind of message that carries items. */
         String carrier() {
             return settings.transport() == MainJob.Transport.UDP ? "PUBLISH" : "MESSAGE";
         }
 
-        /** In the order in which peers were opened, seeds, with numbers below 0, come first. */
+        /**
+         * Returns a peer's index in the order of opening. The bootstrap nodes, which have negative numbers, come first.
+         */
         int opened(int number) {
             int seeds = settings.transport() == MainJob.Transport.UDP ? 2 : 0;
             return number < 0 ? -1 - number : number + seeds;
         }
     }
 
-    /** Takes what the comparison needs. Called from any thread. */
+    /** Collects the observations that the comparison needs. It is thread-safe. */
     private static final class Notes implements Watch {
         private final Plan plan;
         private final Map<String, Long> published = new HashMap<>();
@@ -92,7 +98,7 @@ public record WorldRun(
             }
         }
 
-        /** Forgets the publications so far; what carried them. */
+        /** Ends the warm-up: discards its publications and returns the messages that carried them. */
         synchronized List<Carried> begin() {
             warm = true;
             published.clear();
@@ -117,9 +123,9 @@ public record WorldRun(
     }
 
     /**
-     * Publishes again and again, each time from a peer that the seed chooses, and waits until all have it.
+     * Publishes repeatedly from random peers, and waits each time until all peers have the item.
      *
-     * @param warm told after the warm-up what carried its items
+     * @param warm receives the messages of the warm-up when it ends
      */
     static WorldRun of(World world, Plan plan, Progress progress, Consumer<List<Carried>> warm) {
         Notes notes = new Notes(plan);
@@ -139,7 +145,7 @@ public record WorldRun(
         }
     }
 
-    /** The mean delay. */
+    /** Returns the mean delay in nanoseconds. */
     public double meanNs() {
         double sum = 0;
         for (long delay : delaysNs) {
@@ -148,7 +154,7 @@ public record WorldRun(
         return delaysNs.length == 0 ? Double.NaN : sum / delaysNs.length;
     }
 
-    /** The delay that a share of the deliveries keeps below, 0…1. */
+    /** Returns the delay quantile in nanoseconds for a fraction from 0 to 1. */
     public double delayNs(double share) {
         return delaysNs.length == 0
                 ? Double.NaN

@@ -1,4 +1,4 @@
-/** The same job in both worlds: does the simulated one, given the latency that was measured in the real one, tell the truth? */
+/** Validates the simulator by running the same job on real sockets and in a simulation with the measured latencies. */
 @NullMarked
 package dev.starling.testbed.compare;
 

@@ -3,13 +3,13 @@ package dev.starling.testbed.live;
 import java.time.Duration;
 
 /**
- * What applies among the peers now, whoever set it.
+ * The current network conditions of a testbed.
  *
- * @param topology the last one that was asked for; empty where it is still that of the beginning
- * @param loss share of the datagrams; 0 in the real world, which does not say
- * @param latencyMin least time one way between two peers; zero in the real world
+ * @param topology the last requested topology, or empty if it is still the initial one
+ * @param loss the datagram loss rate; 0 on real sockets, where it is unknown
+ * @param latencyMin the minimum one-way latency; zero on real sockets
  */
 public record Conditions(String topology, double loss, Duration latencyMin, Duration latencyMax) {
-    /** Those of the real world. */
+    /** The conditions reported for real sockets. */
     public static final Conditions UNKNOWN = new Conditions("", 0, Duration.ZERO, Duration.ZERO);
 }

@@ -5,16 +5,16 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What can be asked of a testbed that is up. {@link ControlText} writes and reads each as a line; the page, the terminal,
- * scenario files and recordings use those lines, so that each has the same effect wherever it comes from.
+ * A command to a running testbed. {@link ControlText} converts each to and from a line of text. The web UI, the
+ * terminal, scenario files and recordings all use these lines, so a command has the same effect from every source.
  */
 public sealed interface Control {
-    /** Whether it makes sense in virtual time only. */
+    /** Returns whether the command is available only in the simulator. */
     default boolean simulatedOnly() {
         return false;
     }
 
-    /** What is about virtual time, and changes nothing else. */
+    /** A command that affects only the passage of virtual time. */
     sealed interface OfTime extends Control {
         @Override
         default boolean simulatedOnly() {
@@ -22,28 +22,28 @@ public sealed interface Control {
         }
     }
 
-    /** {@code ping}: from the first peer to a random one, then from each to the next. */
+    /** {@code ping}: pings from the first peer to a random one, then from each peer to the next. */
     record PingAround() implements Control {}
 
     /** {@code ping FROM TO}. */
     record Ping(int from, int to) implements Control {}
 
-    /** {@code publish FROM [TEXT]}: to everybody. */
+    /** {@code publish FROM [TEXT]}: publishes to all peers. */
     record Publish(int from, String text) implements Control {}
 
-    /** {@code snapshot [PEER]}: of all peers, while they go on; −1 for the first as initiator. */
+    /** {@code snapshot [PEER]}: takes a snapshot of all running peers; the initiator −1 means the first peer. */
     record Snapshot(int initiator) implements Control {}
 
-    /** {@code add}: one more peer, linked to up to seven others. */
+    /** {@code add}: starts one more peer, linked to up to seven others. */
     record Add() implements Control {}
 
-    /** {@code kill N}: ends a peer; a negative number is that of a seed, −1 for {@code kill seed 1}. */
+    /** {@code kill N}: stops a peer. A negative number is a bootstrap node, such as −1 for {@code kill seed 1}. */
     record Kill(int peer) implements Control {}
 
-    /** {@code cut A B}: nothing passes between two peers any more. */
+    /** {@code cut A B}: blocks all traffic between two peers. */
     record Cut(int one, int other) implements Control {}
 
-    /** {@code heal A B}: it does again. */
+    /** {@code heal A B}: undoes a cut. */
     record Heal(int one, int other) implements Control {}
 
     /** {@code partition 0-4 | 5-9}: only peers of the same part still reach each other. */
@@ -52,10 +52,10 @@ public sealed interface Control {
     /** {@code heal}: ends all cuts and partitions. */
     record HealAll() implements Control {}
 
-    /** {@code topology SHAPE}: who is linked to whom from now on. */
+    /** {@code topology SHAPE}: relinks the peers in a new topology. */
     record Shape(Topology topology) implements Control {}
 
-    /** {@code loss SHARE}: of the datagrams, 0 to 1; streams repeat what is lost. */
+    /** {@code loss SHARE}: sets the datagram loss rate, from 0 to 1. Streams retransmit lost data. */
     record Loss(double share) implements Control {
         @Override
         public boolean simulatedOnly() {
@@ -63,7 +63,7 @@ public sealed interface Control {
         }
     }
 
-    /** {@code latency MIN [MAX]}: one way, drawn once a pair. */
+    /** {@code latency MIN [MAX]}: sets the range of one-way latencies, which are drawn once per pair. */
     record LatencyRange(Duration min, Duration max) implements Control {
         @Override
         public boolean simulatedOnly() {
@@ -71,15 +71,18 @@ public sealed interface Control {
         }
     }
 
-    /** {@code pause}: virtual time stands still. */
+    /** {@code pause}: stops virtual time. */
     record Pause() implements OfTime {}
 
-    /** {@code resume}: it goes on. */
+    /** {@code resume}: restarts virtual time. */
     record Resume() implements OfTime {}
 
-    /** {@code step TIME}: lets so much of it pass, and no more. */
+    /** {@code step TIME}: advances virtual time by exactly this amount. */
     record Step(Duration time) implements OfTime {}
 
-    /** {@code speed X}: virtual seconds a second, or {@code speed max}: infinity, as fast as it goes. */
+    /**
+     * {@code speed X}: sets the virtual seconds per real second. {@code speed max} is an infinite factor, which runs as
+     * fast as possible.
+     */
     record Speed(double factor) implements OfTime {}
 }

@@ -3,12 +3,12 @@ package dev.starling.testbed.live;
 import java.util.Map;
 
 /**
- * What came of a control.
+ * The result of a control command.
  *
- * @param ok whether it was done
- * @param event what it is called in a line of JSON, {@code error} where it was not done
- * @param fields what there is to tell, in order: numbers, texts and booleans
- * @param text the same for people
+ * @param ok whether the command succeeded
+ * @param event the event name in JSON output, which is {@code error} on failure
+ * @param fields the result's numbers, texts and booleans, in order
+ * @param text the result as human-readable text
  */
 public record ControlAnswer(boolean ok, String event, Map<String, Object> fields, String text) {
     static ControlAnswer refused(String why) {

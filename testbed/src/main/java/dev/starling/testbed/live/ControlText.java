@@ -13,11 +13,11 @@ import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
-/** Controls as lines of text. */
+/** Parses and formats the text form of control commands. */
 public final class ControlText {
     private static final int TEXT_MAX = 4096;
 
-    /** The forms, a line each, with what they do. */
+    /** The syntax and description of each command, one per line. */
     public static final List<String> FORMS = List.of(
             "ping                  from the first peer to a random one, then all around",
             "ping FROM TO          one ping",
@@ -38,9 +38,9 @@ public final class ControlText {
     private ControlText() {}
 
     /**
-     * Reads a line.
+     * Parses a line.
      *
-     * @throws IllegalArgumentException that names what is wrong and what was expected
+     * @throws IllegalArgumentException if the line is invalid, with a message that names the expected form
      */
     public static Control parse(String line) {
         if (line.length() > TEXT_MAX) {
@@ -130,7 +130,7 @@ public final class ControlText {
         return words[index];
     }
 
-    /** All behind the command: a number may have a blank before its unit. */
+    /** Returns all text after the command, because a space may separate a number from its unit. */
     private static String value(String[] words, String what) {
         if (words.length == 1) {
             throw new IllegalArgumentException(said(words) + " wants " + what);
@@ -215,7 +215,7 @@ public final class ControlText {
         return Double.parseDouble(text);
     }
 
-    /** Writes a control so that {@link #parse} gives it back. */
+    /** Formats a command so that {@link #parse} returns an equal one. */
     public static String format(Control control) {
         return switch (control) {
             case Control.PingAround() -> "ping";

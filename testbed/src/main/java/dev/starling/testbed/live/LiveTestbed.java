@@ -25,11 +25,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A job that is up, and the one thread that drives it: takes controls from anywhere, does them in their order, lets virtual
- * time pass at the speed that was asked for, and keeps a picture for readers. What is submitted waits for what was submitted
- * before; what is to be done {@link #now} does not.
+ * A running job and the single thread that drives it. It accepts commands from any thread, executes them in order,
+ * advances virtual time at the requested speed, and publishes a status overview. A submitted command waits for the
+ * earlier ones, whereas {@link #now} starts a command immediately.
  *
- * <p>{@link #submit}, {@link #overview} and {@link #log} are for any thread; {@link #run} is the driving thread's.
+ * <p>{@link #submit}, {@link #overview} and {@link #log} are thread-safe; {@link #run} is called by the driving thread.
  */
 public final class LiveTestbed {
     private static final int CONTROLS_MAX = 1024;
@@ -41,13 +41,15 @@ public final class LiveTestbed {
     private static final Duration SLICE = Duration.ofMillis(50);
     private static final long WAIT_MS = 15;
 
-    /** The answer to what has not been done when the testbed ends. */
+    /** The result of a command that is still pending when the testbed ends. */
     public static final ControlAnswer UNANSWERED = ControlAnswer.refused("the testbed has ended");
 
     /**
-     * @param alone whether others of its kind wait until it is done
-     * @param quiet whether no log tells of it
-     * @param over set by whoever tells the answer: what was given up has no second one
+     * A pending command.
+     *
+     * @param alone whether other sequential commands wait for it
+     * @param quiet whether it is omitted from the log and the recording
+     * @param over set when the result is delivered, so that an abandoned command gets no second result
      */
     private record Asked(
             Control control,
@@ -76,9 +78,9 @@ public final class LiveTestbed {
     private Duration endOfScript = Duration.ZERO;
     private String expectedHash = "";
     private volatile Overview overview;
-    /** What the next one of its kind waits for. */
+    /** The running sequential command, for which the next one waits. */
     private volatile @Nullable Asked current;
-    /** What somebody waits for, the latest first. */
+    /** The commands that have started and not finished, newest first. */
     private final ConcurrentLinkedDeque<Asked> begun = new ConcurrentLinkedDeque<>();
 
     private final AtomicInteger underWay = new AtomicInteger();
@@ -88,11 +90,11 @@ public final class LiveTestbed {
     private long paintingNs;
 
     /**
-     * A job that has started.
+     * Wraps a started job.
      *
-     * @param log where the job's watch writes
-     * @param speed virtual seconds a second, infinite for as fast as it goes; without meaning in the real world
-     * @param recorder told of each control when it begins, with the world's time
+     * @param log the log to which the job's observer writes
+     * @param speed the virtual seconds per real second, or infinity for maximum speed; ignored on real sockets
+     * @param recorder receives each command when it starts, with the world's time
      */
     public LiveTestbed(
             World world, MainJob job, ObservationLog log, double speed, BiConsumer<Duration, Control> recorder) {
@@ -106,38 +108,44 @@ public final class LiveTestbed {
         overview = painter.paint(pace.clock(), topology);
     }
 
-    /** Asked by the driving thread many times a second, also while it waits; may throw, which ends what goes on. */
+    /**
+     * Sets a check that the driving thread runs many times per second, also while waiting. An exception from the check
+     * aborts the current operation.
+     */
     public LiveTestbed checking(Runnable check) {
         alive = check;
         return this;
     }
 
-    /** Somebody looks on: the picture is kept fresh also while {@link #obey} waits, which may take many seconds. */
+    /**
+     * Declares that there is a viewer, so that the overview is also refreshed while {@link #obey} waits, which may take
+     * many seconds.
+     */
     public void watched() {
         watched = true;
     }
 
-    /** What was seen so far. */
+    /** Returns the log of observations. */
     public ObservationLog log() {
         return log;
     }
 
-    /** Why this testbed takes no snapshots; empty where it does. */
+    /** Returns the reason why this testbed takes no snapshots, or an empty string if it does. */
     public String whyNoSnapshot() {
         return job.whyNoSnapshot().orElse("");
     }
 
-    /** The latest snapshots, newest first. */
+    /** Returns the most recent snapshots, newest first. */
     public List<TakenSnapshot> snapshots() {
         return obeying.snapshots();
     }
 
-    /** The peers that there were when one of the latest snapshots began, whether it has reached them or not. */
+    /** Returns the peers that were running when a recent snapshot started, whether or not it reached them. */
     public List<Integer> thereAt(TakenSnapshot taken) {
         return obeying.thereAt(taken);
     }
 
-    /** A picture painted after all that was asked before, for a reader that asks once. */
+    /** Requests a newly built overview, for a caller that reads it only once. */
     public CompletableFuture<Overview> fresh() {
         return ask(same -> {
             repaint(true);
@@ -145,27 +153,27 @@ public final class LiveTestbed {
         });
     }
 
-    /** The latest picture, a quarter of a second old or somewhat more. */
+    /** Returns the latest overview, which is refreshed about four times per second. */
     public Overview overview() {
         return overview;
     }
 
     /**
-     * Asks for something. The answer comes when it has been done; controls that are about time are done at once, also while
-     * another one waits.
+     * Queues a command. The future completes when the command has finished. Commands that control time run immediately,
+     * even while another command is in progress.
      */
     public CompletableFuture<ControlAnswer> submit(Control control) {
         return ask(control, true);
     }
 
-    /** Asks for something as a line, see {@link ControlText}; what cannot be read is answered with the reason. */
+    /** Queues a command in the text form of {@link ControlText}. An invalid line yields an error result. */
     public CompletableFuture<ControlAnswer> submit(String line) {
         return ask(line, true);
     }
 
     /**
-     * As {@link #submit(String)}, begun at once, whatever else is under way: who cuts a network in two and publishes in one half heals
-     * it when he likes, not when the message has given up.
+     * Starts a command like {@link #submit(String)}, but without waiting for others. For example, a user can heal a
+     * partition while a publication is still waiting for deliveries.
      */
     public CompletableFuture<ControlAnswer> now(String line) {
         return ask(line, false);
@@ -180,8 +188,8 @@ public final class LiveTestbed {
     }
 
     /**
-     * Lets time pass at this speed, as a page does so that eyes can follow: nobody has asked for that, so that neither the log nor a
-     * recording tells of it.
+     * Sets the speed on behalf of the web UI, which slows time down for its animations. This is not a user's command,
+     * so it is neither logged nor recorded.
      */
     public CompletableFuture<ControlAnswer> pace(double speed) {
         return ask(new Asked(
@@ -205,23 +213,23 @@ public final class LiveTestbed {
     }
 
     /**
-     * Waits no longer for what was asked last with this line. What it has set going goes on: a message that was published
-     * still arrives.
+     * Stops waiting for the most recent command with this text. Its effects continue: a published message is still
+     * delivered.
      */
     public ControlAnswer giveUp(String line) {
         for (Asked asked : begun) {
             if (ControlText.format(asked.control).equals(line)
-                    && finish(asked, ControlAnswer.refused("given up; what it has begun goes on"))) {
+                    && finish(asked, ControlAnswer.refused("given up; any effects of the command continue"))) {
                 if (asked.equals(current)) {
                     current = null;
                 }
                 return Obeying.answer("given-up", Map.of("command", line), "gave up waiting for: " + line);
             }
         }
-        return ControlAnswer.refused("nobody waits for this: " + line);
+        return ControlAnswer.refused("this command is not in progress: " + line);
     }
 
-    /** Asks the job something between two moments, where nothing changes; the answer comes soon after. */
+    /** Runs a query on the driving thread between two steps, while the job's state does not change. */
     public <T> CompletableFuture<T> ask(Function<MainJob, T> question) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         Runnable task = () -> {
@@ -232,12 +240,12 @@ public final class LiveTestbed {
             }
         };
         if (!questions.offer(task)) {
-            answer.completeExceptionally(new IllegalStateException("too many questions are waiting"));
+            answer.completeExceptionally(new IllegalStateException("too many queries are waiting; try again later"));
         }
         return answer;
     }
 
-    /** Runs until told to stop; asked many times a second. */
+    /** Drives the testbed until {@code stopped}, which is polled many times per second, returns true. */
     public void run(BooleanSupplier stopped) {
         ArrayDeque<Asked> waiting = new ArrayDeque<>();
         while (!stopped.getAsBoolean()) {
@@ -257,19 +265,24 @@ public final class LiveTestbed {
         waiting.forEach(asked -> asked.answer.complete(UNANSWERED));
     }
 
-    /** Begins with a control now, without waiting for it: for replays, whose next moment is known. */
+    /**
+     * Starts a command immediately without waiting for it. Replays use this, since they know the time of the next
+     * command.
+     */
     public CompletableFuture<ControlAnswer> begin(Control control) {
         Asked asked = new Asked(control, /* alone= */ false);
         begin(asked);
         return asked.answer;
     }
 
-    /** Whether a control changes nothing but how time passes. */
+    /** Returns whether a command affects only the passage of time. */
     public static boolean aboutTime(Control control) {
         return Pace.concerns(control);
     }
 
-    /** Does one control, and lets time pass as fast as it goes until it is done: for scenarios and replays. */
+    /**
+     * Executes one command and advances time at maximum speed until it has finished. Scenarios and replays use this.
+     */
     public ControlAnswer obey(Control control) {
         CompletableFuture<ControlAnswer> answer = begin(control);
         while (!answer.isDone()) {
@@ -283,7 +296,7 @@ public final class LiveTestbed {
         return answer.join();
     }
 
-    /** Lets time pass, as fast as it goes in the simulated world; does nothing else meanwhile. */
+    /** Lets time pass without executing commands, at maximum speed in the simulator. */
     public void idle(Duration time) {
         Duration left = time;
         while (left.isPositive()) {
@@ -295,21 +308,25 @@ public final class LiveTestbed {
         repaint(true);
     }
 
-    /** Will begin these at their times; before {@link #run}. */
+    /** Schedules commands to start at their times. It must be called before {@link #run}. */
     public void script(List<Moment> controls) {
         script.addAll(controls);
     }
 
     /**
-     * In place of a script; before {@link #run}.
+     * Sets a callback that replaces the script. It must be called before {@link #run}.
      *
-     * @param next asked by the driving thread before time passes: may {@link #begin} controls, and says until when it may pass at most
+     * @param next is called by the driving thread before time advances; it may {@link #begin} commands, and returns the
+     *     time up to which the world may advance
      */
     public void directedBy(Supplier<Optional<Duration>> next) {
         director = next;
     }
 
-    /** A replay is over at this time of the world, and says then whether all that happened has the recorded hash; before {@link #run}. */
+    /**
+     * Sets the world time at which a replay ends and its trace hash is compared with the recorded one. It must be
+     * called before {@link #run}.
+     */
     public void expect(Duration at, String traceHash) {
         endOfScript = at;
         expectedHash = traceHash;
@@ -330,7 +347,10 @@ public final class LiveTestbed {
         endOfScript = Duration.ZERO;
     }
 
-    /** Begins what the script has for now; until when time may pass. Controls that are about time have had their effect. */
+    /**
+     * Starts the scripted commands that are due, and returns the time up to which the world may advance. Time commands
+     * are skipped, because the recorded times already reflect them.
+     */
     private Duration scripted() {
         while (!script.isEmpty()) {
             Moment first = script.element();
@@ -351,7 +371,10 @@ public final class LiveTestbed {
         return Pace.NEVER;
     }
 
-    /** On sockets links break by themselves, as when the machine has slept; in virtual time a replay has to be exact. */
+    /**
+     * Restores broken links on real sockets, for example after a suspend. It does nothing in virtual time, where
+     * replays must be exact.
+     */
     private void mend() {
         mendAtNs = System.nanoTime() + MEND_NS;
         if (world instanceof SimulatedWorld) {
@@ -363,7 +386,7 @@ public final class LiveTestbed {
             try {
                 long beganNs = System.nanoTime();
                 job.mend();
-                // To look costs more where there are more peers: a twentieth of the time at most.
+                // The check is slower with more peers, so limit it to 5 % of the time.
                 mendAtNs = System.nanoTime() + Math.max(MEND_NS, OVERVIEW_COST * (System.nanoTime() - beganNs));
             } finally {
                 current = null;
@@ -423,7 +446,7 @@ public final class LiveTestbed {
         pace.pass(Duration.ZERO);
     }
 
-    /** Tells the answer, unless one was told before. */
+    /** Delivers a command's result, unless one was delivered already. */
     private boolean finish(Asked asked, ControlAnswer answer) {
         boolean first = asked.over.compareAndSet(false, true);
         if (first) {
@@ -436,14 +459,13 @@ public final class LiveTestbed {
         return first;
     }
 
-    /** A new picture, if the last one is old enough: painting may take a twentieth of the time, not more. */
+    /** Rebuilds the overview if it is old enough. Rebuilding takes at most 5 % of the time. */
     private void repaint(boolean now) {
         long nowNs = System.nanoTime();
         if (now || nowNs - paintedNs > Math.max(OVERVIEW_NS, OVERVIEW_COST * paintingNs)) {
             overview = painter.paint(pace.clock(), topology);
             paintedNs = System.nanoTime();
-            // One that was held up by other programs says little: the next picture is not to wait for a minute because
-            // of it.
+            // Damp the estimate, so that one rebuild delayed by other programs does not postpone the next by a minute.
             paintingNs = Math.min(paintedNs - nowNs, 2 * paintingNs + PAINTING_NS);
         }
     }

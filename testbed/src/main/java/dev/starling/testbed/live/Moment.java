@@ -3,8 +3,8 @@ package dev.starling.testbed.live;
 import java.time.Duration;
 
 /**
- * Something that is asked of a run.
+ * A command scheduled at a time of a run.
  *
- * @param at the world's time at which it begins
+ * @param at the world time at which the command starts
  */
 public record Moment(Duration at, Control control) {}

@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Does what a control asks for, one at a time, where the job may wait. */
+/** Executes control commands on a thread that may block. */
 final class Obeying {
     private static final int SNAPSHOTS_MAX = 20;
 
@@ -75,7 +75,7 @@ final class Obeying {
             }
             case Control.LatencyRange(Duration min, Duration max) -> latency(min, max);
             case Control.OfTime time ->
-                throw new IllegalStateException("what is about time is done by whoever lets it pass: " + time);
+                throw new IllegalStateException("a time command must be executed by the driving thread: " + time);
         };
     }
 
@@ -83,8 +83,8 @@ final class Obeying {
         if (world instanceof SimulatedWorld simulated) {
             return simulated;
         }
-        throw new IllegalArgumentException(
-                "loss and latency can be set with --simulated only; real peers have what the" + " machine gives them");
+        throw new IllegalArgumentException("loss and latency can be set with --simulated only; real peers use the"
+                + " machine's network as it is");
     }
 
     private int first() {
@@ -148,7 +148,7 @@ final class Obeying {
         return thereAt.getOrDefault(taken, List.of());
     }
 
-    /** The latest ones, newest first. */
+    /** Returns the most recent snapshots, newest first. */
     synchronized List<TakenSnapshot> snapshots() {
         return List.copyOf(snapshots);
     }

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A testbed as it was a moment ago.
+ * A recent status of a testbed.
  *
- * @param timeNs time since the world began
- * @param peers by number, ascending
- * @param links between them, sorted
- * @param cut pairs and parts that are cut, as the controls that would cut them
- * @param drops datagrams lost so far by reason, in the simulated world
- * @param conditions what applies among the peers
+ * @param timeNs the time since the world started
+ * @param peers the peers, by ascending number
+ * @param links the links between them, sorted
+ * @param cut the active cuts and partitions, as the commands that would create them
+ * @param drops the datagrams lost so far, by reason, in the simulator
+ * @param conditions the current network conditions
  */
 public record Overview(
         long timeNs,
@@ -24,7 +24,7 @@ public record Overview(
         Map<String, Long> drops,
         MainJob.Summary summary,
         Conditions conditions) {
-    /** One without a word on conditions. */
+    /** Creates an overview with unknown conditions. */
     public Overview(
             long timeNs,
             Clock clock,
@@ -37,9 +37,9 @@ public record Overview(
     }
 
     /**
-     * How time passes.
+     * The state of the clock.
      *
-     * @param speed virtual seconds a second; infinite for as fast as it goes; 1 in the real world
+     * @param speed the virtual seconds per real second; infinite for maximum speed, and 1 on real sockets
      */
     public record Clock(boolean simulated, boolean paused, double speed) {}
 }

@@ -6,9 +6,12 @@ import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** How time passes: of itself in the real world; in the simulated one as it is told to. The driving thread's. */
+/**
+ * Advances virtual time as the time commands request. On real sockets, time passes by itself. Only the driving thread
+ * uses this class.
+ */
 final class Pace {
-    /** Later than any time of a world. */
+    /** A time later than any world time. */
     static final Duration NEVER = Duration.ofDays(36_500);
 
     private static final Duration AT_ONCE = Duration.ofMillis(50);
@@ -30,7 +33,7 @@ final class Pace {
         return new Pace(world instanceof SimulatedWorld simulated ? simulated : null, speed);
     }
 
-    /** Whether a control is about time. */
+    /** Returns whether a command controls time. */
     static boolean concerns(Control control) {
         return control instanceof Control.OfTime;
     }
@@ -68,12 +71,12 @@ final class Pace {
         return new Overview.Clock(world != null, paused, world == null ? 1 : speed);
     }
 
-    /** Whether there is more to do than to wait for a control. */
+    /** Returns whether time must be advanced now, instead of waiting for a command. */
     boolean busy() {
         return world != null && (stepsNs > 0 || (!paused && (behind || Double.isInfinite(speed))));
     }
 
-    /** Lets so much time pass as has become due since the last time, but not beyond a time of the world. */
+    /** Advances time by the amount that has become due since the last call, but not beyond {@code end}. */
     void passUntil(Duration end) {
         SimulatedWorld simulated = world;
         long nowNs = System.nanoTime();
@@ -93,7 +96,10 @@ final class Pace {
         }
     }
 
-    /** Whether so much time has passed. A speed that the machine does not reach must not keep controls and pages waiting. */
+    /**
+     * Advances time and returns whether it caught up. The work is bounded, so that an unattainable speed does not block
+     * commands and the web UI.
+     */
     private boolean catchUp(SimulatedWorld simulated, long dueNs) {
         long leftNs = dueNs;
         do {
@@ -104,7 +110,7 @@ final class Pace {
         return leftNs == 0;
     }
 
-    /** Lets so much time pass, whatever was asked for. */
+    /** Lets this much time pass, regardless of pause and speed. */
     void idle(Duration time) {
         if (world != null) {
             world.run(time);
@@ -117,7 +123,7 @@ final class Pace {
         }
     }
 
-    /** Lets time pass whatever was asked for; in the real world, at most waits a moment. */
+    /** Advances virtual time regardless of pause and speed. On real sockets, it sleeps for at most a millisecond. */
     void pass(Duration time) {
         if (world != null) {
             world.run(time);

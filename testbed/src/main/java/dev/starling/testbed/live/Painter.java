@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Makes the picture of a testbed. The driving thread's. */
+/** Builds the {@link Overview} of a testbed. Only the driving thread uses this class. */
 final class Painter {
     private final World world;
     private final MainJob job;
@@ -21,7 +21,11 @@ final class Painter {
         this.job = job;
     }
 
-    /** @param topology the last one that was asked for */
+    /**
+     * Builds an overview.
+     *
+     * @param topology the last requested topology
+     */
     Overview paint(Overview.Clock clock, String topology) {
         MainJob.Picture picture = job.picture();
         return new Overview(

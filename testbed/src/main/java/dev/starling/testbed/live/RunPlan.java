@@ -5,10 +5,11 @@ import dev.starling.testbed.Topology;
 import java.util.List;
 
 /**
- * How a run begins, and what is asked of it at which times. In virtual time the same plan is the same run; over sockets the
- * same is asked at the same times. As a file it is a {@link dev.starling.testbed.scenario.Recording}.
+ * The initial settings of a run and its timed commands. In virtual time, the same plan gives the same run; on real
+ * sockets, it gives the same commands at the same times. Its file format is
+ * {@link dev.starling.testbed.scenario.Recording}.
  *
- * @param controls in their order
+ * @param controls the commands in order
  */
 public record RunPlan(
         boolean simulated,
@@ -17,20 +18,20 @@ public record RunPlan(
         Topology topology,
         MainJob.Transport transport,
         List<Moment> controls) {
-    /** How many controls are kept of a run. */
+    /** The maximum number of commands stored for a run. */
     public static final int CONTROLS_MAX = 10_000;
 
-    /** A copy of the controls. */
+    /** Copies the list of commands. */
     public RunPlan {
         controls = List.copyOf(controls);
     }
 
-    /** The same from another seed, with no controls. */
+    /** Returns a copy with another seed and no commands. */
     public RunPlan from(long otherSeed) {
         return new RunPlan(simulated, otherSeed, peers, topology, transport, List.of());
     }
 
-    /** The command line that begins it, without its controls. */
+    /** Returns the command line that starts this run, without its commands. */
     public String command() {
         return "./starling testbed" + (simulated ? " --simulated" : "") + " --seed " + seed + " --peers " + peers
                 + " --topology " + topology + (transport == MainJob.Transport.UDP ? "" : " --transport " + transport);

@@ -8,11 +8,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** A snapshot in words and fields. */
+/** Formats a snapshot as the result of a control command. */
 final class SnapshotAnswer {
     private SnapshotAnswer() {}
 
-    /** @param peers that run */
+    /**
+     * Returns the result for a snapshot.
+     *
+     * @param peers the number of running peers
+     */
     static ControlAnswer of(int initiator, SnapshotResult result, int peers) {
         SnapshotReport report = result.report();
         double ms = (report.endedNs() - report.startedNs()) / 1e6;
@@ -60,7 +64,7 @@ final class SnapshotAnswer {
         return missing;
     }
 
-    /** Whose record came last. */
+    /** Returns the process whose record arrived last. */
     private static String last(SnapshotReport report) {
         return report.afterNs().entrySet().stream()
                 .max(Comparator.comparingLong(Map.Entry::getValue))

@@ -1,8 +1,7 @@
 /**
- * A testbed that stays up: what can be asked of it ({@link dev.starling.testbed.live.Control}, one vocabulary with one text
- * form for the terminal, the page, scenarios and recordings), the thread that drives it in either world ({@link
- * dev.starling.testbed.live.LiveTestbed}), and the picture of it that readers get ({@link
- * dev.starling.testbed.live.Overview}).
+ * An interactive testbed. {@link dev.starling.testbed.live.Control} defines its commands, with one text form for the
+ * terminal, the web UI, scenarios and recordings. {@link dev.starling.testbed.live.LiveTestbed} drives it in either
+ * world, and {@link dev.starling.testbed.live.Overview} is the status that readers see.
  */
 @NullMarked
 package dev.starling.testbed.live;

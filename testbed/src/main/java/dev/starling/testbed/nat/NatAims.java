@@ -19,11 +19,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
-/** What traversal is meant to reach, each measured beside its aim, with 50 ms to and fro between any two hosts. */
+/** Measures NAT traversal against its targets, with an RTT of 50 ms between any two hosts. */
 public final class NatAims {
     private static final Duration LATENCY = Duration.ofMillis(25);
     private static final List<NatKind> ALL = List.of(NatKind.values());
-    /** One outer port for all destinations. */
+    /** The NATs with endpoint-independent mapping, which use one external port for all destinations. */
     private static final List<NatKind> EASY = List.of(
             NatKind.OPEN,
             NatKind.FULL,
@@ -39,10 +39,10 @@ public final class NatAims {
     private static final int GREEDY = 9;
 
     /**
-     * One figure.
+     * A measurement and its target.
      *
-     * @param unit {@code %} where more is better, {@code ms} where less is
-     * @param samples runs that it is made of
+     * @param unit {@code %} if higher is better, or {@code ms} if lower is better
+     * @param samples the number of runs measured
      */
     public record Figure(String name, String what, double value, double aim, String unit, int samples) {
         public boolean met() {
@@ -63,9 +63,9 @@ public final class NatAims {
     }
 
     /**
-     * Tells of each figure as soon as it is known.
+     * Runs all measurements and reports each as soon as it is known.
      *
-     * @param runs of each pair in which chance has a part; the others are run once
+     * @param runs the number of runs for pairs whose result is random; the others run once
      */
     public static void run(long firstSeed, int runs, Progress progress, Consumer<Figure> told) {
         NatAims aims = new NatAims(firstSeed, runs, progress, told);
@@ -146,7 +146,7 @@ public final class NatAims {
     }
 
     private void shares() {
-        // Together they may send twice what the relay's line carries.
+        // Together, the greedy users may send twice the capacity of the relay's link.
         double beside = RelayShares.bytesPerSecond(NatMix.AS_A_SEED, GREEDY, firstSeed);
         told.accept(new Figure(
                 "relay-share",
@@ -185,7 +185,7 @@ public final class NatAims {
                 new Figure(name, what, 100.0 * all.stream().filter(good).count() / all.size(), aim, "%", all.size()));
     }
 
-    /** A run that never came to it counts as one that took all the time that it had. */
+    /** Reports a time percentile. A run that never succeeded counts with the full timeout. */
     private void time(
             String name,
             String what,

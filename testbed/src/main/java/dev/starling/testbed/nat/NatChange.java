@@ -18,8 +18,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.ObjIntConsumer;
 
 /**
- * Two peers at home talk all the time, and then the way between them goes: how long are they silent? An application opens its stream again when it
- * breaks, and does nothing else.
+ * Measures the outage when a NAT loses its state while two peers behind NATs exchange messages continuously. The
+ * application only reopens its stream when the stream breaks.
  */
 public final class NatChange {
     private static final Duration STEP = Duration.ofMillis(50);
@@ -30,11 +30,11 @@ public final class NatChange {
     private static final int PORT = 4001;
     private static final String PROTOCOL = "/talk/1.0.0";
 
-    /** What happens to the router of one of them. */
+    /** The change at one peer's router. */
     public enum What {
-        /** It forgets all flows, as it does when it restarts, or after a minute where a carrier wants it so. */
+        /** The router drops all mappings, as after a restart, or after a minute on some carrier networks. */
         MAPPINGS,
-        /** The same, and it is seen elsewhere: so does a laptop that comes into another network. */
+        /** The router drops all mappings and gets a new public address, as when a laptop moves to another network. */
         ADDRESS
     }
 
@@ -47,13 +47,13 @@ public final class NatChange {
     }
 
     /**
-     * Runs it once.
+     * Executes one run.
      *
-     * @param asks whether it is the router of the one who asks; otherwise of the one who answers
-     * @param nat of both, by its short name
-     * @param latency one way
-     * @return the longest time without an answer, or without a message of a group
-     * @throws IllegalArgumentException when there is no such NAT
+     * @param asks whether the change affects the requester's router instead of the responder's
+     * @param nat the short name of both peers' NAT type
+     * @param latency the one-way latency
+     * @return the longest time without a response or group message
+     * @throws IllegalArgumentException if the NAT type is unknown
      */
     public static Duration run(Transport transport, What what, boolean asks, String nat, Duration latency, long seed) {
         Router kind =
@@ -144,7 +144,7 @@ public final class NatChange {
                 world.sleep(STEP);
             }
         } catch (PeerException broken) {
-            // It is opened again.
+            // The caller reopens the stream.
         }
     }
 

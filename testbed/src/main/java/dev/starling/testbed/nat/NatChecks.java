@@ -15,13 +15,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** The check of {@code starling netcheck} behind a simulated NAT, with three reflectors of two addresses each. */
+/**
+ * Runs the check of {@code starling netcheck} behind a simulated NAT, with three STUN servers that have two addresses
+ * each.
+ */
 final class NatChecks {
     private static final Duration LONGEST = Duration.ofSeconds(10);
 
     private NatChecks() {}
 
-    /** Whether it names the kind. */
+    /** Returns whether the check identifies the NAT type correctly. */
     static boolean isRight(NatKind kind, double loss, long seed) {
         Simulator simulator = new Simulator(seed, LinkModel.DEFAULT.loss(loss));
         List<Endpoint> reflectors = List.of(reflector(simulator), reflector(simulator), reflector(simulator));
@@ -33,7 +36,10 @@ final class NatChecks {
                 && isKind(reports.getFirst().kind(), kind);
     }
 
-    /** Two NATs in a row look like the outer one, which is the harder. */
+    /**
+     * Returns whether the detected type matches. A double NAT is detected as the outer one, which is the more
+     * restrictive.
+     */
     private static boolean isKind(Kind found, NatKind kind) {
         return kind.word().equals(found.word()) || kind.word().endsWith("+" + found.word());
     }

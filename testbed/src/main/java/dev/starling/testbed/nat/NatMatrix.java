@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * All pairs of some kinds of NATs, several runs each.
+ * The traversal results for all pairs of some NAT types, with several runs each.
  *
- * @param cells one for each pair, the caller's kind first; both orders, since only one of the two asks
+ * @param cells one cell per ordered pair, with the caller's type first; the order matters because only the caller dials
  */
 public record NatMatrix(Transport transport, List<Router> kinds, List<Cell> cells) {
     public NatMatrix {
@@ -20,7 +20,7 @@ public record NatMatrix(Transport transport, List<Router> kinds, List<Cell> cell
         cells = List.copyOf(cells);
     }
 
-    /** What came of one pair in several runs. */
+    /** The results of all runs for one pair. */
     public record Cell(Router caller, Router called, List<Outcome> runs) {
         public Cell {
             runs = List.copyOf(runs);
@@ -30,27 +30,27 @@ public record NatMatrix(Transport transport, List<Router> kinds, List<Cell> cell
             return runs.stream().filter(run -> time.apply(run).isPresent()).count() / (double) runs.size();
         }
 
-        /** The part of the runs in which the two could talk at all. */
+        /** Returns the fraction of runs in which the peers connected at all. */
         public double connected() {
             return share(Outcome::connected);
         }
 
-        /** The part of the runs in which nobody stayed in between. */
+        /** Returns the fraction of runs that achieved a direct connection. */
         public double direct() {
             return share(Outcome::direct);
         }
 
-        /** The median until they could talk; empty where they never could. */
+        /** Returns the median time to connect, or empty if no run connected. */
         public Optional<Duration> connectedAfter() {
             return median(Outcome::connected);
         }
 
-        /** The median until nobody was in between, of those runs that came to that. */
+        /** Returns the median time to a direct connection, among the runs that achieved one. */
         public Optional<Duration> directAfter() {
             return median(Outcome::direct);
         }
 
-        /** After that, of twenty runs that came to a direct connection, nineteen had it. */
+        /** Returns the 95th percentile of the time to a direct connection, among the runs that achieved one. */
         public Optional<Duration> directMostlyAfter() {
             return after(Outcome::direct, 0.95);
         }
@@ -65,7 +65,7 @@ public record NatMatrix(Transport transport, List<Router> kinds, List<Cell> cell
             return all.isEmpty() ? Optional.empty() : Optional.of(all.get((int) (share * (all.size() - 1))));
         }
 
-        /** How most of the runs ended. */
+        /** Returns the most common kind of path at the end of a run. */
         public String way() {
             return runs.stream()
                     .map(Outcome::way)
@@ -78,7 +78,11 @@ public record NatMatrix(Transport transport, List<Router> kinds, List<Cell> cell
         }
     }
 
-    /** @param latency one way, between any two hosts of the internet */
+    /**
+     * Runs all pairs.
+     *
+     * @param latency the one-way latency between any two internet hosts
+     */
     public static NatMatrix run(
             Transport transport, List<Router> kinds, Duration latency, long firstSeed, int runs, Progress progress) {
         List<Cell> cells = new ArrayList<>();
@@ -100,12 +104,12 @@ public record NatMatrix(Transport transport, List<Router> kinds, List<Cell> cell
         return cells.get(kinds.indexOf(caller) * kinds.size() + kinds.indexOf(called));
     }
 
-    /** The part of all runs that came to a direct connection. */
+    /** Returns the fraction of all runs that achieved a direct connection. */
     public double direct() {
         return cells.stream().mapToDouble(Cell::direct).average().orElse(0);
     }
 
-    /** The part of all runs in which the two could talk. */
+    /** Returns the fraction of all runs in which the peers connected. */
     public double connected() {
         return cells.stream().mapToDouble(Cell::connected).average().orElse(0);
     }

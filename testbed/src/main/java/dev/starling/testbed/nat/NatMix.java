@@ -17,14 +17,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Many homes that know one relay, and all call each other at the same moment: what a minute later has come of it.
+ * The connectivity one minute after many hosts behind NATs, which share one relay, all dial each other at once.
  *
- * @param connected pairs that can talk
- * @param direct pairs with nobody in between
- * @param connectedAfter until all pairs could talk; empty where they never could
+ * @param connected the number of connected pairs
+ * @param direct the number of directly connected pairs
+ * @param connectedAfter the time until all pairs were connected, or empty if they never were
  */
 public record NatMix(int pairs, int connected, int direct, Optional<Duration> connectedAfter) {
-    /** A seed relays 64 connections of one peer. */
+    /** A bootstrap node relays at most 64 connections per peer. */
     public static final int HOMES_MAX = 64;
 
     static final RelayLimits AS_A_SEED = new RelayLimits(3600, 4096, 512, 4096, HOMES_MAX, CircuitLimit.NONE, 1 << 20);
@@ -33,17 +33,17 @@ public record NatMix(int pairs, int connected, int direct, Optional<Duration> co
     private static final int SECONDS = 60;
 
     /**
-     * One run, with TCP and QUIC, and 50 ms to and fro between any two.
+     * Executes one run with TCP and QUIC and an RTT of 50 ms.
      *
-     * @param homes 2 to {@link #HOMES_MAX}
-     * @param hard the share of them behind symmetric NATs with random ports; the others are port-restricted
+     * @param homes the number of hosts, from 2 to {@link #HOMES_MAX}
+     * @param hard the fraction of hosts behind symmetric NATs with random ports; the other NATs are port-restricted
      */
     public static NatMix run(int homes, double hard, long seed, Progress progress) {
         try (SimulatedWorld world = SimulatedWorld.seeded(seed).quic().latency(LATENCY, LATENCY)) {
             Peer relay = NatPair.relay(world, NatPair.TCP_AND_QUIC, new RelayService(AS_A_SEED));
             List<Peer> all = new ArrayList<>();
             for (int i = 0; i < homes; i++) {
-                // Spread evenly, so that both kinds call and are called.
+                // Spread the types evenly, so that both dial and are dialled.
                 boolean isHard = Math.round((i + 1) * hard) > Math.round(i * hard);
                 all.add(NatPair.host(world, isHard ? NatKind.SYM : NatKind.PRC, NatPair.TCP_AND_QUIC, relay));
             }
@@ -70,7 +70,7 @@ public record NatMix(int pairs, int connected, int direct, Optional<Duration> co
         try {
             caller.connect(List.of(Multiaddr.parse("/p2p/" + called.peerId())), Duration.ofSeconds(SECONDS));
         } catch (PeerException unreached) {
-            // The pair is missing among those that are counted.
+            // The pair is counted as not connected.
         }
     }
 

@@ -20,46 +20,44 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/**
- * Two peers at home, each behind a NAT of some kind, and what it takes until one has the other: they know nothing but a public peer,
- * or two of them.
- */
+/** Measures how two peers, each behind a NAT of a given type, connect when they know only one or two public peers. */
 public final class NatPair {
     static final List<String> TCP_AND_QUIC = List.of("/ip4/0.0.0.0/tcp/", "/ip4/0.0.0.0/udp/");
 
     private static final int RELAY_PORT = 9001;
     private static final Duration STEP = Duration.ofMillis(5);
     private static final Duration SETTLED = Duration.ofMillis(500);
-    /** See docs/protocol/path.md; nothing else is as short. */
+    /** The size of a probe (docs/protocol/path.md). No other datagram is this short. */
     private static final int PROBE_BYTES = 22;
 
     private static final Duration BEGINNING = Duration.ofSeconds(60);
-    /** Whoever has no direct path by then keeps the relay. */
+    /** Peers that have no direct path after this time count as relayed. */
     static final Duration PATIENCE = Duration.ofSeconds(15);
 
-    /** By what they talk. */
+    /** The transport between the peers. */
     public enum Transport {
-        /** libp2p streams over TCP: relays, and both dialing at once. */
+        /** libp2p over TCP, with relays and simultaneous open. */
         TCP,
-        /** The same with QUIC, too, and so with ways of UDP through hard NATs. */
+        /** libp2p over TCP and QUIC, which adds UDP traversal of symmetric NATs. */
         QUIC,
         /** The Stream Relay Protocol over UDP. */
         SRP;
 
-        /** The name in options. */
+        /** Returns the name used in options. */
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
     /**
-     * What came of it, in virtual time from the moment in which one asks for the other; with packets, from that in which it is opened,
-     * since groups find their members by themselves.
+     * The result of a run. Times are virtual and start at the dial; with SRP they start when the caller is opened,
+     * because groups discover their members automatically.
      *
-     * @param connected until anything could be said; empty where nothing ever could
-     * @param direct until there was no third party in between; empty where one stayed
-     * @param way how: {@code dialed}, {@code tcp-open}, {@code punched}, {@code sprayed}, {@code relayed}
-     * @param probes datagrams of both sides by which they have looked for a port until then; not counted for packets
+     * @param connected the time until the peers could communicate, or empty if they never could
+     * @param direct the time until the path was direct, or empty if it stayed relayed
+     * @param way the kind of path: {@code dialed}, {@code tcp-open}, {@code punched}, {@code sprayed} or
+     *     {@code relayed}
+     * @param probes the port probes that both sides sent until then; not counted for SRP
      */
     public record Outcome(Optional<Duration> connected, Optional<Duration> direct, String way, int probes) {}
 
@@ -74,12 +72,16 @@ public final class NatPair {
         this.called = called;
     }
 
-    /** Behind routers that let every port out. */
+    /** Executes one run behind routers that allow all outbound ports. */
     public static Outcome run(Transport transport, NatKind caller, NatKind called, Duration latency, long seed) {
         return run(transport, Router.of(caller), Router.of(called), latency, seed);
     }
 
-    /** @param latency one way */
+    /**
+     * Executes one run.
+     *
+     * @param latency the one-way latency
+     */
     public static Outcome run(Transport transport, Router caller, Router called, Duration latency, long seed) {
         try (SimulatedWorld world = SimulatedWorld.seeded(seed).latency(latency, latency)) {
             NatPair pair = new NatPair(world, caller, called);
@@ -140,7 +142,7 @@ public final class NatPair {
         Peer one = host(world, called, ways, relay);
         Peer other = host(world, caller, ways, relay);
         until(() -> ready(one) && ready(other), world.elapsed(), BEGINNING);
-        // A public host has its addresses before it has its place at the relay.
+        // A public host knows its addresses before it has a relay reservation.
         world.run(SETTLED);
         world.simulator().add(this::count);
         Duration asked = world.elapsed();
@@ -164,7 +166,7 @@ public final class NatPair {
         return Rule.Verdict.PASS;
     }
 
-    /** Others can reach it, by themselves or by way of the relay. */
+    /** Returns whether a peer is reachable, either directly or through the relay. */
     static boolean ready(Peer peer) {
         return !peer.connections().isEmpty()
                 && peer.addresses().stream().anyMatch(address -> {

@@ -4,7 +4,10 @@ import dev.starling.testbed.nat.NatMatrix.Cell;
 import java.time.Duration;
 import java.util.Locale;
 
-/** A matrix as a heat map: green where the two reach each other directly, by how soon; amber over a relay, red where not at all. */
+/**
+ * Renders a {@link NatMatrix} as a heat map: green for direct connections, shaded by time; amber for relayed ones; red
+ * for no connection.
+ */
 public final class NatPicture {
     private static final int SIDE = 58;
     private static final int LEFT = 90;
@@ -12,7 +15,7 @@ public final class NatPicture {
 
     private NatPicture() {}
 
-    /** An SVG of its own. */
+    /** Returns a standalone SVG document. */
     public static String svg(NatMatrix matrix) {
         int size = matrix.kinds().size();
         StringBuilder out = new StringBuilder();
@@ -50,7 +53,7 @@ public final class NatPicture {
         return String.format(Locale.ROOT, "<text x=\"%d\" y=\"%d\" text-anchor=\"%s\">%s</text>%n", x, y, anchor, text);
     }
 
-    /** What stands in a cell: the time, or what became of it. */
+    /** Returns a cell's label: the time to a direct connection, or else the kind of result. */
     public static String label(Cell cell) {
         if (cell.direct() > 0) {
             String time = cell.directAfter()
@@ -78,7 +81,7 @@ public final class NatPicture {
             return cell.connected() > 0 ? "#f5c26b" : "#e07a6e";
         }
         double seconds = cell.directAfter().orElse(Duration.ZERO).toMillis() / 1000.0;
-        // From a full green at once to a pale one after 3 s.
+        // Fade from full green at 0 s to pale green at 3 s.
         int fade = (int) Math.min(110, 110 * seconds / 3);
         return String.format(Locale.ROOT, "#%02x%02x%02x", 96 + fade, 190 + fade / 3, 110 + fade);
     }

@@ -13,7 +13,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What one user of a relay gets through while others send all that they can, each by many streams. Every host has a line of 40 Mbit/s. */
+/**
+ * Measures one user's throughput over a relay while others saturate it with many streams each. Every host has a 40
+ * Mbit/s link.
+ */
 final class RelayShares {
     private static final List<String> TCP = List.of("/ip4/0.0.0.0/tcp/");
     private static final Duration LATENCY = Duration.ofMillis(25);
@@ -26,12 +29,12 @@ final class RelayShares {
 
     private RelayShares() {}
 
-    /** Bytes a second of the relay's line for each of so many. */
+    /** Returns the bytes per second that each user gets if the relay's link is shared equally. */
     static double equalShare(int users) {
         return LINE_BITS / 8.0 / users;
     }
 
-    /** Bytes a second that arrive of one stream, beside so many greedy users. */
+    /** Returns the throughput of one stream in bytes per second, while {@code greedy} other users compete. */
     static double bytesPerSecond(RelayLimits limits, int greedy, long seed) {
         try (SimulatedWorld world =
                 SimulatedWorld.seeded(seed).latency(LATENCY, LATENCY).bandwidth(LINE_BITS, QUEUE_BYTES)) {
@@ -47,7 +50,10 @@ final class RelayShares {
         }
     }
 
-    /** Two more homes that find no direct way, of which one sends without end; what has arrived. */
+    /**
+     * Starts two hosts that have no direct path, one of which sends continuously. Returns the counter of bytes
+     * received.
+     */
     private static AtomicLong send(SimulatedWorld world, Peer relay, int streams) {
         Peer to = NatPair.host(world, NatKind.SYM, TCP, relay);
         Peer from = NatPair.host(world, NatKind.SYM, TCP, relay);
@@ -79,7 +85,7 @@ final class RelayShares {
         try {
             work.run();
         } catch (PeerException closed) {
-            // What has not arrived is missing in the count.
+            // Only the bytes that arrived are counted.
         }
     }
 }

@@ -9,15 +9,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What stands before a home, by the kinds that the kernel's lab has too.
+ * The router in front of a simulated host. The types match those of the kernel NAT tests.
  *
- * @param webOnly whether it lets TCP out to ports 80 and 443 alone
+ * @param webOnly whether it allows outbound TCP only to ports 80 and 443
  */
 public record Router(NatKind nat, boolean webOnly) {
-    /** No UDP, and of TCP only the web's ports. */
+    /** A router that blocks UDP and allows TCP only to ports 80 and 443. */
     public static final Router TCP443 = new Router(NatKind.BLOCKED, true);
 
-    /** Every kind. */
+    /** All router types. */
     public static final List<Router> ALL = Stream.concat(
                     Arrays.stream(NatKind.values()).map(Router::of), Stream.of(TCP443))
             .toList();
@@ -28,31 +28,32 @@ public record Router(NatKind nat, boolean webOnly) {
 
     public Router {
         if (webOnly && nat != NatKind.BLOCKED) {
-            throw new IllegalArgumentException("who lets out the web alone lets out no UDP, unlike " + nat.word());
+            throw new IllegalArgumentException(
+                    "a web-only router must block UDP, so its NAT type cannot be " + nat.word());
         }
     }
 
-    /** One that lets every port out. */
+    /** Returns a router that allows all outbound ports. */
     public static Router of(NatKind nat) {
         return new Router(nat, false);
     }
 
-    /** By its {@link #word}, or another name that {@link NatKind#parse} takes. */
+    /** Parses a {@link #word}, or another name that {@link NatKind#parse} accepts. */
     public static Optional<Router> parse(String name) {
         return name.equals(WEB_ONLY) ? Optional.of(TCP443) : NatKind.parse(name).map(Router::of);
     }
 
-    /** The name in options and tables. */
+    /** Returns the name used in options and tables. */
     public String word() {
         return webOnly ? WEB_ONLY : nat.word();
     }
 
-    /** Where a relay listens that serves a home behind it. */
+    /** Returns the port on which a relay must listen to serve a host behind this router. */
     int relayPort(int usual) {
         return webOnly ? HTTPS : usual;
     }
 
-    /** Puts it before the next peer of a world. */
+    /** Places this router in front of the next peer that the world opens. */
     void next(SimulatedWorld world) {
         world.nextNat(nat);
         if (webOnly) {

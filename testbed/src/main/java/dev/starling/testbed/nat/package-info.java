@@ -1,4 +1,4 @@
-/** Who gets through to whom: peers behind every pair of NATs. */
+/** NAT traversal experiments, which test the connectivity of peers behind every pair of NAT types. */
 @NullMarked
 package dev.starling.testbed.nat;
 

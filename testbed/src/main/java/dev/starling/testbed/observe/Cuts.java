@@ -13,7 +13,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Which peers may talk to each other. Safe for several threads: a change replaces all that was known. */
+/**
+ * The cuts and partitions that determine which peers can communicate. It is thread-safe: each change replaces an
+ * immutable state.
+ */
 public final class Cuts {
     private record Pair(int low, int high) implements Comparable<Pair> {
         @Override
@@ -27,8 +30,8 @@ public final class Cuts {
     }
 
     /**
-     * Cut links; the part of each peer that is in one, where all others form one more part, 0; and who is not linked in the
-     * topology, which is no damage.
+     * The cut links; the part number of each partitioned peer, with all other peers in part 0; and the pairs that a
+     * topology change has unlinked, which do not count as faults.
      */
     private record State(Set<Pair> pairs, Map<Integer, Integer> parts, Set<Pair> apart) {
         boolean whole() {
@@ -44,15 +47,15 @@ public final class Cuts {
 
     private volatile State state = WHOLE;
 
-    /** Everybody may talk. */
+    /** Creates a state in which all peers can communicate. */
     public Cuts() {}
 
-    /** Whether nothing is cut. */
+    /** Returns whether nothing is cut. */
     public boolean none() {
         return state.whole();
     }
 
-    /** Whether two peers may talk. */
+    /** Returns whether two peers can communicate. */
     public boolean passes(int one, int other) {
         State now = state;
         return now.whole()
@@ -61,17 +64,17 @@ public final class Cuts {
                         && now.part(one) == now.part(other));
     }
 
-    /** Whether a topology keeps two peers apart. */
+    /** Returns whether a topology change has unlinked two peers. */
     public boolean apart(int one, int other) {
         return state.apart.contains(Pair.of(one, other));
     }
 
     /**
-     * There is another topology: no single link is cut any more, and who was linked and is not now may not talk, which is no cut that
-     * anybody would heal.
+     * Applies a new topology. It clears all single cuts and blocks the pairs that are no longer linked; healing does
+     * not unblock them.
      *
-     * @param parted pairs that were linked; those whom earlier topologies have parted stay so
-     * @param linked pairs that are to be linked
+     * @param parted the pairs that were linked; pairs that earlier topologies unlinked stay blocked
+     * @param linked the pairs that the new topology links
      */
     public synchronized void reshape(Stream<List<Integer>> parted, Stream<List<Integer>> linked) {
         Set<Pair> apart = new HashSet<>(state.apart);
@@ -80,21 +83,24 @@ public final class Cuts {
         state = new State(Set.of(), state.parts, apart);
     }
 
-    /** These two may not talk any more. */
+    /** Blocks the traffic between two peers. */
     public synchronized void cut(int one, int other) {
         Set<Pair> pairs = new HashSet<>(state.pairs);
         pairs.add(Pair.of(one, other));
         become(pairs, state.parts);
     }
 
-    /** These two may talk again, as far as neither a partition nor the topology parts them. */
+    /** Removes the cut between two peers. A partition or the topology may still separate them. */
     public synchronized void heal(int one, int other) {
         Set<Pair> pairs = new HashSet<>(state.pairs);
         pairs.remove(Pair.of(one, other));
         become(pairs, state.parts);
     }
 
-    /** Only peers of the same list may talk; all others, and the seeds, form one more. Replaces an earlier partition. */
+    /**
+     * Replaces the partition. Only peers in the same list can communicate; the unlisted peers and the bootstrap nodes
+     * form one more part.
+     */
     public synchronized void partition(List<List<Integer>> parts) {
         Map<Integer, Integer> byPeer = new HashMap<>();
         for (int part = 0; part < parts.size(); part++) {
@@ -105,17 +111,17 @@ public final class Cuts {
         become(state.pairs, byPeer);
     }
 
-    /** Single links pass again; a partition stays. */
+    /** Removes all single cuts, but not the partition. */
     public synchronized void healLinks() {
         become(Set.of(), state.parts);
     }
 
-    /** Everybody may talk again whom the topology links. */
+    /** Removes all cuts and the partition. */
     public synchronized void healAll() {
         become(Set.of(), Map.of());
     }
 
-    /** A line for each pair, and one for the partition. */
+    /** Returns a line for each cut, and one for the partition. */
     public List<String> describe() {
         State now = state;
         List<String> lines = new ArrayList<>();
@@ -129,7 +135,7 @@ public final class Cuts {
         return lines;
     }
 
-    /** Such as {@code 0-4,7}. */
+    /** Formats peers as ranges, such as {@code 0-4,7}. */
     private static String ranges(SortedSet<Integer> peers) {
         StringBuilder text = new StringBuilder();
         int first = -2;

@@ -13,12 +13,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages on their way: finds the sending that an arrival belongs to, by sender, receiver and content, since nothing may be
- * added to what peers say to each other. Equal messages of one sender to one receiver are taken to arrive in the order in which they left.
- * Safe for several threads.
+ * Tracks messages in flight. It matches each arrival to its send by sender, receiver and content, because no ID may be
+ * added to the peers' messages. Identical messages between the same pair are assumed to arrive in order. It is
+ * thread-safe.
  */
 public final class Flights {
-    /** After so long a message that has not been seen to arrive counts as lost. */
+    /** A message that has not arrived after this time counts as lost. */
     private static final long PATIENCE_NS = 5_000_000_000L;
 
     private static final int MAX = 200_000;
@@ -35,12 +35,12 @@ public final class Flights {
     private final Set<Long> open = new HashSet<>();
     private long messages;
 
-    /** None yet. */
+    /** Creates a tracker that reports to this observer. */
     public Flights(Watch watch) {
         this.watch = watch;
     }
 
-    /** A message leaves. */
+    /** Reports a sent message. */
     public synchronized void sent(long nowNs, int from, int to, String kind, byte[] content) {
         forget(nowNs);
         Flight flight = new Flight(new Key(to, hash(content)), messages++, from, nowNs, kind);
@@ -50,13 +50,13 @@ public final class Flights {
         watch.saw(new Observation.Sent(nowNs, flight.message, from, to, kind, content.length));
     }
 
-    /** A message leaves that has a published item in it. */
+    /** Reports a sent message that carries a published item. */
     public synchronized void sent(long nowNs, int from, int to, String kind, byte[] content, String item) {
         watch.carries(messages, item);
         sent(nowNs, from, to, kind, content);
     }
 
-    /** A message was stopped where it would have left. */
+    /** Reports a message that was dropped at the sender. */
     public synchronized void stopped(long nowNs, int from, int to, String kind, int bytes, String reason) {
         long message = messages++;
         watch.saw(new Observation.Sent(nowNs, message, from, to, kind, bytes));
@@ -64,9 +64,9 @@ public final class Flights {
     }
 
     /**
-     * A message will not arrive, as the network says; one that nobody was seen to send is not reported.
+     * Reports a message that the network dropped. It is ignored if its send was not observed.
      *
-     * @param reason in words
+     * @param reason a human-readable reason
      */
     public synchronized void lost(long nowNs, int from, int to, byte[] content, String reason) {
         Flight flight = take(new Key(to, hash(content)), Optional.of(from));
@@ -76,9 +76,9 @@ public final class Flights {
     }
 
     /**
-     * A message has arrived; one that nobody was seen to send is not reported.
+     * Reports a received message. It is ignored if its send was not observed.
      *
-     * @param from who sent it, where the receiver knows; several may have sent the same
+     * @param from the sender, if the receiver knows it; several peers may have sent the same content
      */
     public synchronized void received(long nowNs, Optional<Integer> from, int to, byte[] content) {
         Flight flight = take(new Key(to, hash(content)), from);
@@ -87,7 +87,7 @@ public final class Flights {
         }
     }
 
-    /** The oldest one on its way that fits. */
+    /** Removes and returns the oldest matching message in flight. */
     private @Nullable Flight take(Key key, Optional<Integer> from) {
         ArrayDeque<Flight> waiting = byContent.get(key);
         if (waiting == null) {

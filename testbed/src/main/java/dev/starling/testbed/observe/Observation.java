@@ -1,22 +1,22 @@
 package dev.starling.testbed.observe;
 
 /**
- * Something seen in a testbed. Times are nanoseconds since the world began; peers are numbered from 0, seeds from −1
- * downwards.
+ * An event observed in a testbed. Times are nanoseconds since the world started. Peers are numbered from 0, and
+ * bootstrap nodes from −1 downwards.
  */
 public sealed interface Observation {
-    /** When it was, in nanoseconds since the world began. */
+    /** Returns the time of the event, in nanoseconds since the world started. */
     long timeNs();
 
     /**
-     * A peer has begun.
+     * A peer has started.
      *
-     * @param id as its protocol writes it
+     * @param id the peer's ID in the notation of its protocol
      * @param role {@code peer} or {@code seed}
      */
     record PeerUp(long timeNs, int peer, String id, String address, String role) implements Observation {}
 
-    /** A peer is gone. */
+    /** A peer has stopped. */
     record PeerDown(long timeNs, int peer) implements Observation {}
 
     /** Two peers are linked, the lower number first. */
@@ -26,28 +26,28 @@ public sealed interface Observation {
     record LinkDown(long timeNs, int one, int other) implements Observation {}
 
     /**
-     * A message leaves.
+     * A message was sent.
      *
-     * @param message its number, equal in {@link Received} and {@link Lost}
-     * @param kind what its protocol calls it
+     * @param message its number, which also appears in {@link Received} and {@link Lost}
+     * @param kind the message type in its protocol
      */
     record Sent(long timeNs, long message, int from, int to, String kind, int bytes) implements Observation {}
 
     /** A message has arrived. */
     record Received(long timeNs, long message, int from, int to, String kind, int bytes) implements Observation {}
 
-    /** A message has not arrived, and will not. */
+    /** A message was lost. */
     record Lost(long timeNs, long message, int from, int to, String kind, String reason) implements Observation {}
 
     /** The application of a peer publishes an item. */
     record Published(long timeNs, int peer, String item, String text) implements Observation {}
 
-    /** The application of a peer has been given an item for the first time. */
+    /** An item was delivered to a peer's application for the first time. */
     record Delivered(long timeNs, int peer, String item) implements Observation {}
 
-    /** Something that was asked for begins. */
+    /** A command has started. */
     record Asked(long timeNs, String command) implements Observation {}
 
-    /** Something that was asked for is done, and this came of it. */
+    /** A command has finished with this result. */
     record Obeyed(long timeNs, String command, boolean ok, String answer) implements Observation {}
 }

@@ -6,23 +6,26 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last observations, the oldest going first. Each has a number, counted from 0; readers ask for what follows the last
- * that they have seen. Safe for several threads; a reader never holds up the writers.
+ * A ring buffer of the most recent observations. They are numbered from 0, and readers request those after the last one
+ * that they have seen. It is thread-safe, and a slow reader never blocks the writers.
  */
 public final class ObservationLog implements Watch {
     /**
-     * Some observations in a row.
+     * A sequence of consecutive observations.
      *
      * @param first the number of the first one
-     * @param next what to ask for the next time
-     * @param missed how many between what was asked for and {@code first} are no longer there
+     * @param next the number to request next
+     * @param missed how many observations between the requested number and {@code first} were overwritten
      */
     public record Batch(long first, List<Observation> observations, long next, long missed) {}
 
     private record Load(long message, String item) {}
 
     private final @Nullable Observation[] ring;
-    /** By the number of the message; half as many as observations, since each message has two. */
+    /**
+     * The items that messages carry, by message number. It has half the ring's size, because each message causes two
+     * observations.
+     */
     private final @Nullable Load[] loads;
 
     private final List<Watch> followers = new ArrayList<>(2);
@@ -30,9 +33,9 @@ public final class ObservationLog implements Watch {
     private long count;
 
     /**
-     * An empty log.
+     * Creates an empty log.
      *
-     * @param capacity how many are kept, at least 1
+     * @param capacity the number of observations retained, at least 1
      */
     public ObservationLog(int capacity) {
         if (capacity < 1) {
@@ -54,37 +57,40 @@ public final class ObservationLog implements Watch {
         loads[(int) (message % loads.length)] = new Load(message, item);
     }
 
-    /** The item that one of the latest messages has in it. */
+    /** Returns the item that a recent message carries. */
     public synchronized Optional<String> itemOf(long message) {
         Load load = loads[(int) (message % loads.length)];
         return load != null && load.message == message ? Optional.of(load.item) : Optional.empty();
     }
 
-    /** One more who is told of each observation from now on, by one thread at a time; must not block. */
+    /** Adds an observer of all future observations. It is called by one thread at a time and must not block. */
     public synchronized void follow(Watch watch) {
         followers.add(watch);
     }
 
-    /** How the seeds that run now came up, and then their links, however long ago that was: no table of peers has them. */
+    /**
+     * Returns the start events of the running bootstrap nodes and then of their links, however old they are. The table
+     * of peers does not include bootstrap nodes.
+     */
     public synchronized List<Observation> seeds() {
         return seeds.all();
     }
 
-    /** How many there have been, and so the number that the next one gets. */
+    /** Returns the total number of observations, which is also the number of the next one. */
     public synchronized long count() {
         return count;
     }
 
-    /** The number of the oldest one that is still there. */
+    /** Returns the number of the oldest retained observation. */
     public synchronized long oldest() {
         return Math.max(0, count - ring.length);
     }
 
     /**
-     * What comes from a number on.
+     * Returns the observations starting at a number.
      *
-     * @param from a number; what lies before the oldest is skipped, and counted
-     * @param most how many at most
+     * @param from the first number; overwritten observations are skipped and counted
+     * @param most the maximum number to return
      */
     public synchronized Batch since(long from, int most) {
         long first = Math.min(Math.max(from, Math.max(0, count - ring.length)), count);

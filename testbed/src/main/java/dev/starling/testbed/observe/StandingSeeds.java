@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The seeds that run and the links that they have, each as it was observed to begin. Not safe for threads. */
+/** Retains the start events of the running bootstrap nodes and of their links. It is not thread-safe. */
 final class StandingSeeds implements Watch {
     private record Pair(int seed, int other) {}
 

@@ -1,9 +1,9 @@
 package dev.starling.testbed.observe;
 
-/** Takes what is seen. Called from any thread; must not block. */
+/** An observer of testbed events. It is called from any thread and must not block. */
 @FunctionalInterface
 public interface Watch {
-    /** Sees nothing. */
+    /** Discards all observations. */
     Watch NONE = new Watch() {
         @Override
         public void saw(Observation observation) {}
@@ -14,13 +14,13 @@ public interface Watch {
         }
     };
 
-    /** Takes one observation. */
+    /** Receives one observation. */
     void saw(Observation observation);
 
-    /** The message of this number, which is about to be sent, has a published item in it. */
+    /** Reports that the message with this number, which is about to be sent, carries a published item. */
     default void carries(long message, String item) {}
 
-    /** Whether anybody looks; ask before going to any length. */
+    /** Returns whether observations are used. Callers check this before doing expensive work. */
     default boolean on() {
         return true;
     }

@@ -1,7 +1,7 @@
 /**
- * What is seen of a testbed while it runs: peers and links that come and go, messages from their sending to their arrival,
- * what was published and to whom it was delivered. The jobs write it down, in either world, in a log of bounded length that
- * any number of readers follow at their own pace; nobody who reads slows the network.
+ * Observations of a running testbed: peers and links that come and go, messages from sending to arrival, publications
+ * and deliveries. In both worlds, the jobs write them to a bounded log that any number of readers follow at their own
+ * pace without slowing the network.
  */
 @NullMarked
 package dev.starling.testbed.observe;

@@ -3,7 +3,10 @@ package dev.starling.testbed.overlay;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** Who, or what search, was reached first when and over how many links. Noted from any thread. */
+/**
+ * Records the latency and hop count of the first delivery to each peer, or the first hit of each search. It is
+ * thread-safe.
+ */
 final class Arrivals {
     private record Arrival(long tookNs, int hops) {}
 
@@ -13,7 +16,7 @@ final class Arrivals {
         first.putIfAbsent(who, new Arrival(tookNs, hops));
     }
 
-    /** What was noted already has gone on until then. */
+    /** Extends the duration of an entry that has already been recorded. */
     void lasted(int who, long tookNs) {
         first.computeIfPresent(who, (same, known) -> new Arrival(tookNs, known.hops()));
     }
@@ -22,12 +25,12 @@ final class Arrivals {
         return first.containsKey(who);
     }
 
-    /** The times, ascending. */
+    /** Returns the times in ascending order. */
     private long[] times() {
         return first.values().stream().mapToLong(Arrival::tookNs).sorted().toArray();
     }
 
-    /** As figures of a round. */
+    /** Returns the statistics of the round. */
     OverlayNet.Reach reach(int wanted, int possible, int reached) {
         long[] times = times();
         int hops = first.values().stream().mapToInt(Arrival::hops).max().orElse(0);

@@ -7,14 +7,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Whether links connect all. */
+/** Tests whether a graph is connected. */
 final class Connected {
     private Connected() {}
 
     /**
-     * Whether everybody can reach everybody, by links that work both ways wherever they are listed.
+     * Returns whether the graph is connected, treating every link as bidirectional.
      *
-     * @param links of each; those to somebody who is not listed count for nothing
+     * @param links the neighbours of each node; links to unlisted nodes are ignored
      */
     static <K extends Comparable<? super K>> boolean isWhole(Map<K, ? extends Set<K>> links) {
         Map<K, Set<K>> both = new TreeMap<>();

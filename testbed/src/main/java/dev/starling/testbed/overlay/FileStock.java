@@ -14,22 +14,22 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 
 /**
- * The files of a job: which there are, and what is in them. A file's index, which hits name, is its number here; its bytes
- * follow from that, so that who has fetched it knows whether it is whole.
+ * The synthetic files of a job. A file's index in query hits is its number here, and its content is derived from that
+ * number, so that a download can be verified.
  */
 final class FileStock {
-    /** A transfer takes two seconds: long enough to be under way when something dies. */
+    /** A transfer takes two seconds, which is long enough to be in progress when a peer is killed. */
     private static final int FILE_BYTES = 128 << 10;
-    /** What a modem of those days would have envied: bytes a second of each upload. */
+    /** The rate limit of each upload. */
     private static final int UPLOAD_BYTES_PER_SECOND = 64 << 10;
 
     private static final int FILES_A_PEER = 4;
 
     private final int files;
 
-    /** @param peers for whom: as many files as peers, where those are not very few */
+    /** Creates one file per peer, with a minimum for small networks. */
     FileStock(int peers) {
-        // More than one peer has: there is always something to search.
+        // There are more files than one peer shares, so every peer has something to search for.
         files = Math.max(2 * FILES_A_PEER, peers);
     }
 
@@ -37,7 +37,10 @@ final class FileStock {
         return files;
     }
 
-    /** What a peer shares: the files are spread evenly at first, and drawn for who comes later. */
+    /**
+     * Returns the files that a peer shares: one assigned by its number, so that all files are covered, and random
+     * others.
+     */
     List<Integer> share(int peer, SplittableRandom random) {
         TreeSet<Integer> chosen = new TreeSet<>();
         chosen.add(peer % files);
@@ -51,12 +54,12 @@ final class FileStock {
         return "band" + file / 10 + " song" + file + ".mp3";
     }
 
-    /** Words that only this file's name has. */
+    /** Returns a query that matches only this file. */
     String query(int file) {
         return "song" + file;
     }
 
-    /** The file of this name; −1 where it is none of ours. */
+    /** Returns the number of the file with this name, or −1 if there is no such file. */
     int file(String name) {
         String digits = name.replaceFirst("^band\\d+ song(\\d{1,6})\\.mp3$", "$1");
         return digits.matches("\\d{1,6}") && name(Integer.parseInt(digits)).equals(name)
@@ -72,7 +75,7 @@ final class FileStock {
         return new Tune(name(file), "0".repeat(32), FILE_BYTES, 128, 44_100, 210);
     }
 
-    /** What those who have found some of these files get of them. */
+    /** Returns these files as the content that a peer uploads. */
     OwnFiles shared(List<Integer> some) {
         Map<Long, Offered> all = new LinkedHashMap<>();
         some.forEach(file -> all.put((long) file, new Offered(name(file), FILE_BYTES)));
@@ -94,19 +97,19 @@ final class FileStock {
         };
     }
 
-    /** What is asked for to get a file. */
+    /** Returns the download request for a file. */
     Wanted wanted(int file) {
         return new Wanted(file, name(file), FILE_BYTES);
     }
 
-    /** Compares what came with what is in the file. */
+    /** Verifies received data against the file's content. */
     static void compare(Wanted file, long offset, ByteBuffer data) {
         if (!isContent(file.number(), offset, data)) {
             throw new IllegalArgumentException("not the bytes of " + file.name() + " from " + offset);
         }
     }
 
-    /** A part of a file. */
+    /** Returns a byte range of a file. */
     private static byte[] content(long file, long from, int length) {
         byte[] part = new byte[length];
         for (int i = 0; i < length; i++) {
@@ -115,7 +118,7 @@ final class FileStock {
         return part;
     }
 
-    /** Whether these are the file's bytes from there on. */
+    /** Returns whether the data equals the file's content at this offset. */
     private static boolean isContent(long file, long from, ByteBuffer data) {
         for (int i = data.position(); i < data.limit(); i++) {
             if (data.get(i) != at(file, from + i - data.position())) {

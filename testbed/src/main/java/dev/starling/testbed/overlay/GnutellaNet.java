@@ -22,7 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** Servents; each round some of them search, and fetch some of what they find. */
+/** An overlay of Gnutella servents. In each round, some of them search and download some of the hits. */
 final class GnutellaNet implements OverlayNet {
     private static final int BOOTSTRAP = 10;
 
@@ -73,7 +73,7 @@ final class GnutellaNet implements OverlayNet {
         return number;
     }
 
-    /** What a host cache on the web answers: some of those that take connections. */
+    /** Emulates a web host cache by returning random servents that accept connections. */
     private List<Endpoint> bootstrap(SplittableRandom drawing) {
         List<Endpoint> all = new ArrayList<>();
         servents.values().stream()
@@ -175,7 +175,7 @@ final class GnutellaNet implements OverlayNet {
         return searches.reach(servents.keySet());
     }
 
-    /** Who is linked to whom, and who answered each search. */
+    /** Returns the links, and the servents that answered each search. */
     @Override
     public Scene scene() {
         Set<Topology.Edge> links = new TreeSet<>();

@@ -19,11 +19,11 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Members of a Kademlia network that hide what is under a key: their ids were made to be the closest to it, they take everything, keep
- * nothing, and tell of each other only.
+ * Simulates an eclipse attack on one Kademlia key. The attackers' IDs are generated to be closest to the key; they
+ * accept every request, store nothing and return only each other.
  */
 final class Hiding {
-    /** So many times closer than the closest member by chance. */
+    /** The factor by which the attackers are closer to the key than the closest honest node is expected to be. */
     private static final int CLOSER = 4;
 
     private final KadKey hidden;
@@ -33,7 +33,7 @@ final class Hiding {
         hidden = KadKey.of(key);
     }
 
-    /** Identities are made until one is close enough. */
+    /** Generates identities until one is close enough to the key. */
     Identity identity(World world, int members) {
         while (true) {
             Identity made = world.newIdentity();
@@ -43,7 +43,7 @@ final class Hiding {
         }
     }
 
-    /** From now on this peer is one of them. */
+    /** Makes this peer one of the attackers. */
     void join(Peer peer) {
         gang.add(new KadPeer(
                 peer.peerId(),

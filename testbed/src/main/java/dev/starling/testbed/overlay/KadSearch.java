@@ -13,13 +13,16 @@ import dev.starling.testbed.overlay.OverlayPicture.Walk;
 import java.util.List;
 import java.util.Optional;
 
-/** One member's search, from its first question to its end. It has found only what is true: an address that is the wanted peer's, the one who provides. */
+/**
+ * Tracks one Kademlia lookup from its first request to its end. It counts as successful only if it returns a real
+ * address of the wanted peer, or the real provider.
+ */
 final class KadSearch {
-    /** A double holds that many bits of a place. */
+    /** The number of key positions that a double can represent exactly. */
     private static final double PLACES = 0x1p53;
 
     final int asker;
-    /** Who is looked for, or provides what is. */
+    /** The peer that is looked up, or the provider of the content. */
     final int wanted;
 
     private final World world;
@@ -29,7 +32,7 @@ final class KadSearch {
     private final List<Multiaddr> addresses;
     private final KadKey target;
     private final Path path;
-    /** Of who has answered last; what is found is found there. */
+    /** The hop count of the last responder, which is attributed to a result. */
     private int hops = 1;
 
     private volatile boolean found;
@@ -80,7 +83,7 @@ final class KadSearch {
         return search;
     }
 
-    /** Where a key lies in the space of all: 0 to 1. */
+    /** Returns a key's position in the key space, from 0 to 1. */
     static double place(KadKey key) {
         return (key.first() >>> 11) / PLACES;
     }
@@ -89,13 +92,13 @@ final class KadSearch {
         quest.onNews(this::heard);
     }
 
-    /** On the asker's loop. */
+    /** Handles a query event on the requester's event loop. */
     private void heard(KadNews news) {
         long nowNs = world.elapsed().toNanos();
         switch (news) {
             case KadNews.Heard(KadPeer peer, int depth) -> {
                 hops = depth + 1;
-                // An address from the asker's own table is there at once, and the lookup goes on.
+                // An address from the requester's own table is found immediately, but the lookup continues.
                 arrivals.lasted(path.number, nowNs - path.beganNs);
                 hosts.number(peer.id())
                         .ifPresent(number -> path.step(nowNs, asker, number, depth + 1, target.commonBits(peer.key())));

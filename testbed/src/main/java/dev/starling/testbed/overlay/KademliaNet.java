@@ -20,13 +20,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hosts in a Kademlia network. Each round some of them look for others by their ids, and for who has what was provided a round ago; as many
- * provide something new.
+ * An overlay of Kademlia hosts. In each round, some of them look up peers by ID or the providers of content from the
+ * previous round, and each of them provides new content.
  */
 final class KademliaNet implements OverlayNet {
     /**
-     * Buckets of 8 in place of 20: with these everybody would know everybody in networks of this size, and no lookup would need a second
-     * hop.
+     * Uses buckets of 8 instead of 20. With 20, every node of a network this small would know all others, and no lookup
+     * would need a second hop.
      */
     private static final KadConfig CONFIG = new KadConfig(
             8,
@@ -41,7 +41,7 @@ final class KademliaNet implements OverlayNet {
     private static final byte[] SHA2_256 = {0x12, 0x20};
     private static final int DIGEST_BYTES = 32;
 
-    /** Something that one member has. */
+    /** A content key and its provider. */
     private record Content(Bytes key, int provider) {}
 
     private final World world;
@@ -50,7 +50,7 @@ final class KademliaNet implements OverlayNet {
     private final OverlayHosts hosts;
     private final Map<Integer, Dht> members = new TreeMap<>();
     private final Map<Integer, Dht.Traffic> counted = new TreeMap<>();
-    /** What others keep in mind by now. */
+    /** The content whose provider records have been stored. */
     private final Map<Bytes, Content> provided = new ConcurrentHashMap<>();
 
     private List<KadSearch> searches = List.of();
@@ -88,7 +88,7 @@ final class KademliaNet implements OverlayNet {
         return hosts.numbers();
     }
 
-    /** Members in the tables of others. */
+    /** Returns the total number of routing table entries. */
     @Override
     public int linkEnds() {
         return members.values().stream().mapToInt(dht -> dht.status().known()).sum();
@@ -99,7 +99,7 @@ final class KademliaNet implements OverlayNet {
     @Override
     public void begin() {
         if (hidden != null && !members.containsKey(hidden.provider)) {
-            // Nobody has it any more: all look for other things again.
+            // The provider is gone, so the nodes return to looking up other keys.
             hidden = null;
         }
         List<Integer> askers = new ArrayList<>(members.keySet());
@@ -147,7 +147,7 @@ final class KademliaNet implements OverlayNet {
         member(content.provider).provide(content.key).result().onValue(keepers -> provided.put(content.key, content));
     }
 
-    /** A key of which nobody has the content. */
+    /** Returns a random content key. */
     private static Bytes key(SplittableRandom random) {
         byte[] key = new byte[SHA2_256.length + DIGEST_BYTES];
         random.nextBytes(key);
@@ -180,7 +180,7 @@ final class KademliaNet implements OverlayNet {
         });
     }
 
-    // ---- trouble
+    // ---- faults
 
     @Override
     public void partition(List<List<Integer>> parts) {
@@ -192,7 +192,7 @@ final class KademliaNet implements OverlayNet {
         hosts.heal();
     }
 
-    /** They come as close as can be to something that somebody provides, and that all look for from now on. */
+    /** Starts attackers next to a provided key, which all lookups target from now on. */
     @Override
     public String hostile(int count) {
         Content content = hidden;
@@ -222,7 +222,7 @@ final class KademliaNet implements OverlayNet {
         return count + " members around what peer " + content.provider + " provides, which all look for now";
     }
 
-    // ---- for those who look on
+    // ---- visualization
 
     @Override
     public Scene scene() {

@@ -11,8 +11,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 
 /**
- * An overlay that somebody looks at: a round after the other, what was asked for between two of them, and virtual time that
- * passes no faster than time does. {@link #ask} is for any thread, everything else for the one that drives the world.
+ * Runs an overlay interactively: rounds follow each other, commands are executed between rounds, and virtual time
+ * advances no faster than real time. {@link #ask} is thread-safe; only the driving thread may call the other methods.
  */
 public final class LiveOverlay {
     private static final int WAITING_MAX = 100;
@@ -23,12 +23,15 @@ public final class LiveOverlay {
     private final Queue<Asked> asked = new LinkedBlockingQueue<>(WAITING_MAX);
     private long beganNs = System.nanoTime();
 
-    /** In a world that has begun. */
+    /** Creates a runner for a started world. */
     public LiveOverlay(World world) {
         this.world = world;
     }
 
-    /** Asks for something, as {@link OverlayControl} reads it; the answer is what was done, or fails with the reason. */
+    /**
+     * Queues a command in the syntax of {@link OverlayControl}. The future completes with a description of its effect,
+     * or fails with the reason.
+     */
     public CompletableFuture<String> ask(String line) {
         Asked wish = new Asked(line, new CompletableFuture<>());
         if (!asked.offer(wish)) {
@@ -38,7 +41,7 @@ public final class LiveOverlay {
         return wish.answer;
     }
 
-    /** Holds virtual time back to the pace of time; for the job to call while it waits. */
+    /** Throttles virtual time to real time. The job calls this while it waits. */
     public void keepPace() {
         if (world instanceof SimulatedWorld) {
             long aheadNs = world.elapsed().toNanos() - (System.nanoTime() - beganNs);
@@ -51,9 +54,9 @@ public final class LiveOverlay {
     }
 
     /**
-     * Runs rounds until it is told to stop.
+     * Runs rounds until {@code stopped} returns true.
      *
-     * @param events what happens by itself before a round, by its number from 1 on, as lines
+     * @param events returns the scripted command lines to execute before a round, numbered from 1
      */
     public void run(OverlayJob job, IntFunction<? extends Iterable<String>> events, BooleanSupplier stopped) {
         run(
@@ -65,7 +68,10 @@ public final class LiveOverlay {
                 stopped);
     }
 
-    /** The same, and goes on after an event that cannot be done, as when whoever watches has killed its peer before. */
+    /**
+     * Runs rounds, and continues after a scripted command that fails, for example because the user has already killed
+     * its peer.
+     */
     public void run(
             OverlayJob job,
             IntFunction<? extends Iterable<String>> events,

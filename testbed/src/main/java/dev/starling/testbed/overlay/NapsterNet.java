@@ -18,9 +18,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A server and its clients; each round some of them search, and fetch some of what they find. */
+/**
+ * An overlay of a Napster server and its clients. In each round, some clients search and download some of the results.
+ */
 final class NapsterNet implements OverlayNet {
-    /** Its number in pictures, where clients have theirs from 0 on. */
+    /** The server's number in the visualization. Clients are numbered from 0. */
     private static final int SERVER = -1;
 
     private final World world;
@@ -117,7 +119,7 @@ final class NapsterNet implements OverlayNet {
         }
     }
 
-    /** Whether all are logged in; without a server nobody can be. */
+    /** Returns whether all clients are logged in, or the server is down. */
     @Override
     public boolean settled() {
         return !serverUp || clients.values().stream().allMatch(NapsterPeer::isLoggedIn);
@@ -161,7 +163,7 @@ final class NapsterNet implements OverlayNet {
             NapsterPeer asker = clients.get(search.asker);
             if (asker != null) {
                 paths.put(search.asker, searches.path(search));
-                // Else it would wait half a minute for an answer, and search nothing else meanwhile.
+                // A client that is not logged in would wait half a minute for a response and skip later searches.
                 if (asker.isLoggedIn()) {
                     asker.search(stock.query(search.file));
                 }
@@ -179,7 +181,7 @@ final class NapsterNet implements OverlayNet {
         return searches.reach(clients.keySet());
     }
 
-    /** The server in the middle, those who are logged in there, and whom it named to each who asked. */
+    /** Returns the server, its logged-in clients, and the peer that it returned for each search. */
     @Override
     public Scene scene() {
         List<OverlayPicture.Node> nodes = nodes();

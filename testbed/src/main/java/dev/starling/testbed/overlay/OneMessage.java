@@ -4,17 +4,17 @@ import dev.starling.peer.World;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Progress;
 
-/** The way of one message through an overlay, in virtual time: two of them stand side by side on the page. */
+/** Traces one message through an overlay in virtual time. The web UI shows two such traces side by side. */
 public final class OneMessage {
-    /** More would take longer than somebody waits who has pressed a button. */
+    /** A limit that keeps the response time of the web UI short. */
     public static final int PEERS_MAX = 100;
 
     private OneMessage() {}
 
     /**
-     * Publishes it once all peers are linked.
+     * Publishes one message after all peers are linked, and returns the result.
      *
-     * @throws IllegalArgumentException where the overlay brings no messages to everybody, or the peers are too many or too few
+     * @throws IllegalArgumentException if the overlay does not broadcast, or the number of peers is out of range
      */
     public static OverlayPicture through(OverlayKind kind, int peers, long seed) {
         if (kind.searches() || peers > PEERS_MAX) {

@@ -1,18 +1,18 @@
 package dev.starling.testbed.overlay;
 
-/** Who looks on while an overlay runs. Called by the thread that drives it; must not block. */
+/** An observer of a running overlay. It is called by the driving thread and must not block. */
 public interface Onlooker {
-    /** Whether anybody looks now: painting takes time. */
+    /** Returns whether a viewer is connected. Pictures are expensive, so they are built only then. */
     boolean isThere();
 
-    /** How it looks now. */
+    /** Receives the current picture. */
     void sees(OverlayPicture picture);
 
     /**
-     * A round is over, whether anybody has looked or not.
+     * Reports the end of a round, even if no viewer is connected.
      *
-     * @param beganMs when its message or its searches began, in the time of the world
-     * @param picture as it looks at its end
+     * @param beganMs the world time at which its message or searches started
+     * @param picture the state at the end of the round
      */
     default void roundIsOver(double beganMs, OverlayPicture picture) {}
 }

@@ -4,18 +4,18 @@ import dev.starling.testbed.live.Control;
 import dev.starling.testbed.live.ControlText;
 import java.util.List;
 
-/** What can be asked of an overlay that is up, as a line: typed, pressed on its page, or written in a scenario. */
+/** A command to a running overlay. Its text form is used in the terminal, the web UI and scenario files. */
 public sealed interface OverlayControl {
-    /** The lines, with what they do. */
+    /** The syntax and description of each command. */
     List<String> FORMS = List.of(
             "kill WHOM        server, root, a share such as 30%, or a peer's number",
             "join [N]         one more peer, or N",
             "partition PARTS  halves as 50%, or parts as 0-4 | 5-9; gossipsub and kademlia",
             "heal             ends the partition",
-            "hostile N        N peers that hide what all look for, or pass nothing on; kademlia and gossipsub",
-            "overlay NAME     as many peers begin anew with another overlay");
+            "hostile N        add N peers that eclipse a key (kademlia) or forward nothing (gossipsub)",
+            "overlay NAME     restart the same number of peers with another overlay");
 
-    /** As many as a network of this size has reason to fear. */
+    /** The maximum number of peers that one command can add. */
     int MANY = 100;
 
     /** {@code kill WHOM} */
@@ -27,7 +27,7 @@ public sealed interface OverlayControl {
     /** {@code partition 0-4 | 5-9} */
     record Partition(List<List<Integer>> parts) implements OverlayControl {}
 
-    /** {@code partition 50%}: so many of the peers, drawn by the job's seed, are cut off from the others. */
+    /** {@code partition 50%}: separates this fraction of the peers, drawn with the job's seed, from the others. */
     record Split(double share) implements OverlayControl {}
 
     /** {@code heal} */
@@ -36,13 +36,13 @@ public sealed interface OverlayControl {
     /** {@code hostile N} */
     record Hostile(int count) implements OverlayControl {}
 
-    /** {@code overlay NAME}: as many peers as there are begin anew with it. */
+    /** {@code overlay NAME}: restarts the same number of peers with another overlay. */
     record Become(OverlayKind kind) implements OverlayControl {}
 
     /**
-     * Reads a line.
+     * Parses a line.
      *
-     * @throws IllegalArgumentException that says what was expected
+     * @throws IllegalArgumentException if the line is invalid, with a message that names the expected form
      */
     static OverlayControl parse(String line) {
         String[] words = line.strip().split("\\s+", 2);
@@ -53,7 +53,7 @@ public sealed interface OverlayControl {
             case "partition" -> partition(rest);
             case "heal" -> {
                 if (!rest.isEmpty()) {
-                    throw new IllegalArgumentException("heal stands alone: it ends the partition");
+                    throw new IllegalArgumentException("heal takes no arguments: it ends the partition");
                 }
                 yield new Heal();
             }
@@ -67,7 +67,7 @@ public sealed interface OverlayControl {
 
     private static int count(String text) {
         if (!text.matches("\\d{1,3}") || Integer.parseInt(text) < 1 || Integer.parseInt(text) > MANY) {
-            throw new IllegalArgumentException("how many? Say 1 to " + MANY + ", not \"" + text + '"');
+            throw new IllegalArgumentException("the number of peers must be 1 to " + MANY + ", not \"" + text + '"');
         }
         return Integer.parseInt(text);
     }
@@ -79,6 +79,6 @@ public sealed interface OverlayControl {
         if (ControlText.parse("partition " + text) instanceof Control.Partition listed) {
             return new Partition(listed.parts());
         }
-        throw new IllegalArgumentException("which parts? Say 50%, or 0-4 | 5-9");
+        throw new IllegalArgumentException("a partition takes a percentage such as 50%, or parts such as 0-4 | 5-9");
     }
 }

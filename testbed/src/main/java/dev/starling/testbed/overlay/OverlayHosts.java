@@ -18,9 +18,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The hosts of an overlay: whom they know to begin with, whom a partition keeps apart, and how they die. Driven by one thread. */
+/** The libp2p hosts of an overlay, with their bootstrap peers, partitions and shutdown. It is used by one thread. */
 final class OverlayHosts {
-    /** Whom a newcomer is told of; more come by themselves. */
+    /** The number of bootstrap peers of a new host. It discovers the others itself. */
     private static final int KNOWN = 4;
 
     private static final Duration HUNG_UP = Duration.ofMillis(1);
@@ -32,7 +32,7 @@ final class OverlayHosts {
     private final Cuts cuts = new Cuts();
     private final Map<PeerId, Integer> numbers = new ConcurrentHashMap<>();
     private final TreeMap<Integer, Peer> up = new TreeMap<>();
-    /** Those who work against the others; nobody is told of them. */
+    /** The malicious hosts, which are never used as bootstrap peers. */
     private final TreeMap<Integer, Peer> hostile = new TreeMap<>();
 
     private int next;
@@ -43,12 +43,12 @@ final class OverlayHosts {
         listenHost = settings.listenHost();
     }
 
-    /** Starts one more, which dials some of the others. */
+    /** Starts a host that dials some of the others. */
     int open() {
         return open(world.newIdentity(), up);
     }
 
-    /** Starts one that works against the others. */
+    /** Starts a malicious host. */
     int openHostile(Identity identity) {
         return open(identity, hostile);
     }
@@ -81,12 +81,12 @@ final class OverlayHosts {
         return peer;
     }
 
-    /** Its number; empty for one that never was. */
+    /** Returns a peer's number, or empty if the peer was never started. */
     Optional<Integer> number(PeerId peer) {
         return Optional.ofNullable(numbers.get(peer));
     }
 
-    /** Those that are up and mean well. */
+    /** Returns the running honest hosts. */
     SortedSet<Integer> numbers() {
         return new TreeSet<>(up.keySet());
     }
@@ -95,7 +95,7 @@ final class OverlayHosts {
         return new TreeSet<>(hostile.keySet());
     }
 
-    /** How many there have been. */
+    /** Returns the number of hosts started so far. */
     int opened() {
         return next;
     }
@@ -107,22 +107,22 @@ final class OverlayHosts {
         }
     }
 
-    /** Beside the caller: it takes its time over connections, and the dead have none. */
+    /** Closes a peer on another thread, because closing its connections takes time and a kill must be immediate. */
     private void end(int number, Peer peer) {
         world.spawn("closing peer " + number, peer::close);
     }
 
-    /** Whether no partition lies between them. */
+    /** Returns whether no partition separates two hosts. */
     boolean mayTalk(int one, int other) {
         return cuts.passes(one, other);
     }
 
-    /** One dials another, which may be gone by now. */
+    /** Dials another host, which may have stopped in the meantime. */
     void meet(Peer one, Peer other) {
         try {
             one.connect(other.addresses(), MEETING);
         } catch (PeerException gone) {
-            // Others are there.
+            // Other hosts are available.
         }
     }
 
@@ -136,7 +136,8 @@ final class OverlayHosts {
         for (Connection connection : peer.connections()) {
             Integer other = numbers.get(connection.remote());
             if (other != null && !cuts.passes(number, other)) {
-                // Streams keep a connection that is merely closed; the gate refuses the next one.
+                // Open streams would keep a closed connection alive, so ban the peer briefly. The gate refuses
+                // reconnections.
                 peer.ban(connection.remote(), HUNG_UP);
             }
         }
@@ -146,7 +147,7 @@ final class OverlayHosts {
         cuts.healAll();
     }
 
-    /** The partition in words; empty for none. */
+    /** Returns a description of the partition, or an empty string. */
     String cut() {
         return String.join("; ", cuts.describe());
     }

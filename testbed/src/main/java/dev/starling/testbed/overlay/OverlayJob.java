@@ -12,10 +12,11 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * N peers of an overlay in a world that the caller closes, and rounds in which they publish or search while some are killed
- * and others join. Used by one thread, which drives the world.
+ * Runs N peers of an overlay in rounds, in which they publish or search while some are killed and others join. One
+ * thread uses the job and drives the world, which the caller closes.
  *
- * <p>Order of calls: {@link #start}, then {@link #round}, {@link #kill} and {@link #add} as wanted, {@link #summary}.
+ * <p>Call {@link #start} first, then {@link #round}, {@link #kill} and {@link #add} as needed, and finally
+ * {@link #summary}.
  */
 public final class OverlayJob implements AutoCloseable {
     private static final Duration STEP = Duration.ofMillis(20);
@@ -44,9 +45,9 @@ public final class OverlayJob implements AutoCloseable {
     private record Killing(String what, int round) {}
 
     /**
-     * A job that has not begun.
+     * Creates a job that has not started.
      *
-     * @param checking called now and then while it waits; what it throws ends the wait
+     * @param checking is called periodically while the job waits; an exception from it ends the wait
      */
     public OverlayJob(World world, OverlaySettings settings, Progress progress, Runnable checking) {
         this.world = world;
@@ -67,25 +68,26 @@ public final class OverlayJob implements AutoCloseable {
         };
     }
 
-    /** As many peers as before begin anew, with another overlay. */
+    /** Restarts the same number of peers with another overlay. */
     private String become(OverlayKind kind) {
         int peers = Math.max(OverlaySettings.PEERS_MIN, net.alive().size());
         net.close();
         settings = settings.of(kind, peers);
         net = net(world, settings, traffic, downloads);
         boolean started = start();
-        return happened(
-                peers + " peers begin anew with " + kind + (started ? "" : ", and not all were linked in time"));
+        return happened(peers + " peers restart with " + kind + (started ? "" : ", and not all were linked in time"));
     }
 
-    /** Starts all peers; false when they were not all linked, and reached by a first message, within the patience. */
+    /**
+     * Starts all peers. Returns false if they were not all linked and reached by a first message before the timeout.
+     */
     public boolean start() {
         for (int i = 0; i < settings.peers(); i++) {
             net.add();
             progress.at("starting", i + 1, settings.peers());
             checking.run();
             if (i % AT_ONCE == AT_ONCE - 1) {
-                // Who joins hundreds at a time measures their handshakes.
+                // Starting hundreds of peers at once would mostly measure their handshakes.
                 await(settings.patience(), net::settled);
             }
         }
@@ -94,8 +96,8 @@ public final class OverlayJob implements AutoCloseable {
     }
 
     /**
-     * Rounds that do not count until one reaches all: classes are loaded by them, the first flood makes Plumtree's tree, pongs
-     * come to rest. Several, since what is published while links still change may be lost to some for ever.
+     * Runs uncounted warm-up rounds until one reaches all peers. They load classes, build Plumtree's tree and let pongs
+     * settle. Several may be needed, because a message that is published while links still change can be lost.
      */
     private boolean warm() {
         Duration end = world.elapsed().plus(settings.patience());
@@ -122,12 +124,12 @@ public final class OverlayJob implements AutoCloseable {
         return true;
     }
 
-    /** Publishes or searches, and looks after a round's time what has come of it. */
+    /** Publishes or searches, waits for the duration of a round, and returns the result. */
     public OverlayRound round() {
         return round(settings.every(), () -> false);
     }
 
-    /** The same, over as soon as all is reached, and at the latest when the patience is. */
+    /** Runs a round that ends as soon as everything is reached, or at the timeout. */
     public OverlayRound roundUntilWhole() {
         return round(settings.patience(), () -> net.reach().whole());
     }
@@ -169,10 +171,10 @@ public final class OverlayJob implements AutoCloseable {
     }
 
     /**
-     * Kills peers, or the server, as the end of their processes would: their sockets close, and nobody says goodbye.
+     * Kills peers or the server as if their processes ended: the sockets close without a goodbye message.
      *
-     * @return what was killed, in words
-     * @throws IllegalArgumentException when there is nobody of the kind, or too few would be left
+     * @return a description of what was killed
+     * @throws IllegalArgumentException if there is no such victim, or too few peers would remain
      */
     public String kill(Victims victims) {
         String what = switch (victims) {
@@ -204,10 +206,10 @@ public final class OverlayJob implements AutoCloseable {
     }
 
     /**
-     * Does what was asked for.
+     * Executes a command.
      *
-     * @return what was done, in words
-     * @throws IllegalArgumentException when that is not possible
+     * @return a description of its effect
+     * @throws IllegalArgumentException if the command cannot be executed
      */
     public String obey(OverlayControl control) {
         return switch (control) {
@@ -276,7 +278,7 @@ public final class OverlayJob implements AutoCloseable {
     /**
      * Starts one more peer, which joins by itself.
      *
-     * @return its number
+     * @return the peer's number
      */
     public int add() {
         int number = net.add();
@@ -284,7 +286,7 @@ public final class OverlayJob implements AutoCloseable {
         return number;
     }
 
-    /** Shows itself ten times a second from here on, or less often: painting takes a twentieth of the time at most. */
+    /** Starts sending pictures to an observer, at most ten per second and using at most 5 % of the time. */
     public void show(Onlooker to) {
         onlooker = to;
     }
@@ -300,12 +302,15 @@ public final class OverlayJob implements AutoCloseable {
         paintNs = endedNs + pauseNs(endedNs - beganNs);
     }
 
-    /** Pictures get a small share of the time, but one that had to wait for busy peers does not freeze the page. */
+    /**
+     * Returns the interval until the next picture. It is capped, so that one picture delayed by busy peers does not
+     * freeze the web UI.
+     */
     static long pauseNs(long tookNs) {
         return Math.clamp(PAINTING * tookNs, PAINTED_NS, Math.max(PAUSE_NS_MAX, tookNs));
     }
 
-    /** As it is now. */
+    /** Returns the current picture. */
     OverlayPicture picture() {
         OverlayNet.Scene scene = net.scene();
         return new OverlayPicture(
@@ -319,7 +324,7 @@ public final class OverlayJob implements AutoCloseable {
                 List.copyOf(rounds));
     }
 
-    /** What has happened so far. */
+    /** Returns the results so far. */
     public OverlaySummary summary() {
         return new OverlaySummary(
                 world.name(),

@@ -10,9 +10,9 @@ public enum OverlayKind {
     GOSSIP,
     /** Plumtree over HyParView's links. */
     PLUMTREE,
-    /** A topic of gossipsub, as other libp2p programs have it. */
+    /** A standard libp2p gossipsub topic. */
     GOSSIPSUB,
-    /** A Kademlia network, as other libp2p programs have it: peers and providers are found by keys. */
+    /** A standard libp2p Kademlia DHT, in which peers and providers are looked up by key. */
     KADEMLIA,
     /** Gnutella's search by flooding, protocol 0.4 or 0.6, and transfers between servents. */
     GNUTELLA,
@@ -34,12 +34,12 @@ public enum OverlayKind {
                 + Arrays.stream(values()).map(OverlayKind::toString).collect(Collectors.joining(", ")));
     }
 
-    /** Whether it finds something; the others bring messages to everybody. */
+    /** Returns whether the overlay searches. The others broadcast messages. */
     public boolean searches() {
         return this == KADEMLIA || transfers();
     }
 
-    /** Whether what is found is fetched, too. */
+    /** Returns whether the overlay also downloads what it finds. */
     public boolean transfers() {
         return this == GNUTELLA || this == NAPSTER;
     }

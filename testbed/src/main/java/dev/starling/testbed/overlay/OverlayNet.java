@@ -7,73 +7,76 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 
-/** The peers of one overlay, and what they did in a round. Driven by one thread. */
+/** The peers of one overlay and the results of their current round. It is used by one thread. */
 interface OverlayNet extends AutoCloseable {
     /** Starts a peer, which joins by itself; returns its number, counted from 0. */
     int add();
 
-    /** Whether all peers that are up are where they should be: linked, or logged in. */
+    /** Returns whether all running peers are linked or logged in. */
     boolean settled();
 
-    /** Ends a peer as a killed process ends. */
+    /** Stops a peer as if its process were killed. */
     void kill(int number);
 
-    /** Ends the server; only where there is one. */
+    /** Stops the server, if the overlay has one. */
     default void killServer() {
         throw new IllegalArgumentException(
                 "there is no server in this overlay; kill root, a share such as 30%, or a peer");
     }
 
-    /** Whether there was a server, and it is dead. */
+    /** Returns whether the overlay has a server that was killed. */
     default boolean isServerDown() {
         return false;
     }
 
-    /** The peer at the root of what is spread. */
+    /** Returns the peer at the root of the broadcasts. */
     default int root() {
         throw new IllegalArgumentException("there is no root in this overlay; kill a share such as 30%, or a peer");
     }
 
-    /** Only peers of the same part still reach each other; all others form one more. */
+    /**
+     * Partitions the network so that only peers in the same part reach each other. The unlisted peers form one more
+     * part.
+     */
     default void partition(List<List<Integer>> parts) {
-        throw new IllegalArgumentException("a partition goes with gossipsub and kademlia");
+        throw new IllegalArgumentException("a partition works only with gossipsub and kademlia");
     }
 
     /** Ends a partition. */
     default void heal() {
-        throw new IllegalArgumentException("a partition goes with gossipsub and kademlia");
+        throw new IllegalArgumentException("a partition works only with gossipsub and kademlia");
     }
 
     /**
-     * Starts peers that work against the others.
+     * Starts malicious peers.
      *
-     * @return what they do, in words
+     * @return a description of their behaviour
      */
     default String hostile(int count) {
-        throw new IllegalArgumentException("hostile peers go with gossipsub and kademlia");
+        throw new IllegalArgumentException("hostile peers work only with gossipsub and kademlia");
     }
 
-    /** The numbers of those that are up. */
+    /** Returns the numbers of the running peers. */
     SortedSet<Integer> alive();
 
-    /** Links between peers, each counted at both ends. */
+    /** Returns the number of links, counting each at both ends. */
     int linkEnds();
 
-    /** Publishes a message, or begins searches; what was begun before counts no more. */
+    /** Starts a round by publishing a message or starting searches. The previous round's results are discarded. */
     void begin();
 
-    /** Brings the job's traffic up to date, where that is not done as it flows. */
+    /** Updates the job's traffic counters, for overlays that do not count continuously. */
     default void count() {}
 
-    /** What has become of it so far. */
+    /** Returns the results of the current round so far. */
     Reach reach();
 
-    /** How it looks. */
+    /** Returns the current state for the visualization. */
     default Scene scene() {
         return new Scene(nodes(), List.of(), List.of(), "");
     }
 
-    /** Those that are up, in the order of their numbers around a ring. */
+    /** Returns the running peers, placed on a ring in the order of their numbers. */
     default List<Node> nodes() {
         List<Node> nodes = new ArrayList<>();
         SortedSet<Integer> alive = alive();
@@ -82,21 +85,21 @@ interface OverlayNet extends AutoCloseable {
         return nodes;
     }
 
-    /** What a net has for an {@link OverlayPicture}. */
+    /** An overlay's contribution to an {@link OverlayPicture}. */
     record Scene(List<Node> peers, List<Topology.Edge> links, List<Walk> walks, String cut) {}
 
     @Override
     void close();
 
     /**
-     * What has been reached.
+     * The coverage of a round.
      *
-     * @param wanted peers that should have the message, or searches
-     * @param possible of these, those that can be reached by anybody: whose file somebody else has
-     * @param reached of these, those that were
-     * @param hopsMax the most links that something came over
-     * @param latencyMsP50 to half of those reached; NaN for none
-     * @param latencyMsMax to the last; NaN for none
+     * @param wanted the number of recipients or searches
+     * @param possible how many of them can succeed, such as searches for a file that another peer has
+     * @param reached how many of them succeeded
+     * @param hopsMax the highest hop count
+     * @param latencyMsP50 the median latency, or NaN if none succeeded
+     * @param latencyMsMax the highest latency, or NaN if none succeeded
      */
     record Reach(int wanted, int possible, int reached, int hopsMax, double latencyMsP50, double latencyMsMax) {
         boolean whole() {

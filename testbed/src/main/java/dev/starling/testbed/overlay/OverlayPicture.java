@@ -4,14 +4,14 @@ import dev.starling.testbed.Topology;
 import java.util.List;
 
 /**
- * An overlay as it was a moment ago, for those who look on.
+ * A recent state of an overlay, for visualization.
  *
- * @param timeMs in the time of its world
- * @param peers that are up, by number
- * @param links between them, the lower number first: a mesh, or neighbours; none where there are as many as pairs
- * @param walks what was looked for or published in the present round
- * @param cut the partition that lies between them, in words; empty for none
- * @param rounds those that are over, the latest last
+ * @param timeMs the world time
+ * @param peers the running peers, by number
+ * @param links the mesh or neighbour links, with the lower number first; empty if nearly all pairs are linked
+ * @param walks the searches or the message of the current round
+ * @param cut a description of the partition, or an empty string
+ * @param rounds the completed rounds, oldest first
  */
 public record OverlayPicture(
         String world,
@@ -25,33 +25,33 @@ public record OverlayPicture(
     /**
      * A peer.
      *
-     * @param place where it stands, 0 to 1: by its key where the overlay has a space of keys
-     * @param hostile whether it works against the others
-     * @param score what its neighbours think of it on the average; NaN where there are no scores
+     * @param place its position from 0 to 1, which follows from its key if the overlay has a key space
+     * @param hostile whether it is malicious
+     * @param score the mean score that its neighbours give it, or NaN if the overlay has no scores
      */
     public record Node(int number, double place, boolean hostile, double score) {}
 
     /**
-     * A search or a message on its way.
+     * The progress of a search or a message.
      *
-     * @param number from 1 on in each round
-     * @param from whose it is
-     * @param what for people, such as {@code peer 7}
-     * @param target where in the space of keys it leads; NaN where it leads to all
-     * @param done whether nothing more will come
-     * @param outcome for people; empty until it is done
+     * @param number its number within the round, from 1
+     * @param from the peer that started it
+     * @param what a human-readable description, such as {@code peer 7}
+     * @param target its target in the key space, or NaN for a broadcast
+     * @param done whether it has ended
+     * @param outcome a human-readable result, which is empty until it has ended
      */
     public record Walk(
             int number, int from, String what, double target, List<Step> steps, boolean done, String outcome) {}
 
     /**
-     * One step of it.
+     * One hop of a search or a message.
      *
-     * @param afterMs since it began
-     * @param from who asked, or passed it on
-     * @param to who has answered, or has it now
-     * @param hops how many have led there
-     * @param bits for how many leading bits the key of who answered is that which is looked for
+     * @param afterMs the time since the start
+     * @param from the requester or forwarder
+     * @param to the responder or receiver
+     * @param hops the hop count
+     * @param bits the number of leading bits that the responder's key shares with the target
      */
     public record Step(double afterMs, int from, int to, int hops, int bits) {}
 }

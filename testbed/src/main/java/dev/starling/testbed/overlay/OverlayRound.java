@@ -1,25 +1,25 @@
 package dev.starling.testbed.overlay;
 
 /**
- * What happened in one round.
+ * The results of one round.
  *
- * @param number from 1 on
- * @param endedMs when it was over, in the time of the world
- * @param event what was killed before it, or who joined; empty for nothing
- * @param alive peers that were up at its end
- * @param wanted peers that should have the message published at its beginning, or searches begun there
- * @param possible of these searches, those whose file somebody else has who is up; all, of messages
- * @param reached peers that have the message, or searches that found something
- * @param hopsMax over how many links the last came
- * @param latencyMsP50 until half of those reached were; NaN for none
- * @param latencyMsMax until all of those reached were, a lookup until its last answer; NaN for none
- * @param messages of the overlay's protocols that were sent meanwhile
- * @param duplicates of these, those that brought what the receiver had
- * @param bytes of all these messages
- * @param linksMean of a peer
- * @param transfersUnderWay downloads that are neither complete nor given up
- * @param transfersDone so far
- * @param transfersFailed so far
+ * @param number the round's number, from 1
+ * @param endedMs the world time at its end
+ * @param event the kills and joins before it, or an empty string
+ * @param alive the number of running peers at its end
+ * @param wanted the number of recipients of its message, or of searches started
+ * @param possible how many of them could succeed, such as searches for a file that another running peer has
+ * @param reached the number of peers that received the message, or of successful searches
+ * @param hopsMax the highest hop count
+ * @param latencyMsP50 the median latency, or NaN if nothing was reached
+ * @param latencyMsMax the highest latency, counting a lookup until its last response, or NaN if nothing was reached
+ * @param messages the number of overlay messages sent during the round
+ * @param duplicates how many of them carried data that the receiver already had
+ * @param bytes the total size of these messages
+ * @param linksMean the mean number of links per peer
+ * @param transfersUnderWay the number of downloads in progress
+ * @param transfersDone the number of downloads completed so far
+ * @param transfersFailed the number of downloads failed so far
  */
 public record OverlayRound(
         int number,
@@ -39,12 +39,12 @@ public record OverlayRound(
         int transfersUnderWay,
         int transfersDone,
         int transfersFailed) {
-    /** The share of peers or searches that was reached, 0…1; NaN where there were none. */
+    /** Returns the fraction of recipients or searches that was reached, or NaN if there were none. */
     public double share() {
         return wanted == 0 ? Double.NaN : (double) reached / wanted;
     }
 
-    /** Whether all that could be reached was. */
+    /** Returns whether everything reachable was reached. */
     public boolean isWhole() {
         return reached >= possible;
     }

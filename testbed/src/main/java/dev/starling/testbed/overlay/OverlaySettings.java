@@ -4,14 +4,14 @@ import dev.starling.gnutella.GnutellaConfig.Role;
 import java.time.Duration;
 
 /**
- * What to run.
+ * The settings of an overlay job.
  *
- * @param peers how many, from 3
- * @param version of Gnutella's protocol
+ * @param peers the number of peers, at least 3
+ * @param version the Gnutella protocol version
  * @param listenHost the address to bind: 127.0.0.1 for real peers, 0.0.0.0 for simulated ones
- * @param seed of every choice of the job and of its machines
- * @param every how long a round takes
- * @param patience how long peers may take until they are linked
+ * @param seed the seed for all random choices of the job and its machines
+ * @param every the duration of a round
+ * @param patience the timeout for linking the peers
  */
 public record OverlaySettings(
         OverlayKind kind,
@@ -21,19 +21,19 @@ public record OverlaySettings(
         long seed,
         Duration every,
         Duration patience) {
-    /** The fewest that a job makes sense with: one dies, and two are left. */
+    /** The minimum number of peers, which leaves two after one is killed. */
     public static final int PEERS_MIN = 3;
-    /** As many as one machine holds. */
+    /** The maximum number of peers on one machine. */
     public static final int PEERS_MAX = 1000;
 
     private static final int MANY = 100;
     private static final int ULTRAPEER_EVERY = 5;
 
-    /** Gnutella's protocols. */
+    /** The Gnutella protocol versions. */
     public enum GnutellaVersion {
-        /** All are equal. */
+        /** All servents are equal. */
         V0_4,
-        /** One in five is an ultrapeer, which the others are leaves of. */
+        /** One peer in five is an ultrapeer, and the others are leaves. */
         V0_6;
 
         /**
@@ -68,23 +68,26 @@ public record OverlaySettings(
         }
     }
 
-    /** On loopback, a second a round; two where so many peers share one machine that gossip takes longer, or lookups shake many hands. */
+    /**
+     * Returns settings for loopback with rounds of one second. Rounds take two seconds with many peers, which slow
+     * gossip down, and with Kademlia, whose lookups need many handshakes.
+     */
     public static OverlaySettings of(OverlayKind kind, int peers, long seed) {
         Duration every = Duration.ofSeconds(peers > MANY || kind == OverlayKind.KADEMLIA ? 2 : 1);
         return new OverlaySettings(kind, peers, GnutellaVersion.V0_4, "127.0.0.1", seed, every, Duration.ofSeconds(30));
     }
 
-    /** For virtual time, where messages take 20 to 120 ms: two seconds a round. */
+    /** Returns a copy for virtual time, where messages take 20 to 120 ms and a round takes two seconds. */
     public OverlaySettings simulated() {
         return new OverlaySettings(kind, peers, version, "0.0.0.0", seed, Duration.ofSeconds(2), patience);
     }
 
-    /** The same for another overlay. */
+    /** Returns a copy with another overlay and number of peers. */
     OverlaySettings of(OverlayKind other, int number) {
         return new OverlaySettings(other, number, version, listenHost, seed, every, patience);
     }
 
-    /** With another protocol of Gnutella. */
+    /** Returns a copy with another Gnutella version. */
     public OverlaySettings version(GnutellaVersion other) {
         return new OverlaySettings(kind, peers, other, listenHost, seed, every, patience);
     }

@@ -3,13 +3,13 @@ package dev.starling.testbed.overlay;
 import java.util.List;
 
 /**
- * What a job came to.
+ * The results of an overlay job.
  *
- * @param rounds all of them
- * @param losses what each killing lost
- * @param transfersDone downloads, each byte compared
- * @param ok whether every round before the first killing reached all that could be reached, and so did the last one; where
- *     a server is dead, the last one had nobody to ask
+ * @param rounds all rounds
+ * @param losses the effect of each kill
+ * @param transfersDone the number of downloads that were completed and verified
+ * @param ok whether all rounds before the first kill, and the last round, reached everything reachable; if the server
+ *     is dead, the last round may instead reach nothing
  */
 public record OverlaySummary(
         String world,
@@ -22,12 +22,12 @@ public record OverlaySummary(
         int transfersFailed,
         boolean ok) {
     /**
-     * A killing and what followed.
+     * A kill and its effect.
      *
-     * @param round the first one after it
-     * @param before the share reached in the round before; NaN where there was none
-     * @param after the share reached in the round that began right after it
-     * @param healed rounds until all that could be reached was again: 0 for at once, −1 for never
+     * @param round the first round after it
+     * @param before the fraction reached in the preceding round, or NaN if there was none
+     * @param after the fraction reached in the following round
+     * @param healed the number of rounds until everything reachable was reached again: 0 for immediately, −1 for never
      */
     public record Loss(String what, int round, double before, double after, int healed) {}
 }

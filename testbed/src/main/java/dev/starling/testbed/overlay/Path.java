@@ -5,9 +5,9 @@ import dev.starling.testbed.overlay.OverlayPicture.Walk;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A search or a message on its way, written down as it goes. From any thread. */
+/** Records the hops of a search or a message. It is thread-safe. */
 final class Path {
-    /** Of a message to all there are as many as peers. */
+    /** A broadcast has one step per peer. */
     private static final int STEPS_MAX = 2000;
 
     final int number;

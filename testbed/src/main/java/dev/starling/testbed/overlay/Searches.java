@@ -12,11 +12,11 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 
-/** The searches of a round: who looks for what, and what was found. Begun by one thread, noted from any. */
+/** The searches of a round and their results. One thread starts them, and any thread may record hits. */
 final class Searches {
-    /** In each round so many peers search, or all where there are fewer. */
+    /** The maximum number of peers that search in each round. */
     static final int A_ROUND = 10;
-    /** Of what is found first, so much is fetched. */
+    /** The number of first hits that are downloaded in each round. */
     private static final int FETCHED_A_ROUND = 2;
 
     /** One search. */
@@ -37,9 +37,9 @@ final class Searches {
 
     private final FileStock stock;
     private final SplittableRandom random;
-    /** What each peer shares, those that are gone included. */
+    /** The files that each peer shares, including peers that have left. */
     private final Map<Integer, List<Integer>> shares = new ConcurrentHashMap<>();
-    /** Who has come since the last round began. */
+    /** The peers that joined since the last round started. */
     private final Set<Integer> newcomers = ConcurrentHashMap.newKeySet();
 
     private volatile Map<Integer, Search> byAsker = Map.of();
@@ -51,7 +51,7 @@ final class Searches {
         this.random = random;
     }
 
-    /** What a new peer shares. */
+    /** Assigns files to a new peer and returns them. */
     List<Integer> share(int peer) {
         List<Integer> shared = stock.share(peer, random);
         shares.put(peer, shared);
@@ -60,9 +60,9 @@ final class Searches {
     }
 
     /**
-     * Draws who searches what that it has not got itself.
+     * Selects random peers, and for each a file that it does not have.
      *
-     * @param isIn whether a peer has somebody to ask: a newcomer gets one round for that
+     * @param isIn whether a peer is connected; an unconnected new peer is skipped for one round
      */
     synchronized List<Search> begin(Iterable<Integer> alive, IntPredicate isIn, long nowNs) {
         List<Integer> askers = new ArrayList<>();
@@ -84,12 +84,12 @@ final class Searches {
         return List.copyOf(drawn.values());
     }
 
-    /** Where the answers to a search will be written down. */
+    /** Creates the recorder for the responses to a search. */
     Path path(Search search) {
         return new Path(search.number + 1, search.asker, stock.query(search.file), Double.NaN, search.beganNs);
     }
 
-    /** As the page shows them, in the order of their numbers. */
+    /** Returns the recorded searches for the web UI, ordered by number. */
     static List<OverlayPicture.Walk> walks(Collection<Path> paths) {
         return paths.stream()
                 .map(Path::walk)
@@ -101,15 +101,15 @@ final class Searches {
         return shares.getOrDefault(peer, List.of()).contains(file);
     }
 
-    /** What a peer searches in this round. */
+    /** Returns a peer's search in this round. */
     Optional<Search> of(int asker) {
         return Optional.ofNullable(byAsker.get(asker));
     }
 
     /**
-     * Something was found.
+     * Records a hit.
      *
-     * @return whether it is the first that was found for this search, and to be fetched
+     * @return whether it is the search's first hit and should be downloaded
      */
     synchronized boolean found(Search search, long nowNs, int hops) {
         arrivals.note(search.number, nowNs - search.beganNs, hops);
@@ -118,7 +118,11 @@ final class Searches {
         return first && fetched++ < FETCHED_A_ROUND;
     }
 
-    /** @param alive those whose files can be found */
+    /**
+     * Returns the coverage of the round.
+     *
+     * @param alive the running peers, whose files can be found
+     */
     OverlayNet.Reach reach(Iterable<Integer> alive) {
         int wanted = 0;
         int possible = 0;

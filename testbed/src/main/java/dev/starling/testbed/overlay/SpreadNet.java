@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Peers of gossip or Plumtree; each round the one with the lowest number publishes. */
+/** An overlay that runs gossip or Plumtree. In each round, the peer with the lowest number publishes. */
 final class SpreadNet implements OverlayNet {
     private record Round(int source, Arrivals arrivals, Path path) {}
 
@@ -49,8 +49,8 @@ final class SpreadNet implements OverlayNet {
     public int add() {
         int number = nextNumber++;
         SplittableRandom its = random.split();
-        // Anybody who is there: all through one would leave it in the middle of a star.
-        // Several, as one may die before the newcomer has heard of others.
+        // Use random contacts, because a single one would become the centre of a star. Use several, because one may die
+        // before the new peer has learned of others.
         List<SpreadPeer> others = List.copyOf(peers.values());
         int first = others.isEmpty() ? 0 : random.nextInt(others.size());
         List<Multiaddr> contacts = new ArrayList<>();
@@ -75,7 +75,7 @@ final class SpreadNet implements OverlayNet {
         }
     }
 
-    /** Whether HyParView's links connect all. */
+    /** Returns whether HyParView's links connect all peers. */
     @Override
     public boolean settled() {
         Map<PeerId, Set<PeerId>> links = new LinkedHashMap<>();
@@ -132,7 +132,7 @@ final class SpreadNet implements OverlayNet {
         return last.arrivals().reach(others.size(), others.size(), reached);
     }
 
-    /** HyParView's links, and the way of this round's message. */
+    /** Returns HyParView's links and the path of this round's message. */
     @Override
     public Scene scene() {
         Set<Topology.Edge> links = new TreeSet<>();

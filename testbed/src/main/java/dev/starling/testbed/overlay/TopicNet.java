@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Hosts in a topic of gossipsub; each round the one with the lowest number publishes. */
+/** An overlay of hosts in a gossipsub topic. In each round, the host with the lowest number publishes. */
 final class TopicNet implements OverlayNet {
     private static final String TOPIC = "testbed";
 
@@ -34,7 +34,7 @@ final class TopicNet implements OverlayNet {
             this(source, arrivals, path, new ConcurrentHashMap<>());
         }
 
-        /** Messages carry no count, so the way is followed back. */
+        /** Returns the hop count by following the path backwards, because messages carry no hop count. */
         int hops(int to) {
             int hops = 0;
             for (Integer at = cameBy.get(to); at != null && hops < cameBy.size(); at = cameBy.get(at)) {
@@ -49,7 +49,7 @@ final class TopicNet implements OverlayNet {
     private final OverlayHosts hosts;
     private final TreeMap<Integer, Member> members = new TreeMap<>();
     private final Map<String, Round> rounds = new ConcurrentHashMap<>();
-    /** What each has sent by the last time that was asked for. */
+    /** Each host's traffic counters at the last update. */
     private final Map<Integer, Traffic.Count> counted = new TreeMap<>();
 
     private int nextRound;
@@ -84,7 +84,7 @@ final class TopicNet implements OverlayNet {
         }
     }
 
-    /** Whether those who know of each other in the topic are connected, all in all. */
+    /** Returns whether the hosts' topic peers form a connected graph. */
     @Override
     public boolean settled() {
         Map<PeerId, Set<PeerId>> links = new LinkedHashMap<>();
@@ -108,7 +108,7 @@ final class TopicNet implements OverlayNet {
         hosts.heal();
     }
 
-    /** They are in the topic and in meshes, and pass nothing on. */
+    /** Starts peers that join the topic and its meshes, but forward nothing. */
     @Override
     public String hostile(int count) {
         for (int i = 0; i < count; i++) {
@@ -174,7 +174,7 @@ final class TopicNet implements OverlayNet {
         });
     }
 
-    /** The mesh, and what neighbours think of each. */
+    /** Returns the mesh and each host's mean score. */
     @Override
     public Scene scene() {
         Set<Topology.Edge> mesh = new TreeSet<>();

@@ -1,17 +1,17 @@
 package dev.starling.testbed.overlay;
 
-/** Who is to be killed. */
+/** The target of a kill command. */
 public sealed interface Victims {
     /** Napster's server. */
     record Server() implements Victims {}
 
-    /** Who publishes: the root of the tree in use. */
+    /** The publisher, which is the root of the broadcast tree. */
     record Root() implements Victims {}
 
     /**
-     * A share of all peers, drawn by the job's seed.
+     * A fraction of all peers, drawn with the job's seed.
      *
-     * @param share above 0, below 1
+     * @param share the fraction, above 0 and below 1
      */
     record Share(double share) implements Victims {}
 
@@ -39,6 +39,6 @@ public sealed interface Victims {
             return new One(Integer.parseInt(text));
         }
         throw new IllegalArgumentException(
-                "whom? Say server, root, a share such as 30%, or the number of a peer, not \"" + text + "\"");
+                "expected server, root, a share such as 30%, or the number of a peer, not \"" + text + "\"");
     }
 }

@@ -1,15 +1,15 @@
 /**
- * Overlays on the testbed: programs as peers of a world, on real sockets or in virtual time, which publish or search in rounds while
- * some are killed and others join.
+ * Runs overlays on the testbed, on real sockets or in virtual time. The peers publish or search in rounds, while some
+ * are killed and others join.
  *
  * <pre>
- *   OverlayJob ── rounds, kills, joins, what each round reached
+ *   OverlayJob ── rounds, kills, joins, and the coverage of each round
  *     │
- *     ├─ SpreadNet     programs.spread: HyParView below, gossip or Plumtree over its links
- *     ├─ TopicNet      topics: hosts in a topic of gossipsub
- *     ├─ KademliaNet   dht: hosts in a Kademlia network
- *     ├─ GnutellaNet   programs.gnutella, with files from a FileStock
- *     └─ NapsterNet    programs.napster, the same
+ *     ├─ SpreadOverlay     programs.spread: gossip or Plumtree over HyParView
+ *     ├─ GossipsubOverlay  topics: hosts in a gossipsub topic
+ *     ├─ KademliaOverlay   dht: hosts in a Kademlia network
+ *     ├─ GnutellaOverlay   programs.gnutella, with files from SyntheticFiles
+ *     └─ NapsterOverlay    programs.napster, with the same files
  * </pre>
  */
 @NullMarked

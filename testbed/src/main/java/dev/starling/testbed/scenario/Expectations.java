@@ -8,13 +8,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 
-/** What a scenario expects of an answer, compared by value: 3 is 3.0, and true is True. */
+/** Compares a command's result with a scenario's expectations by value, so that 3 equals 3.0 and true equals True. */
 final class Expectations {
     private static final String OK = "ok";
 
     private Expectations() {}
 
-    /** What is not as expected, in words; empty where all is. Without expectations an answer must not be refused. */
+    /**
+     * Returns a description of the unmet expectations, or an empty string. Without expectations, the command only has
+     * to succeed.
+     */
     static String unmet(ControlAnswer answer, Map<String, String> expect) {
         if (expect.isEmpty()) {
             return answer.ok() ? "" : "expected not to be refused";

@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** What can be asked of the rounds of an overlay, by the names that scenario files use. */
+/** The checks on the rounds of an overlay, by the names that scenario files use. */
 public final class OverlayChecks {
-    /** Says of a run whether it holds. */
+    /** Evaluates one check on a run. */
     private interface Check {
         Verdict judge(OverlayScenario scenario, List<OverlayRound> rounds);
     }
@@ -57,15 +57,15 @@ public final class OverlayChecks {
 
     private OverlayChecks() {}
 
-    /** All names, sorted. */
+    /** Returns all names, sorted. */
     public static Set<String> names() {
         return BY_NAME.keySet();
     }
 
     /**
-     * Refuses what is no check.
+     * Validates a check.
      *
-     * @throws IllegalArgumentException when there is none of this name, or the value is none of its
+     * @throws IllegalArgumentException if the name is unknown or the value is invalid
      */
     static void require(String name, String value) {
         check(name, value);
@@ -84,7 +84,7 @@ public final class OverlayChecks {
         }
     }
 
-    /** Whether it held in these rounds. */
+    /** Evaluates a check on these rounds. */
     static Verdict judge(String name, String value, OverlayScenario scenario, List<OverlayRound> rounds) {
         return check(name, value).judge(scenario, rounds);
     }
@@ -96,7 +96,7 @@ public final class OverlayChecks {
         return Integer.parseInt(text);
     }
 
-    /** Of what can be reached; who is beyond a partition cannot. */
+    /** Returns the fraction reached of what was reachable, which excludes peers beyond a partition. */
     private static double share(OverlayRound round) {
         return round.possible() == 0 ? 1 : (double) Math.min(round.reached(), round.possible()) / round.possible();
     }
@@ -116,9 +116,9 @@ public final class OverlayChecks {
                         worst.number()));
     }
 
-    /** Rounds after the last event until all that can be reached is. */
+    /** Checks the number of rounds from the last event until everything reachable is reached. */
     private static Verdict healed(int most, OverlayScenario scenario, List<OverlayRound> rounds) {
-        // In a lesson the reader says when things happen, not the file.
+        // In a lesson, the user decides when events happen, so find the last event in the rounds.
         int from = rounds.size() - 1;
         while (from > 0 && rounds.get(from).event().isEmpty()) {
             from--;

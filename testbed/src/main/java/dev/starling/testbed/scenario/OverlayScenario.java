@@ -12,14 +12,14 @@ import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A run of an overlay to be made: rounds, what happens before some of them, what has to hold.
+ * A scenario for an overlay: a number of rounds, the events before some of them, and checks.
  *
- * @param name short, for lists
- * @param about one sentence
- * @param simulated whether it is made for virtual time; one that is not may run in either world
- * @param lesson whether the page waits for the reader's hand before each event
- * @param events in the order of their rounds
- * @param checks what has to hold: the names and values of {@link OverlayChecks}
+ * @param name a short name for lists
+ * @param about a one-sentence description
+ * @param simulated whether it requires virtual time; otherwise it runs in either world
+ * @param lesson whether the web UI waits for the user before each event
+ * @param events the events, ordered by round
+ * @param checks the names and values of {@link OverlayChecks} that must hold
  */
 public record OverlayScenario(
         String name,
@@ -38,26 +38,26 @@ public record OverlayScenario(
             Set.of("name", "about", "lesson", "world", "overlay", "peers", "seed", "rounds", "event", "checks");
 
     /**
-     * Something that happens.
+     * A scripted event.
      *
-     * @param round right before this one, from 1 on
-     * @param say for people, before it
-     * @param see what there was to be seen, behind it
-     * @param press what stands on the button that does it; empty for the line itself
+     * @param round the round before which it happens, from 1
+     * @param say the caption shown before it
+     * @param see the explanation shown after it
+     * @param press the label of the button that triggers it; if empty, the command line is used
      */
     public record Event(int round, String line, OverlayControl control, String say, String see, String press) {
-        /** One with captions alone. */
+        /** Creates an event without a button label. */
         public Event(int round, String line, OverlayControl control, String say, String see) {
             this(round, line, control, say, see, "");
         }
 
-        /** One without a word. */
+        /** Creates an event without captions. */
         public Event(int round, String line, OverlayControl control) {
             this(round, line, control, "", "");
         }
     }
 
-    /** One that runs by itself. */
+    /** Creates a scenario that is not a lesson. */
     public OverlayScenario(
             String name,
             String about,
@@ -86,15 +86,15 @@ public record OverlayScenario(
         }
     }
 
-    /** Whether a file describes one: it has the key {@code overlay}. */
+    /** Returns whether a file describes an overlay scenario, which has the key {@code overlay}. */
     public static boolean is(String text) {
         return text.lines().anyMatch(line -> line.startsWith("overlay:"));
     }
 
     /**
-     * Reads one from YAML.
+     * Parses a scenario from YAML.
      *
-     * @throws IllegalArgumentException that names the key, the value and what was expected
+     * @throws IllegalArgumentException if it is invalid, naming the key, the value and the expected form
      */
     public static OverlayScenario parse(String text) {
         JsonNode root = ScenarioFile.root(text);
@@ -137,12 +137,12 @@ public record OverlayScenario(
         return number;
     }
 
-    /** The same with another seed. */
+    /** Returns a copy with another seed. */
     public OverlayScenario seed(long value) {
         return new OverlayScenario(name, about, simulated, lesson, overlay, peers, value, rounds, events, checks);
     }
 
-    /** What the job needs to know. */
+    /** Returns the settings for the job. */
     public OverlaySettings settings(boolean inSimulation) {
         OverlaySettings settings = OverlaySettings.of(overlay, peers, seed);
         return inSimulation ? settings.simulated() : settings;

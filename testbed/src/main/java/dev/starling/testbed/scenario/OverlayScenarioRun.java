@@ -10,20 +10,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Runs a scenario of an overlay in a world, and says what held. */
+/** Runs an overlay scenario in a world and evaluates its checks. */
 public final class OverlayScenarioRun {
-    /** Hears of what happens, as it does. */
+    /** A callback for the progress of a run. */
     public interface Listener {
-        /** An event has come, and this was done. */
+        /** Reports an executed event and a description of its effect. */
         void happened(OverlayScenario.Event event, String what);
 
-        /** A round is over. */
+        /** Reports a completed round. */
         void round(OverlayRound round);
     }
 
-    /** How it ended. */
+    /** The result of a run. */
     public record Result(boolean started, List<OverlayRound> rounds, Map<String, Verdict> verdicts) {
-        /** Whether everything held. */
+        /** Returns whether the job started and all checks held. */
         public boolean held() {
             return started && verdicts.values().stream().allMatch(Verdict::held);
         }
@@ -32,9 +32,9 @@ public final class OverlayScenarioRun {
     private OverlayScenarioRun() {}
 
     /**
-     * Runs it to its end.
+     * Runs a scenario to its end.
      *
-     * @param checking called now and then while it waits; what it throws ends the run
+     * @param checking is called periodically while the run waits; an exception from it ends the run
      */
     public static Result run(
             OverlayScenario scenario, World world, Progress progress, Runnable checking, Listener listener) {
@@ -57,9 +57,9 @@ public final class OverlayScenarioRun {
     }
 
     /**
-     * How the checks of a scenario stand.
+     * Evaluates a scenario's checks.
      *
-     * @param rounds so far, at least one
+     * @param rounds the rounds so far, at least one
      */
     public static Map<String, Verdict> verdicts(OverlayScenario scenario, List<OverlayRound> rounds) {
         Map<String, Verdict> verdicts = new TreeMap<>();

@@ -19,15 +19,15 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * A run that can be made again: its settings, what was asked of it and when, and how it ended. In the simulated world a
- * replay does exactly the same, which the hashes show. Written as lines of JSON: a head, a line for each control, and an end
- * where the run was ended in order.
+ * A recorded run: its settings, its timed commands and its end. A replay in the simulator is exact, which the trace
+ * hash confirms. The file consists of JSON lines: a header, one line per command, and an end line if the run ended
+ * cleanly.
  *
- * @param banks whether peers paid each other all the time
- * @param links latency, loss and boxes at the beginning
- * @param controls in their order, with the world's time at which each began
- * @param lasted the world's time at the end; zero where the end is missing
- * @param traceHash of the simulated world at the end; empty where there is none
+ * @param banks whether peers continuously transferred tokens
+ * @param links the initial latency, loss and NATs
+ * @param controls the commands in order, with the world time at which each started
+ * @param lasted the world time at the end, or zero if the end line is missing
+ * @param traceHash the simulator's final trace hash, or an empty string
  */
 public record Recording(
         boolean simulated,
@@ -42,19 +42,19 @@ public record Recording(
         Duration lasted,
         String traceHash) {
     private static final int VERSION = 1;
-    /** One a second for eleven days. */
+    /** Enough for one command per second for eleven days. */
     private static final int CONTROLS_MAX = 1_000_000;
 
     private static final JsonMapper JSON = JsonMapper.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
 
-    /** Checks and copies. */
+    /** Copies the list of commands. */
     public Recording {
         controls = List.copyOf(controls);
     }
 
-    /** The first line. */
+    /** Returns the header line. */
     public static String head(boolean simulated, MainJob.Settings settings, Scenario.Links links) {
         ObjectNode node = JSON.createObjectNode();
         node.put("starling", "recording").put("version", VERSION);
@@ -68,15 +68,18 @@ public record Recording(
         return node.toString();
     }
 
-    /** A head or a whole recording, of a run that records so many of its traces: those that it does travel with its streams. */
+    /**
+     * Adds the trace sampling rate to a header or a whole recording. A replay needs it, because sampled traces are
+     * propagated on the streams.
+     */
     public static String withTraceRate(String text, double rate) {
         return rate == 1 ? text : text.replaceFirst("}", ",\"traceRate\":" + rate + "}");
     }
 
     /**
-     * How many of its traces the run of these lines has recorded.
+     * Returns the trace sampling rate of a recording.
      *
-     * @throws IllegalArgumentException when that is no share
+     * @throws IllegalArgumentException if the rate is not between 0 and 1
      */
     public static double traceRate(List<String> lines) {
         JsonNode rate = node(lines, 0).path("traceRate");
@@ -86,7 +89,7 @@ public record Recording(
         return rate.asDouble(1);
     }
 
-    /** The line of a control. */
+    /** Returns the line for a command. */
     public static String line(Duration at, Control control) {
         return JSON.createObjectNode()
                 .put("atNs", at.toNanos())
@@ -94,15 +97,15 @@ public record Recording(
                 .toString();
     }
 
-    /** The last line, of a run in this world. */
+    /** Returns the end line for a run in this world. */
     public static String end(World world) {
         return end(world.elapsed(), world instanceof SimulatedWorld simulated ? simulated.traceHash() : "");
     }
 
     /**
-     * The last line.
+     * Returns the end line.
      *
-     * @param traceHash empty where there is none
+     * @param traceHash the trace hash, or an empty string
      */
     public static String end(Duration at, String traceHash) {
         return JSON.createObjectNode()
@@ -111,12 +114,12 @@ public record Recording(
                 .toString();
     }
 
-    /** The lines of a run that goes on: it has no end yet. */
+    /** Returns the text of a run that is still in progress, without an end line. */
     public static String text(boolean simulated, MainJob.Settings settings, List<Moment> controls) {
         return text(simulated, settings, Scenario.Links.DEFAULT, controls);
     }
 
-    /** The same, of a run whose links are like this at the beginning. */
+    /** Returns the text of a run in progress that started with these link conditions. */
     public static String text(
             boolean simulated, MainJob.Settings settings, Scenario.Links links, List<Moment> controls) {
         StringBuilder text = new StringBuilder();
@@ -126,7 +129,7 @@ public record Recording(
         return text.toString();
     }
 
-    /** A run that is to begin like this, with usual links and nothing asked of it. */
+    /** Returns a recording with these settings, default links and no commands. */
     public static Recording beginning(boolean simulated, MainJob.Settings settings) {
         return new Recording(
                 simulated,
@@ -142,7 +145,7 @@ public record Recording(
                 "");
     }
 
-    /** A simulated run that is to begin as a scenario does. */
+    /** Returns a simulated recording with a scenario's initial settings and no commands. */
     public static Recording beginning(Scenario scenario) {
         MainJob.Settings settings = scenario.settings(true);
         return new Recording(
@@ -159,21 +162,21 @@ public record Recording(
                 "");
     }
 
-    /** The same from another seed, with nothing asked of it. */
+    /** Returns a copy with another seed and no commands. */
     public Recording from(long otherSeed) {
         return new Recording(
                 simulated, transport, peers, topology, otherSeed, patience, banks, links, List.of(), Duration.ZERO, "");
     }
 
-    /** How it began, and what was asked; without what a plan has no place for, such as loss. */
+    /** Returns the settings and commands as a plan, which omits link conditions such as loss. */
     public RunPlan plan() {
         return new RunPlan(simulated, seed, peers, topology, transport, controls);
     }
 
     /**
-     * Reads one.
+     * Parses a recording.
      *
-     * @throws IllegalArgumentException that names the line and what is wrong with it
+     * @throws IllegalArgumentException if it is invalid, naming the line and the problem
      */
     public static Recording parse(List<String> lines) {
         if (lines.isEmpty()) {
@@ -198,8 +201,8 @@ public record Recording(
     }
 
     /**
-     * These lines without the last where it was cut off, as when the disk was full or the power gone: what came before is
-     * still a recording.
+     * Removes the last line if it is truncated, for example by a full disk or a power failure. The preceding lines are
+     * still a valid recording.
      */
     public static List<String> whole(List<String> lines) {
         int last = lines.size() - 1;
@@ -282,7 +285,7 @@ public record Recording(
                 hash);
     }
 
-    /** What the job needs to know. */
+    /** Returns the settings for the job. */
     public MainJob.Settings settings() {
         return new MainJob.Settings(
                 transport, peers, topology, simulated ? "0.0.0.0" : "127.0.0.1", seed, patience, banks);

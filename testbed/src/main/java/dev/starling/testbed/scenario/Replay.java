@@ -16,13 +16,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
-/** Makes a recorded run again. */
+/** Replays a recorded run. */
 public final class Replay {
     /**
-     * How it went.
+     * The result of a replay.
      *
-     * @param exact whether the hash of all that happened is the recorded one; false where there is none
-     * @param traceHash what it was now; empty in the real world
+     * @param exact whether the trace hash equals the recorded one; false if there is no hash
+     * @param traceHash the hash of the replay, which is empty on real sockets
      */
     public record Result(boolean exact, String traceHash, Duration lasted, MainJob.Summary summary) {}
 
@@ -31,10 +31,11 @@ public final class Replay {
     private Replay() {}
 
     /**
-     * Replays in a world that the caller made, with {@link ScenarioRun#world(long, Scenario.Links)}, and closes.
+     * Replays a recording in a world that the caller creates with {@link ScenarioRun#world(long, Scenario.Links)} and
+     * closes.
      *
-     * @param alive asked many times a second; may throw, which ends the run
-     * @param told of each control and its answer
+     * @param alive is called many times per second; an exception from it ends the run
+     * @param told receives each command and its result
      */
     public static Result run(
             Recording recording,
@@ -46,7 +47,7 @@ public final class Replay {
         return run(recording, 1, world, log, progress, alive, told);
     }
 
-    /** The same, of a run that has recorded only so many of its traces: see {@link Recording#traceRate}. */
+    /** Replays a run that sampled its traces; see {@link Recording#traceRate}. */
     public static Result run(
             Recording recording,
             double traceRate,
@@ -62,7 +63,7 @@ public final class Replay {
                     new LiveTestbed(world, job, log, Double.POSITIVE_INFINITY, (at, control) -> {}).checking(alive);
             List<Asked> asked = new ArrayList<>();
             for (Moment moment : recording.controls()) {
-                // What is about time has no effect but on the times of the others.
+                // Time commands affect only the recorded times of the others.
                 if (!LiveTestbed.aboutTime(moment.control())) {
                     until(world, testbed, moment.at());
                     asked.add(new Asked(ControlText.format(moment.control()), testbed.begin(moment.control())));

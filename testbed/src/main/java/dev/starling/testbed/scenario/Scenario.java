@@ -9,18 +9,18 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * A run to be made: peers, links, what happens, what has to hold. {@link ScenarioFile} reads one from YAML.
+ * A scenario: the peers, links, timed events and checks of a run. {@link ScenarioFile} reads one from YAML.
  *
- * @param name short, for lists
- * @param about one sentence
- * @param simulated whether it is made for virtual time; one that is not may run in either world
- * @param patience how long each step may take before it is given up
- * @param whole whether it fails when not all peers are ready and linked within the patience; otherwise it goes on
- * @param links latency, loss and NATs of the simulated world
- * @param events in the order of their times
- * @param lasts how long after the start it ends, at least
- * @param checks what has to hold: the names and values of {@link dev.starling.testbed.check.Checks}
- * @param lesson whether the page waits for the reader's hand before each event
+ * @param name a short name for lists
+ * @param about a one-sentence description
+ * @param simulated whether it requires virtual time; otherwise it runs in either world
+ * @param patience the timeout of each step
+ * @param whole whether the run fails, instead of continuing, if not all peers are ready and linked before the timeout
+ * @param links the latency, loss and NATs of the simulated world
+ * @param events the events, ordered by time
+ * @param lasts the minimum duration from the start
+ * @param checks the names and values of the {@link dev.starling.testbed.check.Checks} that must hold
+ * @param lesson whether the web UI waits for the user before each event
  */
 public record Scenario(
         String name,
@@ -37,7 +37,7 @@ public record Scenario(
         Duration lasts,
         SortedMap<String, String> checks,
         boolean lesson) {
-    /** One that goes on by itself. */
+    /** Creates a scenario that is not a lesson. */
     public Scenario(
             String name,
             String about,
@@ -58,25 +58,25 @@ public record Scenario(
     }
 
     /**
-     * What paths do in the simulated world.
+     * The link conditions of the simulated world.
      *
-     * @param nat a population of NAT boxes by name, {@code none} for public addresses
-     * @param bitsPerSecond of each uplink, 0 for unlimited
+     * @param nat the name of a NAT profile, or {@code none} for public addresses
+     * @param bitsPerSecond the bandwidth of each uplink, or 0 for unlimited
      */
     public record Links(Duration latencyMin, Duration latencyMax, double loss, String nat, long bitsPerSecond) {
-        /** 20 to 120 ms, nothing lost, no boxes. */
+        /** A latency of 20 to 120 ms, without loss or NATs. */
         public static final Links DEFAULT = new Links(Duration.ofMillis(20), Duration.ofMillis(120), 0, "none", 0);
     }
 
     /**
-     * Something that happens.
+     * A scripted event.
      *
-     * @param at after the start
-     * @param expect fields of the answer and their values, as text; {@code ok = false} where it has to be refused
-     * @param say a caption that stands before it; empty for none
-     * @param see what there was to be seen, told afterwards; empty for none
-     * @param press what stands on the button that does it; empty for the line itself
-     * @param show the view of the page that it is seen in, one of {@link #VIEWS}; empty for the one that is open
+     * @param at the time after the start
+     * @param expect the expected fields of the result, as text; {@code ok = false} expects a refusal
+     * @param say the caption shown before the event, or an empty string
+     * @param see the explanation shown after the event, or an empty string
+     * @param press the label of the button that triggers it; if empty, the command line is used
+     * @param show the view of the web UI to switch to, one of {@link #VIEWS}; if empty, the view stays
      */
     public record Event(
             Duration at,
@@ -86,7 +86,7 @@ public record Scenario(
             String see,
             String press,
             String show) {
-        /** The views of the page. */
+        /** The views of the web UI. */
         public static final List<String> VIEWS = List.of("network", "spacetime", "traces", "snapshots", "charts");
 
         /** Checks the view. */
@@ -96,12 +96,12 @@ public record Scenario(
             }
         }
 
-        /** One with captions alone. */
+        /** Creates an event without a button label or view. */
         public Event(Duration at, Control control, Map<String, String> expect, String say, String see) {
             this(at, control, expect, say, see, "", "");
         }
 
-        /** One without captions. */
+        /** Creates an event without captions. */
         public Event(Duration at, Control control, Map<String, String> expect) {
             this(at, control, expect, "", "");
         }
@@ -119,19 +119,19 @@ public record Scenario(
         for (Event event : events) {
             if (event.control().simulatedOnly() && !simulated) {
                 throw new IllegalArgumentException(
-                        "loss, latency and time can be set in a simulated scenario only; say world: simulated");
+                        "loss, latency and time can be set in a simulated scenario only; set world: simulated");
             }
         }
     }
 
-    /** The same with another seed. */
+    /** Returns a copy with another seed. */
     public Scenario seed(long value) {
         return new Scenario(
                 name, about, simulated, transport, peers, topology, value, patience, whole, links, events, lasts,
                 checks, lesson);
     }
 
-    /** What the job needs to know. */
+    /** Returns the settings for the job. */
     public MainJob.Settings settings(boolean inSimulation) {
         MainJob.Settings settings = new MainJob.Settings(
                 transport, peers, topology, inSimulation ? "0.0.0.0" : "127.0.0.1", seed, patience);

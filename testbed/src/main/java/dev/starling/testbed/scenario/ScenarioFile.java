@@ -25,8 +25,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /**
- * Reads scenarios from YAML. Every key is checked: one that is not known, missing or of the wrong kind is named, with what
- * was expected.
+ * Parses scenarios from YAML. Every key is validated: the error for an unknown, missing or mistyped key names the key
+ * and the expected form.
  */
 public final class ScenarioFile {
     private static final int CHARACTERS_MAX = 1 << 20;
@@ -56,9 +56,9 @@ public final class ScenarioFile {
     private ScenarioFile() {}
 
     /**
-     * Reads one.
+     * Parses a scenario.
      *
-     * @throws IllegalArgumentException that names the key, the value and what was expected
+     * @throws IllegalArgumentException if it is invalid, naming the key, the value and the expected form
      */
     public static Scenario parse(String text) {
         JsonNode root = root(text);
@@ -82,13 +82,13 @@ public final class ScenarioFile {
                 yes(root, "lesson", false));
     }
 
-    /** What stands in a file, before it is known what it describes. */
+    /** Parses a file into a tree, before its kind of scenario is known. */
     static JsonNode root(String text) {
         if (text.length() > CHARACTERS_MAX) {
             throw new IllegalArgumentException("a scenario has at most " + CHARACTERS_MAX + " characters");
         }
         if (text.startsWith("{\"starling\":\"recording\"")) {
-            throw new IllegalArgumentException("it is a recording; starling testbed replay makes its run again");
+            throw new IllegalArgumentException("it is a recording; replay it with starling testbed replay");
         }
         JsonNode root;
         try {
@@ -102,13 +102,13 @@ public final class ScenarioFile {
         return root;
     }
 
-    /** In the words of a file's author; those of the parser where it has better ones. */
+    /** Rephrases common parser errors for the file's author, and passes the others through. */
     private static String problem(String told) {
         if (told.startsWith("Duplicate")) {
-            return "a key stands twice: " + told.substring(told.indexOf('"') + 1, told.lastIndexOf('"'));
+            return "duplicate key: " + told.substring(told.indexOf('"') + 1, told.lastIndexOf('"'));
         }
         return told.startsWith("Trailing token")
-                ? "a file holds one scenario, and behind \"---\" begins another"
+                ? "a file holds one scenario, but a second one starts after \"---\""
                 : "not YAML: " + told;
     }
 
@@ -208,7 +208,7 @@ public final class ScenarioFile {
         }
     }
 
-    /** A node of another kind would have no properties, and its wishes would be lost. */
+    /** Requires a mapping. Any other node has no properties, so its content would be ignored silently. */
     private static void object(JsonNode node, String key, String example) {
         if (!node.isMissingNode() && !node.isObject()) {
             throw new IllegalArgumentException(
@@ -230,7 +230,7 @@ public final class ScenarioFile {
         return read(text, key, Times::parse);
     }
 
-    /** One time, or the least and the most. */
+    /** Parses one duration, or a minimum and a maximum. */
     private static List<Duration> times(String text, String key) {
         return read(text, key, Times::parseRange);
     }
@@ -243,7 +243,7 @@ public final class ScenarioFile {
         }
     }
 
-    /** The objects of a list. */
+    /** Returns the objects of a list. */
     static List<JsonNode> list(JsonNode root, String key, String example) {
         JsonNode all = root.path(key);
         if (!all.isMissingNode() && !all.isArray()) {
@@ -284,7 +284,7 @@ public final class ScenarioFile {
         return checks;
     }
 
-    /** Names with plain values, as text. */
+    /** Returns the scalar values of a mapping, as text. */
     static Map<String, String> values(JsonNode node, String key, String example) {
         object(node, key, example);
         Map<String, String> values = new LinkedHashMap<>();

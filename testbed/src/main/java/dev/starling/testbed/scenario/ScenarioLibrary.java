@@ -6,9 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
-/** The scenarios that come with Starling. */
+/** The scenarios that are bundled with Starling. */
 public final class ScenarioLibrary {
-    /** Their names. */
+    /** The names of the scenarios for the main job. */
     public static final List<String> NAMES = List.of(
             "ring",
             "split-brain",
@@ -28,7 +28,7 @@ public final class ScenarioLibrary {
             "lesson-seeds",
             "lesson-snapshot");
 
-    /** Those of overlays, which {@link OverlayScenario} reads. */
+    /** The names of the overlay scenarios, which {@link OverlayScenario} parses. */
     public static final List<String> OVERLAYS = List.of(
             "kademlia-churn",
             "kademlia-partition",
@@ -40,7 +40,7 @@ public final class ScenarioLibrary {
 
     private ScenarioLibrary() {}
 
-    /** The text of one of them. */
+    /** Returns the YAML text of a bundled scenario. */
     public static Optional<String> text(String name) {
         if (!NAMES.contains(name) && !OVERLAYS.contains(name)) {
             return Optional.empty();

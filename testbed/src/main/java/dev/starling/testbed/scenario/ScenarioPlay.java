@@ -15,11 +15,15 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scenario that runs by itself in a testbed that people watch, as {@link ScenarioRun} runs it: each step waits for the one before, and
- * at the end it is judged once. The testbed stays up. {@link #caption} and {@link #verdicts} are for any thread.
+ * Plays a scenario in an interactive testbed, with the same behaviour as {@link ScenarioRun}: each step waits for the
+ * previous one, and the checks are evaluated once at the end. The testbed keeps running afterwards. {@link #caption}
+ * and {@link #verdicts} are thread-safe.
  */
 public final class ScenarioPlay {
-    /** As often as a run without a page looks whether a step is done, so that both are the same run at any speed. */
+    /**
+     * The polling interval for the end of a step. It equals that of a run without the web UI, so that both runs are
+     * identical at any speed.
+     */
     private static final Duration LOOK = Duration.ofMillis(50);
 
     private final Scenario scenario;
@@ -45,7 +49,7 @@ public final class ScenarioPlay {
     }
 
     /**
-     * Begins now, and goes on while the testbed runs.
+     * Starts the scenario, which proceeds while the testbed runs.
      *
      * @param started whether all peers were ready and linked
      */
@@ -59,12 +63,12 @@ public final class ScenarioPlay {
         return play;
     }
 
-    /** What the latest step says, and then what there was to be seen. */
+    /** Returns the latest step's caption, followed by its explanation once the step has finished. */
     public String caption() {
         return caption;
     }
 
-    /** Its checks, and the steps that did not go as expected; empty until it is over. */
+    /** Returns the results of the checks and the failed steps, or empty until the scenario has ended. */
     public Optional<Map<String, Verdict>> verdicts() {
         return Optional.ofNullable(verdicts);
     }
@@ -75,7 +79,7 @@ public final class ScenarioPlay {
             if (answer == null && isAhead(event.at())) {
                 return Optional.of(begin.plus(event.at()));
             }
-            // How time passes is for those who watch to say.
+            // Time commands are skipped, because the viewer controls the speed.
             if (!LiveTestbed.aboutTime(event.control()) && !isDone(event)) {
                 return Optional.of(lookAt);
             }

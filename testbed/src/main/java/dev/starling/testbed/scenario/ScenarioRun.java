@@ -17,28 +17,28 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Runs a scenario in a world, and says what held. */
+/** Runs a scenario in a world and evaluates its checks. */
 public final class ScenarioRun {
     private static final int OBSERVATIONS_MAX = 200_000;
 
     /**
-     * What was done, as it went.
+     * An executed step.
      *
-     * @param at after the start, planned
-     * @param met whether the answer was as expected; empty expectations want it not to be refused
-     * @param unmet what was expected and what it was; empty where it was met
+     * @param at the planned time after the start
+     * @param met whether the result was as expected; without expectations, it only has to succeed
+     * @param unmet a description of the unmet expectations, or an empty string
      */
     public record Step(Duration at, String command, ControlAnswer answer, boolean met, String unmet) {
-        /** One without a word on what was expected. */
+        /** Creates a step without a detailed description of its expectations. */
         public Step(Duration at, String command, ControlAnswer answer, boolean met) {
             this(at, command, answer, met, met ? "" : "not as expected");
         }
     }
 
     /**
-     * How it ended.
+     * The result of a run.
      *
-     * @param traceHash of the simulated world, the same for the same scenario and seed; empty in the real one
+     * @param traceHash the simulator's trace hash, which is equal for the same scenario and seed; empty on real sockets
      */
     public record Result(
             Scenario scenario,
@@ -48,7 +48,7 @@ public final class ScenarioRun {
             MainJob.Summary summary,
             Duration lasted,
             String traceHash) {
-        /** Whether everything went as it should. */
+        /** Returns whether the start, all steps and all checks succeeded. */
         public boolean held() {
             return (started || !scenario.whole())
                     && steps.stream().allMatch(Step::met)
@@ -58,12 +58,12 @@ public final class ScenarioRun {
 
     private ScenarioRun() {}
 
-    /** The simulated world that a scenario wants. */
+    /** Creates the simulated world for a scenario. */
     public static World world(Scenario scenario) {
         return world(scenario.seed(), scenario.links());
     }
 
-    /** A simulated world whose paths are like this. */
+    /** Creates a simulated world with these link conditions. */
     public static World world(long seed, Scenario.Links links) {
         SimulatedWorld world = SimulatedWorld.seeded(seed)
                 .latency(links.latencyMin(), links.latencyMax())
@@ -73,11 +73,11 @@ public final class ScenarioRun {
     }
 
     /**
-     * Runs it; the caller closes the world.
+     * Runs a scenario. The caller closes the world.
      *
-     * @param alive asked many times a second; may throw, which ends the run
-     * @param recorder told of each control when it begins
-     * @param told of each step when it is done
+     * @param alive is called many times per second; an exception from it ends the run
+     * @param recorder receives each command when it starts
+     * @param told receives each step when it has finished
      */
     public static Result run(
             Scenario scenario,

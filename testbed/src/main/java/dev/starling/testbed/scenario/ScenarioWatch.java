@@ -10,19 +10,19 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Watches over what has to hold in a scenario, from before its peers begin. */
+/** Feeds the observations of a run to a scenario's checkers. It must be created before the peers start. */
 public final class ScenarioWatch {
     private final ObservationLog log;
     private final Map<String, Checker> checkers = new LinkedHashMap<>();
 
-    /** Follows the log from now on. */
+    /** Creates the checkers and subscribes them to the log. */
     public ScenarioWatch(Scenario scenario, ObservationLog log) {
         this.log = log;
         scenario.checks().forEach((name, value) -> checkers.put(name, Checks.of(name, value)));
         log.follow(observation -> checkers.values().forEach(checker -> checker.saw(observation)));
     }
 
-    /** What would be said if it ended now. */
+    /** Returns the verdicts as if the run ended now. */
     public Map<String, Verdict> verdicts(Duration elapsed, MainJob job) {
         Ending ending = new Ending(elapsed.toNanos(), job.numbers(), job.links(), job.summary());
         Map<String, Verdict> verdicts = new LinkedHashMap<>();

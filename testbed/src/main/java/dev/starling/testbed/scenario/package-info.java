@@ -1,6 +1,6 @@
 /**
- * Scenarios: small files, or values, that say which peers there are, what happens to them over time, and what has to hold;
- * and recordings of what was asked of a testbed, which replay exactly in the simulated world.
+ * Scenarios, which describe peers, timed events and checks in a small file or a value, and recordings of the commands
+ * to a testbed, which replay exactly in the simulator.
  */
 @NullMarked
 package dev.starling.testbed.scenario;

@@ -22,11 +22,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Bob publishes and leaves for good; a day later Alice comes for the first time. Everybody else is there for eight hours a day, with a state
- * folder, and a third of them never come back after their first stay. The seeds keep nothing.
+ * Tests store-and-forward delivery. Bob publishes and leaves permanently; a day later, Alice joins for the first time.
+ * All other peers are online for eight hours a day and persist their state, and a third of them never return after
+ * their first session. The bootstrap nodes cache nothing.
  *
- * <p>The machines, their caches and their datagrams are the real ones. So that a day takes minutes, heartbeats, idle comparisons and looks beyond the neighbours are {@value
- * #SLOWER} times as rare as they are, and since routers would forget their doors by then, all peers have public addresses.
+ * <p>The machines, caches and datagrams are the real ones. To simulate a day in minutes, heartbeats, idle
+ * synchronization and peer discovery are {@value #SLOWER} times less frequent than normal. NAT mappings would expire at
+ * that rate, so all peers have public addresses.
  */
 final class Absence {
     static final int SLOWER = 40;
@@ -36,7 +38,7 @@ final class Absence {
     private static final int DAY_S = 24 * HOUR_S;
     private static final int STAY_S = 8 * HOUR_S;
     private static final long ASKED_MS = Duration.ofHours(36).toMillis();
-    /** Lives that are over before the day is: two hours, the default, and thirteen hours. */
+    /** The TTLs that expire within the day: two hours, the default, and thirteen hours. */
     private static final long[] ENDING_MS = {2 * HOUR_S * 1000L, 0, 13 * HOUR_S * 1000L};
 
     private static final int ENDING = 10;
@@ -44,21 +46,23 @@ final class Absence {
     private static final int JUNK_A_SECOND = 200;
 
     /**
-     * One day.
+     * The results of one day.
      *
-     * @param found of the packets with 36 h to live, how many Alice got within two minutes
-     * @param replication the share of the peers that are there at the end which hold such a packet, mean over the packets
-     * @param transmissions PUBLISH datagrams of the day, a packet and peer
-     * @param outlived copies of packets whose time is over, at the end
-     * @param fullness of the caches at the end, mean
+     * @param found the number of packets with a TTL of 36 h that Alice received within two minutes
+     * @param replication the mean fraction of online peers that hold such a packet at the end
+     * @param transmissions the PUBLISH datagrams of the day, per packet and peer
+     * @param outlived the number of copies of expired packets at the end
+     * @param fullness the mean cache utilization at the end
      * @param copies the replication at the end of each hour
      */
     record Day(
             int found, double replication, double transmissions, long outlived, double fullness, List<Double> copies) {}
 
-    /** Somebody with a state folder. */
+    /** A peer with persistent state. */
     private static final class Person {
-        /** Has the identity and the address, and never runs: a life that is over would keep its cache in memory. */
+        /**
+         * Holds the identity and address but never runs, because a finished session would retain its cache in memory.
+         */
         final Resident home;
 
         final ClusterKeys group;
@@ -103,7 +107,11 @@ final class Absence {
                         repair.rebroadcast()));
     }
 
-    /** @param junkBytes of foreign traffic, which comes after Bob's packets and lives as long */
+    /**
+     * Simulates one day.
+     *
+     * @param junkBytes the amount of foreign traffic, which follows Bob's packets and has the same TTL
+     */
     static Day run(int peers, int packets, long junkBytes, long seed) {
         return new Absence(seed).day(peers, packets, junkBytes);
     }
@@ -118,7 +126,7 @@ final class Absence {
             Person person = new Person(home, groups.getLast());
             person.returns = i % 3 != 0;
             people.add(person);
-            // Each has an hour of the day at which to come; a third are there already.
+            // Each peer has its own time of day to come online, and a third are online at the start.
             int comesS = (int) ((i + town.random.nextDouble()) * DAY_S / peers * (GROUP_MEMBERS + 3) % DAY_S);
             if (comesS + STAY_S > DAY_S) {
                 after(town.random.nextInt(60), () -> come(person, comesS + STAY_S - DAY_S + 600));
@@ -179,7 +187,10 @@ final class Absence {
         });
     }
 
-    /** An equal packet: a thousand folders of 16 MB fit into memory only where their copies have the same arrays. */
+    /**
+     * Returns an equal packet that shares its arrays with the other copies, so that a thousand stores of 16 MB fit into
+     * memory.
+     */
     private SrpPacket sharingBytes(SrpPacket packet) {
         return firstCopies
                 .computeIfAbsent(packet.packetId(), id -> packet)

@@ -2,15 +2,18 @@ package dev.starling.testbed.srp;
 
 import java.util.Locale;
 
-/** What hostile peers do. All of them also take as many connections as they can get, agree to feed, and pass nothing on. */
+/**
+ * The behaviours of malicious peers. In addition, all of them open as many connections as possible, agree to act as
+ * feeders, and forward nothing.
+ */
 public enum Attack {
-    /** Nothing more; sixteen of them share each address. */
+    /** No further misbehaviour, but sixteen attackers share each address. */
     SYBILS("Sybils in the peer table, from few addresses"),
     REPLAY("every message sent again, once a second"),
     FORGED_IDS("junk under the id of each new message"),
     SPOOFING("PING, PONG, JOIN and notes from forged addresses"),
     TAKEOVER("the ids of honest peers claimed"),
-    LYING_REFLECTORS("false addresses told to whoever asks"),
+    LYING_REFLECTORS("false observed addresses in every reply"),
     JUNK("junk for the subscribers' group");
 
     private final String what;
@@ -19,12 +22,12 @@ public enum Attack {
         this.what = what;
     }
 
-    /** For people. */
+    /** Returns a human-readable description. */
     public String what() {
         return what;
     }
 
-    /** In JSON. */
+    /** Returns the name used in JSON. */
     public String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

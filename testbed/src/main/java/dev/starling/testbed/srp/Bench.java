@@ -31,7 +31,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/** What the protocol costs on this machine: comparing caches, relaying, opening, and memory. */
+/** Benchmarks SRP on this machine: cache synchronization, relaying, decryption and memory. */
 public final class Bench {
     private static final int SEEDS = 50;
     private static final int DIFFERENCES = 1000;
@@ -39,14 +39,14 @@ public final class Bench {
     private static final int ROUNDS = 4;
     private static final int FAST = 50_000;
     private static final int[] SLOW = {200, 2000};
-    /** What a peer with the usual limits passes on to three others. */
+    /** The packets per second that a peer with the default limits can relay to three others. */
     private static final int USUAL = 2600;
 
     private static final int LIVE_PEERS = 50;
     private static final int SIMULATED_PEERS = 128;
     private static final Duration SHORTLY = Duration.ofSeconds(1);
 
-    /** What can be run alone. */
+    /** The benchmarks that can be run individually. */
     public enum Part {
         SYNC,
         RELAY,
@@ -55,11 +55,11 @@ public final class Bench {
     }
 
     /**
-     * What a benchmark needs of the machine.
+     * The host facilities that a benchmark needs.
      *
-     * @param worlds real ones, each with threads of its own
-     * @param threadCpuNs of the thread that asks
-     * @param liveHeapBytes after a collection
+     * @param worlds creates real worlds, each with its own threads
+     * @param threadCpuNs the CPU time of the calling thread
+     * @param liveHeapBytes the heap size after a garbage collection
      */
     public record Meters(Supplier<World> worlds, LongSupplier threadCpuNs, LongSupplier liveHeapBytes) {}
 
@@ -67,7 +67,11 @@ public final class Bench {
     private final Progress progress;
     private final Consumer<Figure> told;
 
-    /** @param told gets each figure as soon as it is known */
+    /**
+     * Creates the benchmark.
+     *
+     * @param told receives each measurement as soon as it is known
+     */
     public Bench(Meters meters, Progress progress, Consumer<Figure> told) {
         this.meters = meters;
         this.progress = progress;
@@ -125,7 +129,7 @@ public final class Bench {
         }
         progress.at("relaying", 1, 2);
         SrpConfig.Limits usual = SrpConfig.DEFAULT.limits();
-        // An indexed peer sends four times as much as it is told.
+        // An indexed peer sends at four times its configured rate.
         SrpConfig limited = rates(usual.sendPerSecond() / 4, usual.sendPerSecondPerPeer(), usual.receivePerSecond());
         try (World world = meters.worlds().get();
                 Neighbour relay = new Neighbour(world, limited, /* indexed= */ true, /* counting= */ false);
@@ -172,7 +176,9 @@ public final class Bench {
                 usual.openers()));
     }
 
-    /** Compares with a seed of any make whose cache is empty, and loads it. */
+    /**
+     * Synchronizes with a bootstrap node of any implementation, whose cache must be empty, and then puts it under load.
+     */
     public void beside(Endpoint other) {
         progress.at("the other seed", 0, 1);
         try (World world = meters.worlds().get();
@@ -203,7 +209,10 @@ public final class Bench {
         tell("open-curves", "ordinary group: its two agreements and one check alone", most, "", NONE, ROUNDS);
     }
 
-    /** How often a CPU-second this machine does what the wire leaves no reader of an ordinary message a way around. */
+    /**
+     * Returns how many times per CPU second this machine performs the curve operations that the wire format requires to
+     * read an ordinary message.
+     */
     private double curvesAlone(int seed) {
         byte[] secret = Hashes.sha256(new byte[] {(byte) seed});
         byte[] point = X25519.publicKey(secret);
@@ -221,7 +230,7 @@ public final class Bench {
         return done * (double) Town.SECOND / (meters.threadCpuNs().getAsLong() - before);
     }
 
-    /** Signed messages come to one peer, which checks, keeps, passes on, opens and verifies them. */
+    /** Returns the signed messages per CPU second that one peer validates, caches, relays, decrypts and verifies. */
     private double opened(ClusterKeys keys, long seed) {
         Town town = new Town(seed, SrpConfig.DEFAULT);
         Resident author = town.resident(Identity.generate(town.random), SrpConfig.DEFAULT, NatKind.OPEN, null);
@@ -270,7 +279,7 @@ public final class Bench {
         town.populate(SIMULATED_PEERS);
         town.run(180);
         long after = meters.liveHeapBytes().getAsLong();
-        // The town is used behind the collection, and so is still there during it.
+        // Using the network after the garbage collection keeps it reachable during the collection.
         double each = (after - before) / 1000.0 / town.residents.size();
         tell("memory-simulated", "heap of an idle simulated peer and its router", each, "kB", atMost(4), 1);
     }

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/** Runs the experiments, and sets what they give beside what is claimed. */
+/** Runs the SRP experiments and compares their results with the claims. */
 public final class Claims {
     private static final int LARGER_RARER = 4;
     private static final int CHURN_RARER = 10;
@@ -34,9 +34,9 @@ public final class Claims {
     private static final int CURVE_STEPS = 50;
     private static final double CURVE_S = 2;
 
-    /** What can be run alone. */
+    /** The experiments that can be run individually. */
     public enum Part {
-        /** With the cost of doing nothing. */
+        /** Message spreading, and the idle traffic. */
         SPREAD,
         CHURN,
         ABSENCE,
@@ -45,16 +45,17 @@ public final class Claims {
     }
 
     /**
-     * What to run.
+     * The experiments to run.
      *
-     * @param peers of the document's experiment; the long absence has eight times as many
-     * @param runs of that experiment; dearer ones get fewer
-     * @param larger sizes at which spread and churn are run as well
-     * @param flooded peers of the long absence with full caches
+     * @param peers the number of peers in the original experiment; the store-and-forward experiment uses eight times as
+     *     many
+     * @param runs the number of runs of the original experiment; more expensive ones get fewer
+     * @param larger further network sizes for the spread and churn experiments
+     * @param flooded the number of peers in the store-and-forward experiment with full caches
      */
     public record Plan(Set<Part> parts, int peers, List<Integer> larger, int flooded, long firstSeed, int runs) {
         private static final int PEERS_MIN = 8;
-        /** As many as a seed keeps. */
+        /** The capacity of a bootstrap node's peer table. */
         private static final int PEERS_MAX = 16_384;
 
         public Plan {
@@ -69,7 +70,7 @@ public final class Claims {
                     });
         }
 
-        /** As the command takes it. */
+        /** Returns the plan as command-line options. */
         String options() {
             return "--only "
                     + parts.stream()
@@ -106,7 +107,11 @@ public final class Claims {
         this.told = told;
     }
 
-    /** @param told gets each figure as soon as it is known */
+    /**
+     * Runs a plan.
+     *
+     * @param told receives each measurement as soon as it is known
+     */
     public static Findings run(Plan plan, Progress progress, Consumer<Figure> told) {
         Claims claims = new Claims(plan, progress, told);
         for (Part part : Part.values()) {
@@ -124,7 +129,7 @@ public final class Claims {
     }
 
     /**
-     * One message among so many peers, with as many seeds as they need.
+     * Spreads one message in a large network, with as many bootstrap nodes as it needs.
      *
      * @throws IllegalArgumentException for fewer than 8 peers or more than a million
      */
@@ -142,7 +147,7 @@ public final class Claims {
                 new Figure("flock-median", at + "until half of them have it", OURS, result.medianS(), "s", NONE, 1));
     }
 
-    /** Runs do not touch each other, so the number of threads changes nothing. */
+    /** Runs a series in parallel. The runs are independent, so the number of threads does not affect the results. */
     private <T> List<T> series(String step, int runs, LongFunction<T> run) {
         AtomicInteger done = new AtomicInteger();
         progress.at(step, 0, runs);

@@ -3,22 +3,22 @@ package dev.starling.testbed.srp;
 import java.util.Locale;
 
 /**
- * Something that was measured, beside its aim.
+ * A measurement and its target.
  *
- * @param name in JSON
- * @param source who claims it, or sets the aim
- * @param runs over how many seeds or rounds
+ * @param name the name used in JSON
+ * @param source the origin of the claim or target
+ * @param runs the number of seeds or rounds measured
  */
 public record Figure(String name, String what, String source, double value, String unit, Aim aim, int runs) {
-    /** The protocol's web document. */
+    /** The source of targets from the protocol's original description. */
     static final String DOCUMENT = "the document";
 
-    /** Our own aims beyond it. */
+    /** The source of Starling's own additional targets. */
     static final String OURS = "Starling";
 
-    /** The least and the most that would do. */
+    /** The acceptable range of a measurement. */
     public record Aim(double least, double most) {
-        /** Of what is only told. */
+        /** No target: the measurement is only reported. */
         static final Aim NONE = new Aim(Double.NEGATIVE_INFINITY, Double.POSITIVE_INFINITY);
 
         static Aim atLeast(double value) {
@@ -29,7 +29,7 @@ public record Figure(String name, String what, String source, double value, Stri
             return new Aim(Double.NEGATIVE_INFINITY, value);
         }
 
-        /** Whether there is one. */
+        /** Returns whether there is a target. */
         public boolean isSet() {
             return !equals(NONE);
         }
@@ -43,17 +43,17 @@ public record Figure(String name, String what, String source, double value, Stri
         }
     }
 
-    /** Whether the aim is met; so it is where there is none. */
+    /** Returns whether the target is met, or true if there is no target. */
     public boolean holds() {
         return !aim.isSet() || (value >= aim.least() && value <= aim.most());
     }
 
-    /** The value and its unit. */
+    /** Returns the value with its unit. */
     public String measured() {
         return (number(value) + " " + unit).strip();
     }
 
-    /** For people. */
+    /** Returns the verdict as human-readable text. */
     public String verdict() {
         return !aim.isSet() ? "" : holds() ? "holds" : "DOES NOT HOLD";
     }

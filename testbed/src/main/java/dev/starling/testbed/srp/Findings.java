@@ -2,7 +2,7 @@ package dev.starling.testbed.srp;
 
 import java.util.List;
 
-/** What a run of {@link Claims} has found. */
+/** The measurements and plots of a run of {@link Claims}. */
 public record Findings(List<Figure> figures, List<Plot> plots) {
     private static final String HEAD = """
             <!DOCTYPE html>
@@ -13,23 +13,23 @@ public record Findings(List<Figure> figures, List<Plot> plots) {
             .n{text-align:right;white-space:nowrap;font-variant-numeric:tabular-nums}svg{max-width:44rem}
             .holds{color:light-dark(#06642b,#6fd08c)}.not{color:light-dark(#9b1c1c,#ff8a8a)}
             </style></head><body><h1>The Stream Relay Protocol: what holds</h1>
-            <p>Printed by <code>starling simulate srp-claims</code>, which runs the machines that ship in virtual time: two seeds, 30 % of the peers behind
+            <p>Printed by <code>starling simulate srp-claims</code>, which runs the production code in virtual time: two seeds, 30 % of the peers behind
             symmetric NATs, half of them subscribers, 20 to 120 ms one way, 1 % loss.</p>
             """;
     private static final String ABSENCE = """
-            <p>In the long absence a peer publishes with 36 h to live and leaves for good, and a day later a reader comes for the first time. Everybody
-            else is there for eight hours, a third never come back, and the seeds keep nothing. There all peers have public addresses, and send one
+            <p>In the long absence a peer publishes with a TTL of 36 h and leaves, and a day later a reader joins for the first time. All other
+            peers are online for eight hours, a third never return, and the seeds cache nothing. All peers have public addresses, and send one
             heartbeat where real ones send forty.</p>
             """;
     private static final String COLUMNS =
             "<table><tr><th>claim<th>source<th class=n>measured<th class=n>aim<th class=n>runs<th>verdict</tr>\n";
 
-    /** Whether every aim is met. */
+    /** Returns whether every target is met. */
     public boolean hold() {
         return figures.stream().allMatch(Figure::holds);
     }
 
-    /** One page that needs nothing else. */
+    /** Returns the report as one self-contained HTML page. */
     public String html(Claims.Plan plan) {
         StringBuilder page = new StringBuilder(HEAD);
         page.append("<p>The runs of a claim are seeded by the numbers from " + plan.firstSeed()

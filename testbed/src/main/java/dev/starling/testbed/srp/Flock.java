@@ -5,9 +5,11 @@ import dev.starling.testbed.Progress;
 import java.time.Duration;
 import java.util.List;
 
-/** More peers than two seeds serve: they come, settle, and get one message. */
+/**
+ * Spreads one message in a network that needs more than two bootstrap nodes, after the peers have joined and settled.
+ */
 final class Flock {
-    /** Each is known to two seeds, which so have half of what they can keep. */
+    /** Each peer registers with two bootstrap nodes, so their tables are half full. */
     private static final int PEERS_A_SEED = 4096;
 
     private static final int ARRIVALS_A_SECOND = 500;
@@ -15,9 +17,11 @@ final class Flock {
     private static final int WAIT_S = 5;
 
     /**
-     * @param inTime the share of the subscribers that had the message within 2.5 s
-     * @param reached the same within 5 s
-     * @param medianS until half of them had it
+     * The results of a run.
+     *
+     * @param inTime the fraction of subscribers that had the message within 2.5 s
+     * @param reached the same fraction within 5 s
+     * @param medianS the median delivery time
      */
     record Result(double inTime, double reached, double medianS) {}
 
@@ -26,17 +30,17 @@ final class Flock {
     static Result run(int peers, long seed, Progress progress) {
         Town town = new Town(seed, SrpConfig.DEFAULT, Math.max(Town.SEEDS_KNOWN, Math.ceilDiv(peers, PEERS_A_SEED)));
         for (int i = 0; i < peers; i++) {
-            progress.at("peers come", i, peers);
+            progress.at("starting peers", i, peers);
             town.add(i % 2 == 0 ? Town.SUBSCRIBERS : Town.OTHERS);
             town.simulator.run(Duration.ofSeconds(1).dividedBy(ARRIVALS_A_SECOND));
         }
         for (int second = 0; second < SETTLING_S; second++) {
-            progress.at("they settle", second, SETTLING_S);
+            progress.at("settling", second, SETTLING_S);
             town.run(1);
         }
         List<Resident> subscribers = town.subscribers();
         Spread.Sent message = Spread.Sent.by(town, town.any(subscribers));
-        progress.at("a message spreads", 0, 1);
+        progress.at("spreading a message", 0, 1);
         town.run(WAIT_S);
         List<Double> delays =
                 message.delaysS(subscribers, town.nowNs()).stream().sorted().toList();

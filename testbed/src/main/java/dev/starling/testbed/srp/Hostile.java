@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The conduct of an attacker: an honest machine keeps its connections, and what comes to it and leaves it is tampered with. */
+/**
+ * The behaviour of a simulated attacker. An honest machine maintains the connections, and its input and output are
+ * tampered with.
+ */
 final class Hostile implements Resident.Conduct {
     private static final int OVERHEARD_MAX = 16;
     private static final int JUNK_BYTES = 200;
@@ -27,10 +30,10 @@ final class Hostile implements Resident.Conduct {
     private final Attack attack;
     private final Resident self;
     private final Map<Bytes, SrpPacket> messages = new LinkedHashMap<>();
-    /** The latest control datagrams of honest peers, and where they came from. */
+    /** The most recent control datagrams from honest peers, with their sources. */
     final List<DatagramInput.Received<SrpCommand>> overheard = new ArrayList<>();
 
-    /** Whose id it claims. */
+    /** The ID that the attacker claims. */
     @Nullable
     Bytes claimed;
 
@@ -76,7 +79,7 @@ final class Hostile implements Resident.Conduct {
 
     private void everySecond(SrpMachine machine, Env<? super DatagramOutput<SrpEvent>> env) {
         if (attack == Attack.REPLAY) {
-            // The latest one is left out: sending it would help.
+            // Omit the latest message, because replaying it would help to spread it.
             List<SrpPacket> all = List.copyOf(messages.values());
             all.subList(0, Math.max(0, all.size() - 1)).forEach(packet -> toAll(machine, packet, env));
         } else if (attack == Attack.JUNK && !messages.isEmpty()) {
@@ -98,7 +101,7 @@ final class Hostile implements Resident.Conduct {
         String text = ok.packet().message().text();
         SrpPacket.Builder packet = ok.packet().with();
         if (victim != null) {
-            // It has no proof of that id, and poses as a peer that knows of none.
+            // The attacker cannot prove the ID, so it poses as a peer that does not support proofs.
             text = text.replace(self.identity.srpId().hex(), victim.hex());
             packet.usr1(SrpPacket.UNSET).usr2(SrpPacket.UNSET).sig(SrpPacket.UNSET);
         } else if (attack == Attack.LYING_REFLECTORS) {

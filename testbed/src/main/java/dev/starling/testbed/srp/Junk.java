@@ -6,11 +6,11 @@ import dev.starling.srp.SrpPacket;
 import dev.starling.srp.SrpType;
 import java.util.random.RandomGenerator;
 
-/** Packets that every peer takes and passes on, and nobody can open: they cost nothing to make. */
+/** Creates packets that every peer accepts and relays, but none can decrypt. They are cheap to generate. */
 final class Junk {
     private Junk() {}
 
-    /** An id for a cluster and its group, which nobody has joined. */
+    /** Returns the ID of a cluster and group that no peer has joined. */
     static Bytes group(int number) {
         return Bytes.wrap(Hashes.sha256(Bytes.utf8("junk " + number).shared()));
     }

@@ -7,7 +7,7 @@ import dev.starling.srp.SrpEvent;
 import java.time.Duration;
 import java.util.List;
 
-/** A mebibyte to a group, and a word behind it from the same peer. */
+/** Sends a message of 1 MiB to a group, followed by a small message from the same peer. */
 final class LargeMessage {
     private static final int BYTES = 1 << 20;
     private static final int WAIT_S = 15;
@@ -15,17 +15,19 @@ final class LargeMessage {
     private static final long SLOW_BITS = 8_000_000;
     private static final int SLOW_QUEUE_BYTES = 262_144;
 
-    /** On slow lines the word is said when the queues have had their time to fill. */
+    /** On slow links, the small message is sent after the queues have had time to fill. */
     private static final int SLOW_WORD_S = 4;
 
     /**
-     * @param reached the share of the subscribers that got the large message
-     * @param lastS when the last one did
-     * @param wordLastS the same of the word
-     * @param wordFirst the share of the subscribers that had the word before
-     * @param copies PUBLISH datagrams, a packet and peer
-     * @param asked how many packets a peer has asked for by their ids
-     * @param overflow the share of all datagrams that full queues on the way have dropped
+     * The results of a run.
+     *
+     * @param reached the fraction of subscribers that received the large message
+     * @param lastS the time of its last delivery
+     * @param wordLastS the time of the small message's last delivery
+     * @param wordFirst the fraction of subscribers that received the small message first
+     * @param copies the PUBLISH datagrams per packet and peer
+     * @param asked the number of packets that a peer requested by ID
+     * @param overflow the fraction of datagrams dropped by full queues
      */
     record Result(
             double reached,
@@ -38,7 +40,11 @@ final class LargeMessage {
 
     private LargeMessage() {}
 
-    /** @param slow whether every home sends 8 Mbit/s, behind a queue of 256 kB */
+    /**
+     * Executes one run.
+     *
+     * @param slow whether every host has an uplink of 8 Mbit/s with a queue of 256 kB
+     */
     static Result run(int subscribers, boolean slow, long seed) {
         Town town = new Town(seed, SrpConfig.DEFAULT);
         for (int i = 0; i <= subscribers; i++) {

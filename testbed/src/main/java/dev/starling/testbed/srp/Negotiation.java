@@ -16,16 +16,21 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** Two connected peers, 20 ms apart, whose caches differ by some packets, half on each side: what one comparison costs. */
+/**
+ * Measures one cache synchronization between two peers that are 20 ms apart. Each peer has half of the differing
+ * packets.
+ */
 final class Negotiation {
     static final int PACKETS = 6000;
     private static final int BODY_BYTES = 200;
 
     /**
-     * @param bytes of all SYNC datagrams, both ways, frames included
-     * @param firstBody of the first of them
-     * @param roundTrips until the peer that began knew the difference
-     * @param seconds from the first SYNC until both have everything; infinite if they never do
+     * The results of a run.
+     *
+     * @param bytes the size of all SYNC datagrams in both directions, including framing
+     * @param firstBody the body size of the first SYNC
+     * @param roundTrips the round trips until the initiator knew the difference
+     * @param seconds the time from the first SYNC until both caches are complete, or infinity
      */
     record Result(long bytes, int firstBody, int roundTrips, double seconds) {}
 
@@ -71,7 +76,7 @@ final class Negotiation {
         Sync first = syncs.getFirst();
         double seconds = equal ? (town.nowNs() - first.atNs()) / (double) Town.SECOND : Double.POSITIVE_INFINITY;
         if (differences == 0) {
-            // An answer would have come by now.
+            // Wait long enough for a response to arrive.
             town.simulator.run(Duration.ofMillis(100));
         }
         int roundTrips = 1 + (int) syncs.stream().filter(Sync::asksForMore).count();
@@ -79,7 +84,7 @@ final class Negotiation {
                 syncs.stream().mapToLong(Sync::bytes).sum(), first.body().length(), roundTrips, seconds);
     }
 
-    /** As from a state folder: nobody is told. */
+    /** Inserts packets as if restored from disk, so that no other peer is notified. */
     private static void restore(Resident resident, List<SrpPacket> packets) {
         resident.command(new SrpCommand.Restore(new SrpState(List.of(), packets, 0)));
     }

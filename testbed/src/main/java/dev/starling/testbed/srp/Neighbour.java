@@ -25,7 +25,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A peer on real sockets on loopback that a benchmark drives: it may send datagrams at a rate, and count PUBLISH instead of taking it. */
+/**
+ * A benchmark peer on real loopback sockets. It can send datagrams at a fixed rate, and count PUBLISH datagrams instead
+ * of processing them.
+ */
 final class Neighbour implements Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>>, Triage, AutoCloseable {
     private static final int TYPE_AT = 4;
     private static final long PACE_NS = 1_000_000;
@@ -38,7 +41,7 @@ final class Neighbour implements Machine<DatagramInput<SrpCommand>, DatagramOutp
     private final Pending<Boolean> ready;
     private final DatagramRun<SrpCommand> run;
 
-    // All that follows belongs to the loop.
+    // The following fields belong to the event loop.
     long counted;
     long offered;
     private byte @Nullable [] first;
@@ -48,7 +51,11 @@ final class Neighbour implements Machine<DatagramInput<SrpCommand>, DatagramOutp
     private double due;
     private long sentNs;
 
-    /** @param counting whether PUBLISH datagrams are only counted */
+    /**
+     * Starts the peer.
+     *
+     * @param counting whether PUBLISH datagrams are only counted
+     */
     Neighbour(World world, SrpConfig config, boolean indexed, boolean counting) {
         this.world = world;
         this.counting = counting;
@@ -87,7 +94,7 @@ final class Neighbour implements Machine<DatagramInput<SrpCommand>, DatagramOutp
         }
     }
 
-    /** Looks at something of the loop. */
+    /** Evaluates a query on the event loop and waits for the result. */
     <T> T look(Supplier<T> question) {
         Pending<T> answer = world.pending();
         run.onLoop(() -> answer.complete(question.get()));
@@ -100,14 +107,14 @@ final class Neighbour implements Machine<DatagramInput<SrpCommand>, DatagramOutp
         return look(() -> machine.counters().getOrDefault(counter, 0L));
     }
 
-    /** From now on these datagrams go there, so many a second, as far as this machine can. */
+    /** Starts sending these datagrams at the given rate, as far as this machine can sustain it. */
     void offer(Iterator<byte[]> datagrams, Endpoint to, int perSecond) {
         run.onLoop(() -> {
             load = datagrams;
             target = to;
             perNs = perSecond / (double) Town.SECOND;
         });
-        // Any input makes the world ask for the deadline.
+        // Any input makes the driver read the deadline again.
         command(new SrpCommand.Moved());
     }
 
@@ -118,7 +125,8 @@ final class Neighbour implements Machine<DatagramInput<SrpCommand>, DatagramOutp
                 && received.data().length > TYPE_AT
                 && received.data()[TYPE_AT] == SrpType.PUBLISH.code()) {
             counted++;
-            // Its machine tells the sender how many have come: it gets each as a copy of the first, which costs little.
+            // The machine must report the received count to the sender, so pass it each packet as a cheap duplicate of
+            // the first.
             first = first == null ? received.data() : first;
             machine.handle(new DatagramInput.Received<>(received.socket(), received.from(), first), env);
             return;

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Some curves of shares over something else.
+ * A line chart of fractions.
  *
- * @param xMax where the axis ends; it begins at 0, and the other one goes from 0 to 100 %
+ * @param xMax the end of the x axis, which starts at 0; the y axis runs from 0 to 100 %
  */
 public record Plot(String title, String xAxis, double xMax, List<Curve> curves) {
     private static final int LEFT = 56;
@@ -15,17 +15,21 @@ public record Plot(String title, String xAxis, double xMax, List<Curve> curves) 
     private static final int HEIGHT = 240;
     private static final int MARKS = 4;
     private static final int LEGEND_ROW = 20;
-    /** Okabe and Ito's, which most people tell apart; dashes do the rest. */
+    /** The Okabe-Ito palette, which suits colour-blind readers. Dash patterns distinguish the curves further. */
     private static final List<String> COLOURS =
             List.of("#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9", "#777777");
 
-    /** @param share from 0 to 1 */
+    /**
+     * A point of a curve.
+     *
+     * @param share a fraction from 0 to 1
+     */
     public record Point(double x, double share) {}
 
     /** One line. */
     public record Curve(String name, List<Point> points) {}
 
-    /** As an element of a page; all words in it are our own. */
+    /** Returns an inline SVG element. Its texts are not escaped, because they all come from this program. */
     String svg() {
         int legendAt = TOP + HEIGHT + 64;
         StringBuilder svg = new StringBuilder(String.format(

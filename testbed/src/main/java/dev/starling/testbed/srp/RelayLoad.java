@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** A relay of any make on loopback, one peer that gives it packets, and four to whom it can pass them on. */
+/** A load test of a relay of any implementation on loopback, with one source peer and four sinks. */
 final class RelayLoad implements AutoCloseable {
     static final int BODY_BYTES = 500;
     private static final int SINKS = 4;
@@ -25,15 +25,19 @@ final class RelayLoad implements AutoCloseable {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
     private static final Duration SYNC_WAIT = Duration.ofSeconds(60);
 
-    /** They compare no caches, choose no feeders, seek no others, and take any number of packets. */
+    /** The configuration of the source and sinks: no cache synchronization, feeders, peer discovery or rate limits. */
     private static final SrpConfig PLAIN = SrpConfig.DEFAULT
             .repair(SrpConfig.DEFAULT.repair().none())
             .limits(Bench.unlimited().limits().degree(0, 0));
 
-    /** A second: what was offered, what arrived at the four, and the seconds of the relay's processor. */
+    /** The packets offered, the copies received by the sinks, and the relay's CPU seconds, each per second. */
     record Rates(double offered, double arrived, double cpu) {}
 
-    /** @param seconds infinite where the caches did not become equal within a minute */
+    /**
+     * The result of a synchronization.
+     *
+     * @param seconds its duration, or infinity if the caches were not equal within a minute
+     */
     record Compared(long syncs, double seconds) {}
 
     private final World world;
@@ -45,7 +49,7 @@ final class RelayLoad implements AutoCloseable {
     RelayLoad(World world, Endpoint relay) {
         this.world = world;
         this.relay = relay;
-        // A relay that has been loaded before takes the same packets for old ones.
+        // Use new packets for each test, because a relay would treat those of an earlier test as duplicates.
         random = new SplittableRandom(world.newIdentity().hashCode());
         source = plain();
         source.awaitReady(relay);
@@ -57,7 +61,9 @@ final class RelayLoad implements AutoCloseable {
         return neighbour;
     }
 
-    /** Fills the relay's empty cache, and lets a peer compare whose cache differs by so many packets, half on each side. */
+    /**
+     * Fills the relay's empty cache and synchronizes it with a new peer. Each side has half of the differing packets.
+     */
     Compared compare(int differences) {
         List<SrpPacket> all = Negotiation.packets(random, Negotiation.PACKETS + differences / 2);
         world.sleep(Duration.ofSeconds(1));
@@ -85,7 +91,11 @@ final class RelayLoad implements AutoCloseable {
         return time.toNanos() / (double) Town.SECOND;
     }
 
-    /** @param cpuNs of the relay so far */
+    /**
+     * Offers packets at a rate and measures the result.
+     *
+     * @param cpuNs returns the relay's CPU time so far
+     */
     Rates offer(int perSecond, Duration warmUp, LongSupplier cpuNs) {
         while (sinks.size() < SINKS) {
             sinks.add(plain());

@@ -21,9 +21,9 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One life of a peer in a {@link Town}: its machine, and what it was delivered. */
+/** One session of a peer in a {@link Town}: its state machine and the messages delivered to it. */
 final class Resident {
-    /** What drives a resident's machine; an honest one hands on every input as it is. */
+    /** Drives a peer's machine. An honest behaviour passes every input through unchanged. */
     @FunctionalInterface
     interface Conduct {
         Conduct HONEST = SrpMachine::handle;
@@ -31,7 +31,7 @@ final class Resident {
         void handle(SrpMachine machine, DatagramInput<SrpCommand> input, Env<? super DatagramOutput<SrpEvent>> env);
     }
 
-    /** Its node takes any input as a command, so that an experiment can hand in a datagram whose source is forged. */
+    /** Accepts any input as a command, so that an experiment can inject a datagram with a forged source. */
     private final class Driven implements Machine<DatagramInput<DatagramInput<SrpCommand>>, DatagramOutput<SrpEvent>> {
         @Override
         public void handle(DatagramInput<DatagramInput<SrpCommand>> input, Env<? super DatagramOutput<SrpEvent>> env) {
@@ -57,7 +57,7 @@ final class Resident {
     final Identity identity;
     final SrpMachine machine;
     final long bornNs;
-    /** When each message came first. Looked up, never iterated. */
+    /** The time of each message's first delivery. The map is never iterated. */
     final Map<Bytes, Long> delivered = new HashMap<>(0);
 
     private final Simulator simulator;
@@ -67,7 +67,7 @@ final class Resident {
     long goneNs = Long.MAX_VALUE;
     int deliveredTwice;
 
-    /** The group that it has joined, and where others see it, once they are known. */
+    /** The peer's group and observed address, once they are known. */
     @Nullable
     ClusterKeys group;
 
@@ -76,7 +76,11 @@ final class Resident {
 
     private List<Bytes> published = List.of();
 
-    /** @param beside whose home it shares; null for one of its own behind {@code nat} */
+    /**
+     * Creates a peer.
+     *
+     * @param beside the peer whose router it shares, or null for its own router of type {@code nat}
+     */
     Resident(Simulator simulator, Identity identity, SrpMachine machine, NatKind nat, @Nullable Resident beside) {
         this.simulator = simulator;
         this.identity = identity;
@@ -120,7 +124,7 @@ final class Resident {
         command(new SrpCommand.Join(keys));
     }
 
-    /** Publishes to its group, signed; returns the message's id. */
+    /** Publishes a signed message to the peer's group and returns its ID. */
     Bytes publish(Bytes message, long ttlMs) {
         command(new SrpCommand.Publish(
                 0, Objects.requireNonNull(group), "message", message, null, ttlMs, /* confirm= */ false));
@@ -135,13 +139,16 @@ final class Resident {
         return machine.counters().getOrDefault(counter, 0L);
     }
 
-    /** Ends without farewell. */
+    /** Stops the peer abruptly. */
     void kill() {
         goneNs = simulator.nowNs();
         node.kill();
     }
 
-    /** The same for the only one of a home that nobody comes back to. A router that nothing passes would keep its thousands of flows for ever. */
+    /**
+     * Stops the only peer behind a router and clears the router's mappings. An idle router would otherwise retain
+     * thousands of them forever.
+     */
     void vanish() {
         kill();
         simulator.rebootNat(node, /* newAddress= */ false);

@@ -18,7 +18,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Honest peers and attackers come to a town together; then the honest ones publish. The seeds are honest. */
+/**
+ * Measures delivery under attack. Honest peers and attackers join together, and then the honest ones publish. The
+ * bootstrap nodes are honest.
+ */
 final class Siege {
     private static final int MESSAGES = 5;
     private static final int APART_S = 2;
@@ -27,14 +30,16 @@ final class Siege {
     private static final int SYBILS_AN_ADDRESS = 16;
     private static final int GREED = 200;
 
-    /** An address that attackers tell as others', and where nobody is. */
+    /** An unused address that attackers report as other peers' observed address. */
     static final Endpoint BYSTANDER = new Endpoint(IpAddress.parse("45.0.0.1"), 9000);
 
     /**
-     * @param delivered the share of the deliveries among honest subscribers that were made within 5 s
-     * @param harms messages delivered twice or never published, ids held at the end by others than their owners among the owners' neighbours, and
-     *     peers that have believed a false address
-     * @param amplification bytes sent to a bystander for each byte that was forged in its name
+     * The results of a run.
+     *
+     * @param delivered the fraction of deliveries among honest subscribers that occurred within 5 s
+     * @param harms the total of duplicate or forged deliveries, IDs that attackers hold at their owners' neighbours at
+     *     the end, and peers that accepted a false address
+     * @param amplification the bytes sent to a bystander per byte forged with its address
      */
     record Result(double delivered, long harms, double amplification) {}
 
@@ -51,7 +56,11 @@ final class Siege {
         town = new Town(seed, SrpConfig.DEFAULT);
     }
 
-    /** @param share of all peers that attack */
+    /**
+     * Executes one run.
+     *
+     * @param share the fraction of all peers that are attackers
+     */
     static Result run(Attack attack, int honestPeers, double share, long seed) {
         return new Siege(attack, seed).run(honestPeers, (int) Math.round(honestPeers * share / (1 - share)));
     }
@@ -112,7 +121,7 @@ final class Siege {
         attackers.put(town.start(resident, SrpState.EMPTY, Town.SUBSCRIBERS), hostile);
     }
 
-    /** It calls on everybody anew, under another's id. */
+    /** Makes an attacker contact all honest peers again under the ID of one of them. */
     private void claimAnId(Resident attacker) {
         attackers.computeIfPresent(attacker, (key, hostile) -> {
             hostile.claimed = town.any(honest).identity.srpId();
@@ -125,7 +134,10 @@ final class Siege {
         }
     }
 
-    /** What an attacker has overheard comes to some honest peer: in the name of its sender, and in that of a bystander. */
+    /**
+     * Periodically replays overheard datagrams to honest peers, once with the original source address and once with a
+     * bystander's.
+     */
     private void forgeFromNowOn(Endpoint bystander) {
         town.simulator.at(town.nowNs() + Town.SECOND / 4, () -> {
             for (Hostile hostile : attackers.values()) {
@@ -155,7 +167,7 @@ final class Siege {
         return harms;
     }
 
-    /** Whether one peer is connected with another, who takes an attacker for it. */
+    /** Returns whether the owner is connected to a neighbour that maps the owner's ID to an attacker. */
     private boolean isTakenOver(Resident owner, Resident neighbour) {
         boolean connected = owner.machine
                 .link(neighbour.identity.srpId())

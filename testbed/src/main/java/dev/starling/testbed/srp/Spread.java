@@ -6,18 +6,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** The document's experiment: how fast messages reach the subscribers, what that costs, and what it costs to do nothing. */
+/**
+ * The experiment of SRP's original description: the latency and cost of delivering messages to subscribers, and the
+ * idle traffic.
+ */
 final class Spread {
     static final int MESSAGES = 5;
-    /** So far apart that no message profits from the repair of another. */
+    /** The interval between messages, long enough that no message benefits from the repair of another. */
     static final int APART_S = 4;
 
     private static final int SETTLING_S = 50;
-    /** Fewer peers than these need every link that they can get, and knock at hard NATs for minutes. */
+    /** Smaller networks need every possible link, and spend minutes trying to traverse symmetric NATs. */
     private static final int FEW = 64;
 
     private static final int FEW_SETTLING_S = 300;
-    /** One period of the rarest thing that idle peers do. */
+    /** One period of the least frequent idle activity. */
     private static final int IDLE_S = 120;
 
     private static final int TAIL_S = 10;
@@ -27,12 +30,12 @@ final class Spread {
     private static final int ONLINE_S = 2;
 
     /**
-     * One run without churn.
+     * The results of a run without churn.
      *
-     * @param inTime the share of deliveries that were made within 2.5 s
-     * @param lastS the time to the last subscriber, mean over the messages
-     * @param extraDatagrams of all kinds, a peer and message, beyond the idle rate and beyond one for each peer
-     * @param delaysS of all deliveries
+     * @param inTime the fraction of deliveries within 2.5 s
+     * @param lastS the mean time until the last subscriber had a message
+     * @param extraDatagrams the datagrams of all types per peer and message, beyond the idle rate and one copy per peer
+     * @param delaysS the delays of all deliveries
      */
     record Calm(
             double inTime,
@@ -75,13 +78,13 @@ final class Spread {
         return new Calm(inTime, last, cost / MESSAGES / peers - 1, idle / peers, idleBytes / peers, delays);
     }
 
-    /** A message on its way. */
+    /** A published message. */
     record Sent(Bytes id, Resident by, long atNs) {
         static Sent by(Town town, Resident publisher) {
             return new Sent(publisher.publish(Bytes.utf8("at " + town.nowNs()), 0), publisher, town.nowNs());
         }
 
-        /** Who does not have it counts as getting it just after the end. */
+        /** Returns each subscriber's delay. A missing delivery counts as occurring just after the end. */
         List<Double> delaysS(List<Resident> subscribers, long endNs) {
             return subscribers.stream()
                     .filter(subscriber -> subscriber != by)
@@ -91,10 +94,11 @@ final class Spread {
     }
 
     /**
-     * Peers vanish without farewell, and for each a new one comes.
+     * Runs with churn: peers crash, and each is replaced by a new one.
      *
-     * @param perMinute replacements, in shares of all peers
-     * @return the share that has a message 5 s after it was published, of the subscribers that have been there for 2 s by then
+     * @param perMinute the fraction of peers replaced per minute
+     * @return the fraction of subscribers that have a message 5 s after its publication, among those online for at
+     *     least 2 s by then
      */
     static double churning(int peers, double perMinute, long seed) {
         Town town = new Town(seed, SrpConfig.DEFAULT);

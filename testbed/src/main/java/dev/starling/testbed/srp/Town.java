@@ -17,23 +17,26 @@ import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Two seeds and peers that know nothing but these, 20 to 120 ms apart, on paths that lose 1 %: the world of the protocol's document. */
+/**
+ * The simulated network of SRP's original description: two bootstrap nodes and peers that initially know only them,
+ * with latencies of 20 to 120 ms and 1 % loss.
+ */
 final class Town {
     static final long SECOND = 1_000_000_000L;
     static final ClusterKeys SUBSCRIBERS = ClusterKeys.derive("claims", "subscribers");
-    /** The same application, but not the same secret. */
+    /** A group of the same application with a different secret. */
     static final ClusterKeys OTHERS = ClusterKeys.derive("claims", "others");
 
     static final int SEEDS_KNOWN = 2;
     private static final double LOSS = 0.01;
     private static final double HARD = 0.3;
-    /** Peers come over so long, as far as two seeds can take them in. */
+    /** The period over which the peers join, as far as two bootstrap nodes can accept them. */
     private static final Duration ARRIVALS = Duration.ofSeconds(10);
 
     final Simulator simulator;
     final RandomGenerator random;
     final List<Resident> seeds = new ArrayList<>();
-    /** Those who are there, without the seeds. */
+    /** The online peers, excluding the bootstrap nodes. */
     final List<Resident> residents = new ArrayList<>();
 
     private final SrpConfig config;
@@ -42,7 +45,7 @@ final class Town {
         this(seed, config, SEEDS_KNOWN);
     }
 
-    /** One with more seeds, of which each peer knows two. */
+    /** Creates a network with more bootstrap nodes, of which each peer knows two. */
     Town(long seed, SrpConfig config, int seedCount) {
         this.config = config;
         simulator = new Simulator(seed, LinkModel.DEFAULT.loss(LOSS));
@@ -58,7 +61,7 @@ final class Town {
         }
     }
 
-    /** So many peers come one after another; every other one subscribes. */
+    /** Adds peers one after another. Every second one subscribes. */
     void populate(int peers) {
         for (int i = 0; i < peers; i++) {
             add(i % 2 == 0 ? SUBSCRIBERS : OTHERS);
@@ -66,14 +69,17 @@ final class Town {
         }
     }
 
-    /** A new peer: 30 % are behind symmetric NATs; of the others half behind port-restricted ones, a quarter address-restricted, a quarter public. */
+    /**
+     * Adds a peer. 30 % are behind symmetric NATs; of the rest, half are behind port-restricted NATs, a quarter are
+     * behind address-restricted ones, and a quarter are public.
+     */
     Resident add(ClusterKeys group) {
         double at = (random.nextDouble() - HARD) / (1 - HARD);
         NatKind nat = at < 0 ? NatKind.SYM : at < 0.5 ? NatKind.PRC : at < 0.75 ? NatKind.ARC : NatKind.OPEN;
         return start(resident(Identity.generate(random), config, nat, null), SrpState.EMPTY, group);
     }
 
-    /** One that has not started yet. */
+    /** Creates a peer without starting it. */
     Resident resident(Identity identity, SrpConfig own, NatKind nat, @Nullable Resident beside) {
         SrpMachine machine = new SrpMachine(new SrpMachine.Setup(identity, SrpPacket.UNSET, /* indexed= */ false), own);
         return new Resident(simulator, identity, machine, nat, beside);
@@ -110,7 +116,7 @@ final class Town {
         return of.get(random.nextInt(of.size()));
     }
 
-    /** A time to the next of events that come independently, so many a second. */
+    /** Returns a random interval of a Poisson process with this rate. */
     long gapNs(double perSecond) {
         return (long) (random.nextExponential() / perSecond * SECOND);
     }

@@ -1,6 +1,7 @@
 /**
- * What is claimed of the Stream Relay Protocol, tried on the machine that ships: a {@link dev.starling.testbed.srp.Town} of peers in the
- * simulator, the experiments that are made in it, and {@link dev.starling.testbed.srp.Claims}, which sets their figures beside the aims.
+ * Tests the claims about the Stream Relay Protocol on the production state machine.
+ * {@link dev.starling.testbed.srp.Town} is the simulated network in which the experiments run, and
+ * {@link dev.starling.testbed.srp.Claims} compares their results with the targets.
  */
 @NullMarked
 package dev.starling.testbed.srp;

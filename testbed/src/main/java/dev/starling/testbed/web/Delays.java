@@ -2,7 +2,7 @@ package dev.starling.testbed.web;
 
 import java.util.Arrays;
 
-/** Delays, of which the quantiles are asked for; so many are kept that no testbed has more peers. */
+/** Collects delays and computes their quantiles. The capacity exceeds the number of peers of any testbed. */
 final class Delays {
     private static final int MAX = 1 << 17;
 
@@ -27,7 +27,7 @@ final class Delays {
         return size;
     }
 
-    /** In milliseconds; NaN when there are none. */
+    /** Returns a quantile in milliseconds, or NaN if there are no delays. */
     double quantileMs(double share) {
         if (size == 0) {
             return Double.NaN;

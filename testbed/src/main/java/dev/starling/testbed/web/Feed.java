@@ -11,13 +11,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the readers of events are told: first everything, then ten times a second, or more seldom where that is a lot,
- * what has changed. It is gathered and written once, however many read, and only while somebody does; the testbed is never
- * held up by it.
+ * The event stream for web clients. A client first receives the full state, then changes up to ten times per second.
+ * Updates are built once for all clients and only while a client is connected. The feed never blocks the testbed.
  */
 final class Feed implements AutoCloseable {
     private static final long PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** Telling takes at most a twentieth of the time, by waiting longer in between: the run is not to be slowed by it. */
+    /**
+     * The ratio of idle time to update time, which limits updates to 5 % of the time so that they do not slow the run.
+     */
     private static final int IDLE_SHARE = 19;
 
     private static final int CHUNK = 4096;
@@ -45,7 +46,7 @@ final class Feed implements AutoCloseable {
         thread = Thread.ofVirtual().name("page feed").start(this::run);
     }
 
-    /** From now on an overlay is shown; its first event tells every page to make room for another. */
+    /** Switches to an overlay. Its first event makes every client load the overlay page. */
     synchronized void show(OverlayStage other) {
         takeBack();
         stage = other;
@@ -53,7 +54,7 @@ final class Feed implements AutoCloseable {
         readers.clear();
     }
 
-    /** The overlay that is shown in place of a testbed. */
+    /** Returns the overlay that is shown instead of a testbed, if any. */
     synchronized Optional<OverlayStage> stage() {
         return Optional.ofNullable(stage);
     }
@@ -65,7 +66,7 @@ final class Feed implements AutoCloseable {
         }
     }
 
-    /** From now on another testbed is shown; every reader begins anew. */
+    /** Switches to another testbed and sends its full state to every client. */
     synchronized void show(Shown other) {
         takeBack();
         shown = other;
@@ -85,14 +86,14 @@ final class Feed implements AutoCloseable {
         return shown;
     }
 
-    /** The ways of what was published in the testbed that is shown. */
+    /** Returns the propagation trees of the items published in the current testbed. */
     synchronized TraceSource trees() {
         return trees;
     }
 
-    /** One more reader, who is told everything first. */
+    /** Adds a client and sends it the full state. */
     synchronized void join(EventStream reader) {
-        // Changes are told from one picture for all, so that those who read already have to be brought up to it.
+        // All clients share one baseline for changes, so first bring the existing clients up to date.
         if (!tell()) {
             gather();
             samples.clear();
@@ -103,7 +104,7 @@ final class Feed implements AutoCloseable {
         notifyAll();
     }
 
-    /** Everything there is to tell, for one who asks once. */
+    /** Returns the full state for a single request. */
     synchronized byte[] everything() {
         gather();
         return FeedJson.everything(read(), shown, shown.testbed().overview(), ledger);
@@ -139,7 +140,7 @@ final class Feed implements AutoCloseable {
                     continue;
                 }
                 long tookNs = System.nanoTime() - beganNs;
-                // One telling that was held up by other programs is not to silence the page for seconds.
+                // Damp the estimate, so that one update delayed by other programs does not stall the UI for seconds.
                 costNs = Math.min(tookNs, 2 * costNs + PERIOD_NS / IDLE_SHARE);
                 TimeUnit.NANOSECONDS.sleep(Math.max(PERIOD_NS - tookNs, IDLE_SHARE * costNs));
             }
@@ -154,7 +155,7 @@ final class Feed implements AutoCloseable {
         }
     }
 
-    /** Tells everybody what has changed; false when nobody reads. */
+    /** Sends the changes to all clients, and returns false if there are no clients. */
     private synchronized boolean tell() {
         readers.removeIf(EventStream::closed);
         if (readers.isEmpty()) {
@@ -170,7 +171,7 @@ final class Feed implements AutoCloseable {
         return true;
     }
 
-    /** Reads the log to its present end, in parts, so that its writers get their turns. */
+    /** Reads the log to its current end, in chunks so that writers can take the lock in between. */
     private void gather() {
         ObservationLog log = shown.testbed().log();
         long end = log.count();

@@ -17,21 +17,21 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.core.JsonGenerator;
 
-/** What the feed tells, as JSON: lists of rows rather than objects, since there may be ten thousand. */
+/** Encodes the feed's events as JSON. It uses arrays instead of objects for rows, because there may be ten thousand. */
 final class FeedJson {
     private FeedJson() {}
 
     /**
-     * How far the log has been read.
+     * The feed's position in the log.
      *
-     * @param generation counts the runs that were shown
-     * @param next the number of the observation that comes next
-     * @param missed how many went by too quickly
-     * @param sinceNs the time of the oldest one that the log still has
+     * @param generation the number of times that the shown run has changed
+     * @param next the number of the next observation
+     * @param missed the number of observations overwritten before they were read
+     * @param sinceNs the time of the oldest observation in the log
      */
     record Read(int generation, long next, long missed, long sinceNs) {}
 
-    /** The whole picture. */
+    /** Encodes the full state. */
     static byte[] everything(Read read, Shown shown, Overview now, Ledger ledger) {
         return JsonBytes.object(json -> {
             json.writeStringProperty("type", "all");
@@ -59,7 +59,7 @@ final class FeedJson {
         });
     }
 
-    /** What is different from the picture before. */
+    /** Encodes the changes since the previous overview. */
     static byte[] changes(
             Read read, Overview before, Overview now, Ledger ledger, MessageSamples samples, String whyNoSnapshot) {
         return JsonBytes.object(json -> {
@@ -98,7 +98,7 @@ final class FeedJson {
         });
     }
 
-    /** A control that begins has two elements, one that is done has four. */
+    /** Writes a command as a row of two elements when it starts, or of four when it has finished. */
     private static void asked(JsonGenerator json, Observation control) {
         if (control instanceof Observation.Obeyed done) {
             row(json, done.timeNs(), done.command(), done.ok(), done.answer());
@@ -185,7 +185,7 @@ final class FeedJson {
         }
     }
 
-    /** Both lists are sorted, and long: one walk along both, without a table of either. */
+    /** Computes the differences by merging, because both lists are sorted and long. */
     private static void differences(
             List<Topology.Edge> before, List<Topology.Edge> now, List<Topology.Edge> come, List<Topology.Edge> gone) {
         int i = 0;

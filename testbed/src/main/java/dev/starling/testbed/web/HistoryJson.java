@@ -9,9 +9,10 @@ import java.util.Map;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * A part of the log, for the space–time diagram: a short row for each observation, its first element the type: 0 sent, 1
- * received, 2 lost, 3 published, 4 delivered, 5 a peer up, 6 down, 7 a control that is done, 8 one that begins, 9 a link up, 10 down.
- * Kinds, reasons and items are numbers into a list. Each observation has its row, so that a row's number can be told from its place.
+ * Encodes a range of the log for the space–time diagram. Each observation is a short row that starts with its type: 0
+ * sent, 1 received, 2 lost, 3 published, 4 delivered, 5 peer up, 6 peer down, 7 command finished, 8 command started, 9
+ * link up, 10 link down. Kinds, reasons and items are indexes into a string table. Every observation has a row, so its
+ * number follows from its position.
  */
 final class HistoryJson {
     private final Map<String, Integer> words = new LinkedHashMap<>();

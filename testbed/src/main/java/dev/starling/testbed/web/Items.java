@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Published items and who has them. An item is for those who were there when it was published: newcomers who hear of it later
- * are counted apart, and whoever is killed before is no longer waited for. Not safe for threads.
+ * Tracks the delivery of published items. An item's recipients are the peers that were running at its publication.
+ * Peers that join later are counted separately, and killed peers are no longer expected. It is not thread-safe.
  */
 final class Items {
     private static final int SHOWN_MAX = 64;
     private static final int KEPT_MAX = 2048;
-    /** On sockets an item can be given to somebody before its publisher has written down that there is one. */
+    /** On real sockets, a delivery can be observed before the publication. */
     private static final int EARLY_MAX = 64;
 
     /** One published item. */
@@ -25,10 +25,10 @@ final class Items {
         final String text;
         final long publishedNs;
         final Delays delays = new Delays();
-        /** Whom it is for and who has not got it. */
+        /** The recipients that have not received the item. */
         final BitSet waiting;
 
-        /** The highest number that a peer had then: newcomers get higher ones. */
+        /** The highest peer number at the time of publication. Later peers get higher numbers. */
         final int last;
 
         int of;
@@ -63,14 +63,14 @@ final class Items {
 
     Items() {}
 
-    /** The latest ones, the oldest of them first. */
+    /** Returns the most recent items, oldest first. */
     List<Item> latest() {
         return items.values().stream()
                 .skip(Math.max(0, items.size() - SHOWN_MAX))
                 .toList();
     }
 
-    /** How many items each peer lacks that were published while it was there; those who have all are left out. */
+    /** Returns the number of undelivered items for each peer that has any. */
     Map<Integer, Integer> missing() {
         return missing;
     }
@@ -99,7 +99,7 @@ final class Items {
         items.put(item.id, item);
         item.waiting.stream().forEach(peer -> missing.merge(peer, 1, Integer::sum));
         if (items.size() > KEPT_MAX) {
-            // Nobody would learn any more that it has come.
+            // Deliveries of an evicted item can no longer be recorded, so stop counting it as missing.
             items.pollFirstEntry().getValue().waiting.stream().forEach(this::lacksOneLess);
         }
         List<Observation.Delivered> before = early.remove(item.id);

@@ -5,11 +5,15 @@ import dev.starling.programs.jobs.JobStatus;
 import dev.starling.work.JobMachine.Stage;
 import java.util.function.IntFunction;
 
-/** A job as its page reads it. */
+/** Encodes a compute job as JSON for its web page. */
 final class JobJson {
     private JobJson() {}
 
-    /** @param names of units */
+    /**
+     * Encodes the job's state.
+     *
+     * @param names returns the name of a work unit
+     */
     static byte[] event(String title, String invitation, JobPicture picture, IntFunction<String> names, boolean over) {
         JobStatus status = picture.status();
         return JsonBytes.object(json -> {

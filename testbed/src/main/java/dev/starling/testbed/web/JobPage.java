@@ -16,25 +16,25 @@ import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Serves the page of a job on this machine's loopback: its units, who has them, what is in dispute, and who is trusted. */
+/** Serves the web page of a compute job on loopback. It shows the work units, their workers, disputes and trust. */
 public final class JobPage implements AutoCloseable {
     private static final int BODY_BYTES_MAX = 1 << 12;
-    /** More squares than that are too small to be seen. */
+    /** The maximum number of squares in the grid. More would be too small to see. */
     private static final int PLACES = 10_000;
 
     private static final long PERIOD_MS = 500;
-    /** So long the last word may take to those who look on. */
+    /** The time allowed for the final event to reach the clients. */
     private static final long LAST_WORD_MS = 1_000;
 
     private static final Pattern UNIT = Pattern.compile("/api/unit/([0-9]{1,9})");
 
     /**
-     * What is shown.
+     * The job to show.
      *
-     * @param title of the job, for people
-     * @param invitation how others help
-     * @param count units
-     * @param names of units, for people
+     * @param title a human-readable title
+     * @param invitation the instructions with which volunteers join
+     * @param count the number of work units
+     * @param names returns the human-readable name of a unit
      */
     public record Shown(String title, String invitation, Job job, int count, IntFunction<String> names) {}
 
@@ -52,15 +52,15 @@ public final class JobPage implements AutoCloseable {
     }
 
     /**
-     * Begins to serve, at the usual port of pages or the next that is free.
+     * Starts serving on the default port or the next free one.
      *
-     * @throws LocalServer.PortTaken when many pages are served already
+     * @throws LocalServer.PortTaken if all candidate ports are in use
      */
     public static JobPage open(Shown shown) throws IOException {
         return PageServer.atUsualPort(port -> new JobPage(port, shown));
     }
 
-    /** The address to open, with the token in its fragment, which browsers send to nobody. */
+    /** Returns the URL to open. The token is in the fragment, which browsers do not send to servers. */
     public String url() {
         return "http://localhost:" + server.port() + "/#token=" + token;
     }
@@ -121,7 +121,7 @@ public final class JobPage implements AutoCloseable {
         }
     }
 
-    /** Shows how the job ended, and serves nothing more. */
+    /** Sends the job's final state and stops serving. */
     @Override
     public void close() {
         closing.countDown();

@@ -12,14 +12,14 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The snapshots that were taken of a testbed's banks, as the page shows them. */
+/** Converts the snapshots of a testbed's banks for the web UI. */
 public final class JobSnapshots implements SnapshotSource {
-    /** Later than so many times the median is late. */
+    /** A record that takes more than this multiple of the median is marked as late. */
     private static final int LATE = 3;
 
     private final LiveTestbed testbed;
 
-    /** Those of a testbed that is up. */
+    /** Creates the source for a running testbed. */
     public JobSnapshots(LiveTestbed testbed) {
         this.testbed = testbed;
     }
@@ -93,7 +93,7 @@ public final class JobSnapshots implements SnapshotSource {
                 .toList();
     }
 
-    /** The number in {@code peer-3}, or of {@code seed-0}, which is −1. */
+    /** Returns the peer number in a label, such as 3 for {@code peer-3} and −1 for {@code seed-0}. */
     static int number(String label) {
         String digits = label.substring(label.indexOf('-') + 1);
         if (!digits.matches("[0-9]{1,6}")) {

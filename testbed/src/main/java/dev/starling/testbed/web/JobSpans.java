@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The traces that a job's peers have recorded. */
+/** Converts the traces that a job's peers have recorded for the web UI. */
 public final class JobSpans implements TraceSource {
     private final TraceStore store;
     private final long beginningNs;
 
     /**
-     * Those of a store.
+     * Creates the source for a store.
      *
-     * @param beginningNs the calendar time at which the world began, which spans count from 1970
+     * @param beginningNs the calendar time at which the world started, in nanoseconds since 1970 like the spans' times
      */
     public JobSpans(TraceStore store, long beginningNs) {
         this.store = store;

@@ -14,7 +14,7 @@ import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.json.JsonFactory;
 
-/** JSON for the page, and the small objects that it sends. Strings from peers are cut to a length that a person reads. */
+/** Writes JSON for the web UI and parses its small requests. Strings from peers are truncated to a readable length. */
 final class JsonBytes {
     private static final int TEXT_MAX = 400;
     private static final JsonFactory FACTORY = JsonFactory.builder()
@@ -25,7 +25,7 @@ final class JsonBytes {
 
     private JsonBytes() {}
 
-    /** One object, its fields written by {@code fields}. */
+    /** Encodes one object, whose fields {@code fields} writes. */
     static byte[] object(Consumer<JsonGenerator> fields) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(4096);
         try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), bytes)) {
@@ -50,7 +50,7 @@ final class JsonBytes {
         json.writeEndArray();
     }
 
-    /** An array of numbers and texts. */
+    /** Writes an array of numbers and strings. */
     static void row(JsonGenerator json, Object... values) {
         json.writeStartArray();
         for (Object value : values) {
@@ -82,7 +82,7 @@ final class JsonBytes {
         }
     }
 
-    /** What JSON has no number for is null. */
+    /** Writes a number, or null if it is not finite. */
     private static void number(JsonGenerator json, double number) {
         if (Double.isFinite(number)) {
             json.writeNumber(number);
@@ -100,9 +100,9 @@ final class JsonBytes {
     }
 
     /**
-     * The text of a field of a flat object.
+     * Returns a string field of a flat object.
      *
-     * @throws IllegalArgumentException when the body is no object that has this field as a string
+     * @throws IllegalArgumentException if the body is not an object with this string field
      */
     static String field(String body, String field) {
         try (JsonParser json = FACTORY.createParser(ObjectReadContext.empty(), body)) {

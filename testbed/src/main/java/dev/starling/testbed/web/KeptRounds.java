@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** The latest rounds of an overlay, each as it looked at its end: what a page's time line goes back to. From any thread. */
+/** Retains the final state of an overlay's most recent rounds, for the timeline of the web UI. It is thread-safe. */
 final class KeptRounds {
     private static final int ROUNDS_MAX = 300;
     private static final int BYTES_MAX = 8 << 20;
@@ -15,7 +15,7 @@ final class KeptRounds {
     private final Deque<Round> rounds = new ArrayDeque<>();
     private long bytes;
 
-    /** The earliest make room for it. */
+    /** Adds a round, and evicts the oldest ones if necessary. */
     synchronized void keep(int number, byte[] json) {
         rounds.addLast(new Round(number, json));
         bytes += json.length;
@@ -24,7 +24,7 @@ final class KeptRounds {
         }
     }
 
-    /** Those from a number on, and the number of the first that is still kept. */
+    /** Encodes the rounds from a number on, and the number of the oldest retained round. */
     synchronized byte[] from(long number) {
         return JsonBytes.object(json -> {
             json.writeNumberProperty("first", rounds.isEmpty() ? 1 : rounds.getFirst().number);

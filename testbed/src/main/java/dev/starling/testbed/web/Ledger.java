@@ -12,7 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What the observations add up to: messages by kind, losses by reason, what was asked for. Not safe for threads. */
+/** Aggregates observations into messages by kind, losses by reason and recent commands. It is not thread-safe. */
 final class Ledger {
     private static final int KINDS_MAX = 64;
     private static final int ASKED_MAX = 60;
@@ -31,7 +31,7 @@ final class Ledger {
     final SortedMap<Integer, Observation.PeerUp> seeds = new TreeMap<>();
     final SortedSet<Topology.Edge> seedLinks = new TreeSet<>();
     final Items items = new Items();
-    /** Those who are gone, with the time of their end. */
+    /** The stopped peers and the times at which they stopped. */
     final Map<Integer, Long> dead = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1;
 
@@ -40,10 +40,13 @@ final class Ledger {
             return size() > DEAD_MAX;
         }
     };
-    /** What was asked for last, and what came of it. */
+    /** The most recent commands and their results. */
     final ArrayDeque<Observation> asked = new ArrayDeque<>();
 
-    /** Begins with the peers, the seeds and the seeds' links that are there, whose coming may be forgotten already. */
+    /**
+     * Starts with the current peers, bootstrap nodes and their links, because the log may no longer contain their start
+     * events.
+     */
     Ledger(Overview now, List<Observation> ofSeeds) {
         ofSeeds.forEach(this::take);
         now.peers().forEach(peer -> items.joined(peer.number()));

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Some of the messages of the last moments, for a picture in which more could not be told apart: of each kind so many, so
- * that rare kinds are not crowded out, each with its end. And what else happened that a person asked for.
+ * Samples recent messages for the animation, with a limit per kind so that rare kinds are not crowded out. It also
+ * collects the commands that started or finished.
  */
 final class MessageSamples {
     private static final int PER_KIND_MAX = 60;
@@ -17,7 +17,7 @@ final class MessageSamples {
     private static final int WAITING_MAX = 4096;
     private static final int OBEYED_MAX = 100;
 
-    /** A message from its sending to its end. */
+    /** A message from its sending to its arrival or loss. */
     record Flight(int from, int to, String kind, long sentNs, long endNs, boolean lost) {}
 
     private final LinkedHashMap<Long, Observation.Sent> waiting = new LinkedHashMap<>() {
@@ -84,7 +84,7 @@ final class MessageSamples {
         }
     }
 
-    /** What was told is not told again; messages still on their way are remembered. */
+    /** Discards the samples that were sent to the clients, but retains the messages in flight. */
     void clear() {
         taken.clear();
         flights.clear();

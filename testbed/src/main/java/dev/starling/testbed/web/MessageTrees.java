@@ -17,20 +17,24 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of each published item over the peers, from the log of observations: whoever is given it has it from the first
- * message that came with it. One that travels in fragments is taken to be from whoever sent the last before it was given.
- * It follows the log, which in a large run forgets a message before it has reached everybody. Safe for several threads.
+ * Reconstructs the propagation tree of each published item from the observations. A peer's parent is the sender of the
+ * first message that carried the item; for a fragmented item, it is the last sender before delivery. This class
+ * subscribes to the log, because in a large run the log overwrites a message before it has reached all peers. It is
+ * thread-safe.
  */
 final class MessageTrees implements TraceSource {
     private static final List<String> CARRIERS = List.of("PUBLISH", "MESSAGE");
 
-    /** Of so many items a peer's first copy is remembered, until its application is told. */
+    /** The number of items per peer whose first copy is retained until delivery. */
     private static final int FIRSTS_MAX = 64;
 
-    /** Of the messages that came to a peer so many are remembered. */
+    /** The number of recent messages retained per peer. */
     private static final int REMEMBERED = 8;
 
-    /** In place of a message: on a machine that is overloaded, one that takes too long is counted as lost and still arrives. */
+    /**
+     * The placeholder for an unobserved message. On an overloaded machine, a slow message is counted as lost but still
+     * arrives.
+     */
     private static final String UNSEEN = "not seen";
 
     private static final int TREES_MAX = 100;
@@ -40,19 +44,19 @@ final class MessageTrees implements TraceSource {
 
     private final LinkedHashMap<String, Tree> trees = new LinkedHashMap<>();
     private final LinkedHashMap<Long, Long> sentNs = new LinkedHashMap<>();
-    /** How often each item was sent, the one that was sent last at the end. */
+    /** The send counts of each item, with the most recently sent item last. */
     private final LinkedHashMap<String, Copies> copies = new LinkedHashMap<>(16, 0.75f, true);
 
     private final ObservationLog log;
     private final Map<Integer, Long> upNs = new HashMap<>();
     private final Map<Integer, Deque<Came>> latest = new HashMap<>();
     private final Map<Integer, SequencedMap<String, Came>> firsts = new HashMap<>();
-    /** On sockets an item can be given to somebody before its publisher has written down that there is one. */
+    /** On real sockets, a delivery can be observed before the publication. */
     private final Deque<Early> early = new ArrayDeque<>();
 
     private int hopsKept;
 
-    /** Of what the log still has, and of all that it gets from now on. */
+    /** Processes the log's current content and subscribes to future observations. */
     MessageTrees(ObservationLog log) {
         this.log = log;
         synchronized (log) {
@@ -61,13 +65,21 @@ final class MessageTrees implements TraceSource {
         }
     }
 
-    /** @param item what it had in it; empty where that is not known */
+    /**
+     * A received message.
+     *
+     * @param item the item that it carried, or an empty string if unknown
+     */
     private record Came(int from, String kind, long sentNs, long timeNs, String item) {}
 
-    /** @param before what had come to that peer by then */
+    /**
+     * A delivery observed before its publication.
+     *
+     * @param before the messages that the peer had received by then
+     */
     private record Early(Observation.Delivered delivered, List<Came> before) {}
 
-    /** A hop: the message, and when the item was given to the application. */
+    /** A hop: the message, and the time of delivery to the application. */
     private record Hop(int from, String kind, long sentNs, long receivedNs, long deliveredNs) {}
 
     private static final class Copies {
@@ -75,14 +87,14 @@ final class MessageTrees implements TraceSource {
         int lost;
     }
 
-    /** What is known of one item. */
+    /** The propagation tree of one item. */
     private static final class Tree {
         final Observation.Published published;
         final Map<Integer, Hop> hops = new LinkedHashMap<>();
         long lastNs;
         int copies;
         int lost;
-        /** Those of its hops who were not there when it was published. */
+        /** The peers in the tree that started after the publication. */
         final BitSet later = new BitSet();
 
         Tree(Observation.Published published) {
@@ -114,7 +126,7 @@ final class MessageTrees implements TraceSource {
         return copy(id).map(MessageTrees::spans);
     }
 
-    /** So that nobody who writes to the log waits for its spans. */
+    /** Copies a tree, so that log writers do not wait while its spans are built. */
     private synchronized Optional<Tree> copy(String id) {
         return Optional.ofNullable(trees.get(id)).map(tree -> {
             Tree copy = new Tree(tree.published);
@@ -262,7 +274,9 @@ final class MessageTrees implements TraceSource {
         hopsKept -= trees.pollFirstEntry().getValue().hops.size();
     }
 
-    /** How a peer came by an item at a time, and whoever it has it from, who may be a seed that only relays. */
+    /**
+     * Records the hop that brought an item to a peer, and the hop to its sender if that is a relaying bootstrap node.
+     */
     private void hop(Tree tree, int peer, long timeNs, Collection<Came> before) {
         Came seen = carrier(tree, peer, timeNs, before);
         if (tree.hops.containsKey(peer) || (seen == null && peer < 0)) {
@@ -284,10 +298,10 @@ final class MessageTrees implements TraceSource {
     }
 
     /**
-     * What has brought a peer the item that it has at a time. Where no message is known to have had it: the last one that had no other,
-     * from somebody who has the item where there is one.
+     * Returns the message that brought an item to a peer. If no message is known to have carried it, this is the latest
+     * one that carried no other item, preferably from a peer that has the item.
      *
-     * @param before the latest first
+     * @param before the peer's recent messages, newest first
      */
     private @Nullable Came carrier(Tree tree, int peer, long timeNs, Collection<Came> before) {
         Came first = firstsOf(peer).get(tree.published.item());
@@ -309,7 +323,7 @@ final class MessageTrees implements TraceSource {
         return other;
     }
 
-    /** Whether the item came to a peer by way of another. */
+    /** Returns whether the item reached a peer through another peer. */
     private static boolean hasItFrom(Tree tree, int peer, int other) {
         int at = peer;
         while (at != other) {

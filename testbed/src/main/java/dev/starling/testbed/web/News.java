@@ -6,8 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What happens seldom and has to be known for good: peers that come and go, what is published, given and asked for. The log has a
- * hundred messages for each of these, and forgets them together when nobody reads. Safe for several threads.
+ * Buffers the infrequent observations that must not be lost: peers and links that come and go, publications, deliveries
+ * and commands. The log has a hundred traffic observations for each of these, and overwrites both kinds while no client
+ * reads. It is thread-safe.
  */
 final class News {
     private static final int WAITING_MAX = 1 << 18;
@@ -16,7 +17,7 @@ final class News {
     private List<Observation> waiting = new ArrayList<>();
     private long missed;
 
-    /** Follows a log from now on. */
+    /** Subscribes to a log. */
     News(ObservationLog log) {
         synchronized (log) {
             from = log.count();
@@ -24,7 +25,7 @@ final class News {
         }
     }
 
-    /** Whether an observation with this number in the log is told here. */
+    /** Returns whether this buffer delivers the observation with this number in the log. */
     boolean tells(long number, Observation observation) {
         return number >= from && !isTraffic(observation);
     }
@@ -49,14 +50,14 @@ final class News {
         }
     }
 
-    /** All since the last time. */
+    /** Returns and clears the buffered observations. */
     synchronized List<Observation> take() {
         List<Observation> taken = waiting;
         waiting = new ArrayList<>();
         return taken;
     }
 
-    /** How many were too many. */
+    /** Returns the number of observations dropped because the buffer was full. */
     synchronized long missed() {
         return missed;
     }

@@ -8,7 +8,7 @@ import dev.starling.testbed.overlay.OverlayRound;
 import java.util.List;
 import tools.jackson.core.JsonGenerator;
 
-/** A picture of an overlay as its page reads it: rows in place of objects where there are many. */
+/** Encodes an overlay picture as JSON for the web UI, with arrays instead of objects for long lists. */
 final class OverlayJson {
     private static final int ROUNDS_MAX = 60;
 
@@ -23,7 +23,7 @@ final class OverlayJson {
         });
     }
 
-    /** At the end of a round, of all rounds with this one alone. */
+    /** Encodes the picture at the end of a round, with only that round's results. */
     static byte[] round(double beganMs, OverlayPicture picture) {
         return JsonBytes.object(json -> {
             json.writeNumberProperty("beganMs", beganMs);

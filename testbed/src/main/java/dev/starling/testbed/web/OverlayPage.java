@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Serves the page of an overlay that is up, on this machine's loopback: its peers by their keys, the hops of lookups and the ways of
- * messages as they happen, and the controls.
+ * Serves the web page of a running overlay on loopback. It shows the peers by key, the hops of lookups and messages as
+ * they happen, and the controls.
  */
 public final class OverlayPage implements Onlooker, AutoCloseable {
     private static final int BODY_BYTES_MAX = 1 << 12;
@@ -32,13 +32,13 @@ public final class OverlayPage implements Onlooker, AutoCloseable {
     }
 
     /**
-     * Begins to serve.
+     * Starts serving.
      *
-     * @param port 0 for any that is free, −1 for the usual one or the next
-     * @param command the line that starts the run
-     * @param controls takes lines as {@link dev.starling.testbed.overlay.OverlayControl} reads them; says what was done, or fails with the
-     *     reason
-     * @throws LocalServer.PortTaken when somebody else listens there
+     * @param port 0 for any free port, or −1 for the default port or the next free one
+     * @param command the command line that starts the run
+     * @param controls executes a line in the syntax of {@link dev.starling.testbed.overlay.OverlayControl}; its future
+     *     completes with a description of the effect, or fails with the reason
+     * @throws LocalServer.PortTaken if the port is in use
      */
     public static OverlayPage open(int port, String command, Function<String, CompletableFuture<String>> controls)
             throws IOException {
@@ -47,12 +47,12 @@ public final class OverlayPage implements Onlooker, AutoCloseable {
                 : new OverlayPage(port, command, controls);
     }
 
-    /** The address to open, with the token in its fragment, which browsers send to nobody. */
+    /** Returns the URL to open. The token is in the fragment, which browsers do not send to servers. */
     public String url() {
         return "http://localhost:" + port() + "/#token=" + token;
     }
 
-    /** Where it listens. */
+    /** Returns the listen port. */
     public int port() {
         return server.port();
     }

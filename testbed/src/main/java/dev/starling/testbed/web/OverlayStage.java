@@ -22,7 +22,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** An overlay as pages see it: what it looks like now, for as many readers as there are, and what they ask of it. */
+/** Connects a running overlay to its web clients: it broadcasts the current picture and forwards their commands. */
 public final class OverlayStage implements Onlooker, AutoCloseable {
     private static final long CONTROL_SECONDS_MAX = 60;
     private static final int DONE_MAX = 2_000;
@@ -38,12 +38,12 @@ public final class OverlayStage implements Onlooker, AutoCloseable {
     private volatile @Nullable OverlayPicture latest;
 
     /**
-     * One that nobody looks at yet.
+     * Creates an instance without clients.
      *
-     * @param command the line that starts the run
-     * @param controls takes lines as {@link dev.starling.testbed.overlay.OverlayControl} reads them; says what was done, or fails with the
-     *     reason
-     * @param scenario that is played
+     * @param command the command line that starts the run
+     * @param controls executes a line in the syntax of {@link dev.starling.testbed.overlay.OverlayControl}; its future
+     *     completes with a description of the effect, or fails with the reason
+     * @param scenario the scenario being played, if any
      */
     public OverlayStage(
             String command, Function<String, CompletableFuture<String>> controls, Optional<OverlayScenario> scenario) {
@@ -71,7 +71,7 @@ public final class OverlayStage implements Onlooker, AutoCloseable {
         kept.keep(picture.rounds().getLast().number(), OverlayJson.round(beganMs, picture));
     }
 
-    /** The rounds that are over, from the one that is asked for on. */
+    /** Returns the completed rounds, starting at the requested one. */
     WebAnswer rounds(WebRequest request) {
         try {
             return WebAnswer.json(kept.from(request.number("from", 0, Integer.MAX_VALUE, 0)));
@@ -80,7 +80,7 @@ public final class OverlayStage implements Onlooker, AutoCloseable {
         }
     }
 
-    /** Nothing more is shown to those who look, and they are somebody else's. */
+    /** Detaches all clients and returns them to the caller. */
     List<EventStream> leave() {
         List<EventStream> all = List.copyOf(readers);
         readers.clear();
@@ -103,17 +103,23 @@ public final class OverlayStage implements Onlooker, AutoCloseable {
         return scenario;
     }
 
-    /** The first lines that pages have had done: a page that is opened again finds its place in a lesson by them. */
+    /**
+     * Returns the first commands that clients have executed. A reloaded page uses them to find its position in a
+     * lesson.
+     */
     List<String> done() {
         return List.copyOf(done);
     }
 
-    /** An event of the scenario could not be done. */
+    /** Reports that an event of the scenario could not be executed. */
     public void refused(String line, String why) {
         undone.put(line, new Verdict(false, "not done: " + why));
     }
 
-    /** How the checks of the scenario stand; those of one that runs by itself, as they were after its last round. */
+    /**
+     * Encodes the current results of the scenario's checks. For a scenario that is not a lesson, they are frozen after
+     * its last round.
+     */
     byte[] checks() {
         List<OverlayRound> all = rounds;
         if (scenario.isEmpty() || all.isEmpty()) {
@@ -127,7 +133,7 @@ public final class OverlayStage implements Onlooker, AutoCloseable {
         return ScenariosJson.checks(verdicts, over, played.lesson() ? "" : caption(played, all.size()));
     }
 
-    /** What the latest event says, and after its round what there was to be seen. */
+    /** Returns the latest event's caption, followed by its explanation once its round has ended. */
     private static String caption(OverlayScenario played, int roundsOver) {
         return played.events().stream()
                 .filter(event -> event.round() <= roundsOver + 1)

@@ -4,12 +4,12 @@ import dev.starling.net.web.LocalServer;
 import dev.starling.net.web.Token;
 import java.io.IOException;
 
-/** Serves the page of a testbed, and its API, on this machine's loopback: docs/testbed.md tells what there is. */
+/** Serves a testbed's web UI and its API on loopback. */
 public final class PageServer implements AutoCloseable {
-    /** Where the page is found if nothing else is said. */
+    /** The default port. */
     public static final int PORT = 8700;
 
-    /** So many ports are tried from the usual one on. */
+    /** The number of ports to try, starting at the default. */
     private static final int PORT_TRIES = 10;
 
     private static final int BODY_BYTES_MAX = 1 << 20;
@@ -25,12 +25,12 @@ public final class PageServer implements AutoCloseable {
     }
 
     /**
-     * Begins to serve.
+     * Starts serving.
      *
      * @param host {@code localhost}, or another name of loopback
-     * @param port 0 for any that is free
-     * @throws LocalServer.PortTaken when somebody else listens there
-     * @throws IllegalArgumentException when the host is not this machine alone
+     * @param port the port, or 0 for any free one
+     * @throws LocalServer.PortTaken if the port is in use
+     * @throws IllegalArgumentException if the host is not a loopback address
      */
     public static PageServer open(String host, int port, Shown shown) throws IOException {
         String token = Token.random();
@@ -44,12 +44,12 @@ public final class PageServer implements AutoCloseable {
         }
     }
 
-    /** The same at the usual port, or where that is taken at the next that is not. */
+    /** Starts serving on the default port or the next free one. */
     public static PageServer open(Shown shown) throws IOException {
         return atUsualPort(port -> open("localhost", port, shown));
     }
 
-    /** Opens something at a port. */
+    /** Opens a server on a port. */
     interface Opening<T> {
         T at(int port) throws IOException;
     }
@@ -66,27 +66,27 @@ public final class PageServer implements AutoCloseable {
         }
     }
 
-    /** From now on another testbed is shown. */
+    /** Switches to another testbed. */
     public void show(Shown shown) {
         feed.show(shown);
     }
 
-    /** From now on an overlay is shown, until another testbed or overlay is. */
+    /** Switches to an overlay, until another testbed or overlay is shown. */
     public void show(OverlayStage stage) {
         feed.show(stage);
     }
 
-    /** The address to open, with the token in its fragment, which browsers send to nobody. */
+    /** Returns the URL to open. The token is in the fragment, which browsers do not send to servers. */
     public String url() {
         return "http://localhost:" + port() + "/#token=" + token;
     }
 
-    /** Where it listens. */
+    /** Returns the listen port. */
     public int port() {
         return server.port();
     }
 
-    /** How many pages are open. */
+    /** Returns the number of connected clients. */
     public int readers() {
         return feed.readers();
     }

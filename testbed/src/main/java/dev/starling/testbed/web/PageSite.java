@@ -24,7 +24,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The routes: {@code /api/…} for data and controls, everything else the files of the page. */
+/** The HTTP routes: {@code /api/…} for data and commands, and static files for all other paths. */
 final class PageSite implements Site {
     private static final Pattern PEER = Pattern.compile("/api/peer/([0-9]{1,6})");
     private static final Pattern TRACE = Pattern.compile("/api/trace/([A-Za-z0-9_-]{1,64})");
@@ -130,7 +130,10 @@ final class PageSite implements Site {
         return notThere();
     }
 
-    /** The latest messages, and as much else as there is room for: pings are many and would crowd them out. */
+    /**
+     * Returns the recent publications, filled up with other traces. Pings are frequent and would otherwise crowd them
+     * out.
+     */
     static List<TraceSource.Trace> traces(TraceSource messages, Shown shown, String search) {
         List<TraceSource.Trace> all = new ArrayList<>(messages.traces(search, TRACES_MAX / 2));
         all.addAll(shown.traces().traces(search, TRACES_MAX - all.size()));
@@ -208,18 +211,18 @@ final class PageSite implements Site {
     }
 
     private static WebAnswer checks(Runs runs) {
-        // First: the checks of what is over are its last ones.
+        // Read this first, so that a finished scenario is reported with its final checks.
         boolean over = runs.isOver();
         return WebAnswer.json(ScenariosJson.checks(runs.checks(), over, runs.caption()));
     }
 
-    /** How fast time passes for those who watch: what a person asks for is a control. */
+    /** Sets the speed for the UI's animations. A speed that the user requests is sent as a command instead. */
     private static WebAnswer pace(Shown shown, String speed) {
         return ControlText.parse("speed " + speed) instanceof Control.Speed(double factor)
                 ? within(shown.testbed().pace(factor), ASK_SECONDS_MAX)
                         .map(PageSite::answered)
                         .orElseGet(() -> WebAnswer.refusal(503, "the testbed is busy; try again"))
-                : WebAnswer.refusal(400, "no speed: " + speed);
+                : WebAnswer.refusal(400, "invalid speed: " + speed);
     }
 
     private static WebAnswer begun(Optional<String> whyNot) {

@@ -4,9 +4,9 @@ import dev.starling.net.web.LocalCall;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/** A testbed that another process of this machine has up, asked through its page's routes. */
+/** A client for the HTTP API of a testbed that runs in another process on this machine. */
 public final class Remote {
-    /** What it said. */
+    /** An HTTP response. */
     public record Answer(int status, String json) {}
 
     private final LocalCall call;
@@ -16,18 +16,18 @@ public final class Remote {
     }
 
     /**
-     * By the address that it has printed.
+     * Creates a client for the URL that the testbed printed.
      *
-     * @throws IllegalArgumentException when that is none
+     * @throws IllegalArgumentException if the address is not such a URL
      */
     public static Remote of(String address) {
         return new Remote(LocalCall.of(address));
     }
 
     /**
-     * Asks for a control, as a line.
+     * Executes a command line.
      *
-     * @throws IOException when nobody answers
+     * @throws IOException if the testbed does not respond
      */
     public Answer control(String command) throws IOException {
         byte[] body = JsonBytes.object(json -> json.writeStringProperty("command", command));
@@ -35,19 +35,19 @@ public final class Remote {
     }
 
     /**
-     * The latest traces.
+     * Requests the recent traces.
      *
-     * @throws IOException when nobody answers
+     * @throws IOException if the testbed does not respond
      */
     public Answer traces() throws IOException {
         return said(call.get("/api/traces"));
     }
 
     /**
-     * One trace.
+     * Requests one trace.
      *
-     * @param id letters, digits and hyphens
-     * @throws IOException when nobody answers
+     * @param id the trace ID, of letters, digits and hyphens
+     * @throws IOException if the testbed does not respond
      */
     public Answer trace(String id) throws IOException {
         return said(call.get("/api/trace/" + id));
@@ -57,7 +57,7 @@ public final class Remote {
         return new Answer(answer.status(), answer.body());
     }
 
-    /** Where it is, without the token. */
+    /** Returns the address without the token. */
     @Override
     public String toString() {
         return call.toString();

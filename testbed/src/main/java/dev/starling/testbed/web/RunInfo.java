@@ -1,8 +1,8 @@
 package dev.starling.testbed.web;
 
 /**
- * What a run is, for the head of the page.
+ * The description of a run for the header of the web UI.
  *
- * @param command the line that starts it
+ * @param command the command line that starts the run
  */
 public record RunInfo(String world, long seed, int peers, String topology, String transport, String command) {}

@@ -5,9 +5,9 @@ import dev.starling.testbed.scenario.Scenario;
 import java.util.Map;
 import java.util.Optional;
 
-/** Running a testbed again: from its file, or from another seed. Asked from any thread. */
+/** Restarts a testbed from a recording, a scenario or another seed. It is called from any thread. */
 public interface Runs {
-    /** Of a testbed that cannot be started again. */
+    /** The implementation for a testbed that cannot be restarted. */
     Runs NONE = new Runs() {
         @Override
         public Optional<String> file() {
@@ -25,54 +25,54 @@ public interface Runs {
         }
     };
 
-    /** The run that is up so far: how it began, and each control with its time. */
+    /** Returns the recording of the current run so far: its settings and its timed commands. */
     Optional<String> file();
 
     /**
-     * Ends the run that is up and begins this one; takes effect a moment later.
+     * Ends the current run and replays a recording, asynchronously.
      *
-     * @return why not, if it does not
+     * @return the reason if the request is refused
      */
     Optional<String> replay(String file);
 
     /**
-     * Ends the run that is up and plays a scenario that comes along.
+     * Ends the current run and plays a bundled scenario.
      *
-     * @return why not, if it does not
+     * @return the reason if the request is refused
      */
     default Optional<String> play(String scenario) {
         return Optional.of("this testbed cannot be started again from here");
     }
 
     /**
-     * As {@link #play}, a scenario as its file has it.
+     * Plays a scenario like {@link #play}, given the text of its file.
      *
-     * @return why not, if it does not
+     * @return the reason if the request is refused
      */
     default Optional<String> playFile(String text) {
         return Optional.of("this testbed cannot be started again from here");
     }
 
-    /** The scenario that is being played. */
+    /** Returns the scenario being played. */
     default Optional<Scenario> scenario() {
         return Optional.empty();
     }
 
-    /** What has to hold in it, and whether it does by now. */
+    /** Returns the current results of the scenario's checks. */
     default Map<String, Verdict> checks() {
         return Map.of();
     }
 
-    /** Whether a scenario that runs by itself has come to its end: its checks stay as they were then. */
+    /** Returns whether a self-running scenario has ended, which freezes its checks. */
     default boolean isOver() {
         return false;
     }
 
-    /** What such a scenario says at present; empty for nothing. */
+    /** Returns the current caption of a self-running scenario, or an empty string. */
     default String caption() {
         return "";
     }
 
-    /** The same with another seed, and without what has been asked for since. */
+    /** Restarts the run with another seed and without its commands. Returns the reason if the request is refused. */
     Optional<String> again(long seed);
 }

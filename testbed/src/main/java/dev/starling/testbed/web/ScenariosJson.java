@@ -14,16 +14,20 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import tools.jackson.core.JsonGenerator;
 
-/** The scenarios that come along, and how the checks of one stand. */
+/** Encodes the bundled scenarios and the results of a scenario's checks as JSON. */
 final class ScenariosJson {
     private ScenariosJson() {}
 
-    /** With the one that is played, which may be somebody's own. */
+    /** Encodes the bundled scenarios and the one being played, which may be the user's own. */
     static byte[] with(Optional<Scenario> played) {
         return all(played.map(one -> json -> scenario(json, one)), List.of());
     }
 
-    /** @param done what pages have had done in it so far */
+    /**
+     * Encodes the bundled scenarios and the overlay scenario being played.
+     *
+     * @param done the commands that clients have executed in it
+     */
     static byte[] withOverlay(Optional<OverlayScenario> played, List<String> done) {
         return all(played.map(one -> json -> scenario(json, one)), done);
     }
@@ -45,7 +49,7 @@ final class ScenariosJson {
         });
     }
 
-    /** Of an overlay: its steps come before rounds, not at times. */
+    /** Writes an overlay scenario, whose steps have rounds instead of times. */
     private static void scenario(JsonGenerator json, OverlayScenario scenario) {
         json.writeStartObject();
         json.writeStringProperty("name", scenario.name());

@@ -2,23 +2,23 @@ package dev.starling.testbed.web;
 
 import java.util.List;
 
-/** The snapshots that were taken of a testbed. Asked from any thread. */
+/** Supplies the snapshots taken of a testbed. It is called from any thread. */
 @FunctionalInterface
 public interface SnapshotSource {
-    /** Takes none. */
+    /** A source without snapshots. */
     SnapshotSource NONE = List::of;
 
-    /** The latest ones, newest first. */
+    /** Returns the most recent snapshots, newest first. */
     List<Snapshot> snapshots();
 
     /**
      * One snapshot.
      *
-     * @param complete whether everybody's state and channels have come in
-     * @param consistent whether no message in it was received but not sent
-     * @param conserved whether what is passed around adds up
-     * @param expected the sum that should be, and {@code found} the one that is
-     * @param missing who did not answer, and why, as text
+     * @param complete whether all states and channels were reported
+     * @param consistent whether no message in it was received before it was sent
+     * @param conserved whether the tokens add up
+     * @param expected the expected total; {@code found} is the actual one
+     * @param missing a description of each peer that did not respond, with the reason
      */
     record Snapshot(
             String id,
@@ -35,15 +35,15 @@ public interface SnapshotSource {
             List<String> missing) {}
 
     /**
-     * The state of a peer.
+     * The recorded state of a peer.
      *
-     * @param cutNs when it recorded its state: where the cut crosses its line
-     * @param state as text
-     * @param amount its share of what is passed around
-     * @param late whether it came in much later than the others
+     * @param cutNs the time of recording, at which the cut crosses the peer's timeline
+     * @param state the state as text
+     * @param amount the peer's tokens
+     * @param late whether it was reported much later than the others
      */
     record PeerState(int peer, long cutNs, String state, long amount, boolean late) {}
 
-    /** What was on its way from one peer to another. */
+    /** The messages that were in flight from one peer to another. */
     record ChannelState(int from, int to, int messages, long amount) {}
 }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.core.JsonGenerator;
 
-/** Peers, snapshots and traces as JSON. */
+/** Encodes peers, snapshots and traces as JSON. */
 final class SourcesJson {
     private SourcesJson() {}
 

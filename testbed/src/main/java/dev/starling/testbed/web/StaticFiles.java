@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The page itself: what lies in the folder {@code static} beside this class, and nothing else. */
+/** Serves the web UI's files from the resource folder {@code static} beside this class, and nothing else. */
 final class StaticFiles {
     private static final Map<String, String> TYPES = Map.of(
             "html", "text/html; charset=utf-8",
@@ -21,7 +21,10 @@ final class StaticFiles {
 
     StaticFiles() {}
 
-    /** The file of a path; names are letters, digits, dashes and single dots, so that no path leads elsewhere. */
+    /**
+     * Returns the file for a path. Names are limited to letters, digits, dashes and single dots, which prevents path
+     * traversal.
+     */
     Optional<WebAnswer> file(String path) {
         String name = path.equals("/") ? "index.html" : path.substring(1);
         if (!name.matches("(lib/)?[a-z0-9-]{1,40}(\\.min)?\\.(html|js|css|svg|txt)")) {
@@ -31,7 +34,7 @@ final class StaticFiles {
         if (known.isPresent()) {
             return known;
         }
-        // What does not exist is not kept: names come from requests.
+        // Misses are not cached, because the names come from requests.
         Optional<WebAnswer> read = read(name);
         if (read.isPresent()) {
             found.put(name, read);

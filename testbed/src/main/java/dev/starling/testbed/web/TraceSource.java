@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The traces of requests across peers. Asked from any thread. */
+/** Supplies the distributed traces of a testbed. It is called from any thread. */
 public interface TraceSource {
-    /** Has none. */
+    /** A source without traces. */
     TraceSource NONE = new TraceSource() {
         @Override
         public List<Trace> traces(String search, int most) {
@@ -20,26 +20,26 @@ public interface TraceSource {
     };
 
     /**
-     * The latest ones, newest first.
+     * Returns the most recent traces, newest first.
      *
-     * @param search what the name or an id begins with or contains; empty for all
+     * @param search a prefix or substring of the name or ID; empty for all traces
      */
     List<Trace> traces(String search, int most);
 
-    /** All spans of one trace, each parent before its children. */
+    /** Returns all spans of one trace, each parent before its children. */
     Optional<List<Span>> spans(String id);
 
     /**
-     * A line of the list.
+     * The summary of a trace.
      *
-     * @param peers how many different ones it has touched
+     * @param peers the number of distinct peers involved
      */
     record Trace(String id, String name, long startNs, long durationNs, int spans, int peers) {}
 
     /**
-     * Something that a peer did, or a message did on its way to it.
+     * An operation of a peer, or the transit of a message to it.
      *
-     * @param parent the id of the span that caused it; empty for the root
+     * @param parent the ID of the parent span, or an empty string for the root
      * @param failed whether it ended in an error
      */
     record Span(

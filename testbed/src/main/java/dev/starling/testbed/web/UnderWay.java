@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Controls whose answers are asked for later, by a number: a browser has six connections with a server, and a control that waited on
- * each would leave none for the one that ends the waiting. Safe for several threads.
+ * The results of commands that clients poll by number. A browser opens at most six connections per server, so blocking
+ * requests could leave none for the command that unblocks them. It is thread-safe.
  */
 final class UnderWay {
     private static final int KEPT_MAX = 1024;

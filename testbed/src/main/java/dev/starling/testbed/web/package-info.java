@@ -1,7 +1,8 @@
 /**
- * The page of a testbed that is up, and its local API. {@link dev.starling.testbed.web.PageServer} serves both on loopback;
- * what the page shows comes from the testbed's overview and its log of observations, gathered once for all readers, and what
- * it asks for goes through the same controls as everywhere. Static files and the browser's libraries lie beside the classes.
+ * The web UI of a running testbed and its local API. {@link dev.starling.testbed.web.PageServer} serves both on
+ * loopback. The data comes from the testbed's overview and observation log and is aggregated once for all clients; the
+ * UI's commands are the same as everywhere else. The static files and browser libraries are resources beside the
+ * classes.
  */
 @NullMarked
 package dev.starling.testbed.web;

@@ -20,5 +20,5 @@ event:
   - {at: 3s, do: add}
   - {at: 3s, do: add}
   - {at: 3s, do: add}
-  - {at: 5s, do: publish 0 welcome everybody, expect: {received: 19}}
+  - {at: 5s, do: publish 0 welcome newcomers, expect: {received: 19}}
 checks: {coverage: 1, once-only: true, causality: true, parts: 1, peers: 20}

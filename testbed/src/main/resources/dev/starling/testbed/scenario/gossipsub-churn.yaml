@@ -1,5 +1,5 @@
 name: gossipsub-churn
-about: Every other round a tenth of a topic leaves without a word and as many join; messages go on reaching all.
+about: Every other round, a tenth of a topic's peers crash and as many join; messages keep reaching all peers.
 overlay: gossipsub
 peers: 40
 rounds: 12

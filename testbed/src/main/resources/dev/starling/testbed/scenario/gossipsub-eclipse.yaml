@@ -1,5 +1,5 @@
 name: gossipsub-eclipse
-about: As many peers as there are join a topic and its meshes and pass nothing on, while others leave and join; messages reach all who mean well.
+about: As many attackers as honest peers join a topic's meshes and forward nothing, under churn; messages still reach all honest peers.
 overlay: gossipsub
 peers: 20
 rounds: 12

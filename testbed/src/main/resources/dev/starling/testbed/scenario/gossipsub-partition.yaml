@@ -1,5 +1,5 @@
 name: gossipsub-partition
-about: Half of a topic is cut off; messages reach their own half, and all after it has healed.
+about: A partition splits a topic in half; messages reach their own half, and all peers after it has healed.
 overlay: gossipsub
 peers: 30
 rounds: 20

@@ -1,5 +1,5 @@
 name: kademlia-churn
-about: Every other round a tenth of a Kademlia network leaves without a word and as many join; lookups go on finding peers and providers.
+about: Every other round, a tenth of a Kademlia network crashes and as many nodes join; lookups keep finding peers and providers.
 overlay: kademlia
 peers: 40
 rounds: 12

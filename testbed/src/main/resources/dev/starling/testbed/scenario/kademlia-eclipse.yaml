@@ -1,5 +1,5 @@
 name: kademlia-eclipse
-about: Twelve members whose ids were made to be the closest to a key hide who provides it; whoever looks around the crowded place finds out all the same.
+about: Twelve attackers with IDs closest to a key hide its provider; lookups that widen their search around the key still find it.
 overlay: kademlia
 peers: 50
 rounds: 10

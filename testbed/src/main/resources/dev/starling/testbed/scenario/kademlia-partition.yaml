@@ -1,5 +1,5 @@
 name: kademlia-partition
-about: Half of a Kademlia network is cut off; each half finds its own, and all find all after it has healed.
+about: A partition splits a Kademlia network in half; lookups succeed within each half, and everywhere after it has healed.
 overlay: kademlia
 peers: 30
 rounds: 20

@@ -11,29 +11,29 @@ event:
     do: partition 0-9 | 10-19
     press: Cut the cable
     say: >-
-      Peers 0 to 9 are on one side of the sea, 10 to 19 on the other. Now the cable between them breaks, and nothing passes from one half
-      to the other any more. The two diamonds are seeds, of which another lesson tells.
+      Peers 0 to 9 are on one side of the sea, and 10 to 19 on the other. Now the cable between them breaks, and no traffic passes
+      between the halves. The two diamonds are seeds, which another lesson explains.
     see: >-
-      Nobody has failed. Each half goes on, and cannot tell whether the others are dead or only out of reach. Now and then a red
-      cross shows what was sent and did not get through.
+      No peer has failed. Each half keeps running, and cannot tell whether the other peers are dead or only unreachable. A red cross
+      marks each message that did not get through.
   - at: 3s
     do: publish 0 only we hear this
     press: Let peer 0 speak
-    say: Peer 0 says something. Who hears it? It takes a moment until it is clear that nobody else will.
+    say: Peer 0 publishes a message. Which peers receive it? It takes a moment until it is clear that no others will.
     see: >-
-      It stays in its own half, where whoever was passed over gets it from a neighbour within seconds. The other half, in grey, does not
-      even know that there is something to wait for.
+      The message stays in its own half, where any peer that missed it gets it from a neighbour within seconds. The other half, in grey,
+      does not even know that it exists.
   - at: 8s
     do: heal
     press: Mend the cable
-    say: Mend the cable, and watch those who have missed it.
+    say: Mend the cable, and watch the peers that missed the message.
     see: >-
-      Neighbours compare what they have, by the small notes called SYNC, and hand over what the other lacks. Nobody had to publish it
-      anew: whoever has it hands it over, peer 0 like anybody else.
+      Neighbours compare their caches with small SYNC messages and send each other what is missing. The message did not have to be
+      published again, because any peer that has it can supply it.
   - at: 18s
     do: publish 10 together again
     press: Let peer 10 speak
-    say: Peer 10 was on the other side. Who hears it now?
-    see: Everybody. A network without a centre has nothing that a cut could take away for good.
+    say: Peer 10 was on the other side. Which peers receive its message now?
+    see: All of them. A network without a centre recovers completely from a partition.
 lasts: 28s
 checks: {coverage: 1, cuts-hold: true, once-only: true, parts: 1}

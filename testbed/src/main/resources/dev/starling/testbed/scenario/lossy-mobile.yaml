@@ -1,5 +1,5 @@
 name: lossy-mobile
-about: SRP over paths that lose a tenth of all datagrams; repair brings every message to everybody.
+about: SRP runs over paths that lose a tenth of all datagrams; repair delivers every message to every peer.
 world: simulated
 transport: udp
 peers: 20

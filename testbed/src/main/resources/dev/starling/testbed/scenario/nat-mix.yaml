@@ -1,5 +1,5 @@
 name: nat-mix
-about: Three of ten SRP peers behind NATs, as the protocol's own simulations have it; everybody gets everything.
+about: Three of ten SRP peers are behind NATs, as in the protocol's own simulations; every peer receives every message.
 world: simulated
 transport: udp
 peers: 20

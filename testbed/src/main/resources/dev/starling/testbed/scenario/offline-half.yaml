@@ -1,5 +1,5 @@
 name: offline-half
-about: Half of an SRP network cannot hear a message; the caches bring it to everybody once the partition has healed.
+about: A partition hides a message from half of an SRP network; the caches deliver it to all peers after the partition has healed.
 world: simulated
 transport: udp
 peers: 20

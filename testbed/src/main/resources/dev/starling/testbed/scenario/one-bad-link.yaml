@@ -1,5 +1,5 @@
 name: one-bad-link
-about: One link of a full network is cut; everybody else carries the message around it.
+about: One link of a full mesh is cut; the other peers forward the message around it.
 transport: tcp
 peers: 6
 topology: full

@@ -1,5 +1,5 @@
 name: reshaped
-about: A line becomes a ring, then everybody is linked with everybody, while messages go round.
+about: A line becomes a ring and then a full mesh, while messages are published.
 transport: tcp
 peers: 10
 topology: line

@@ -1,5 +1,5 @@
 name: rolling-restart
-about: One peer after the other is replaced; every message on the way reaches all that are there.
+about: The peers are replaced one after another; every message reaches all running peers.
 transport: tcp
 peers: 8
 topology: full

@@ -1,5 +1,5 @@
 name: split-brain
-about: A partition cuts the network in two; each half hears only its own, and all hear all after it has healed.
+about: A partition splits the network in two; messages stay within each half, and reach all peers after it has healed.
 transport: tcp
 peers: 20
 topology: random:3

@@ -1,5 +1,5 @@
 name: targeted
-about: The first four of sixteen peers are shot one after the other; the others still reach each other.
+about: The first four of sixteen peers are killed one after another; the others still reach each other.
 transport: tcp
 peers: 16
 topology: random:4

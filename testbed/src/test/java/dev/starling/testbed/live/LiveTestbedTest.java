@@ -97,11 +97,11 @@ class LiveTestbedTest {
                 }
                 return ping.isDone();
             });
-            assertThat(published.join().text()).isEqualTo("given up; what it has begun goes on");
+            assertThat(published.join().text()).isEqualTo("given up; any effects of the command continue");
             assertThat(ping.join().fields()).containsEntry("answered", true);
             assertThat(world.elapsed().minus(before)).isLessThan(Duration.ofSeconds(1));
             assertThat(testbed.giveUp("publish 0 for everybody").text())
-                    .isEqualTo("nobody waits for this: publish 0 for everybody");
+                    .isEqualTo("this command is not in progress: publish 0 for everybody");
             obey(testbed, "heal");
             testbed.idle(Duration.ofSeconds(5));
             assertThat(testbed.overview().summary().delivered())

@@ -27,11 +27,11 @@ class OverlayControlTest {
         "sing, there is no",
         "join 0, 1 to 100",
         "join many, 1 to 100",
-        "hostile, how many",
-        "heal 1 2, stands alone",
+        "hostile, the number of peers",
+        "heal 1 2, takes no arguments",
         "partition, a part of a partition",
-        "partition 0%, whom",
-        "kill, whom"
+        "partition 0%, expected server",
+        "kill, expected server"
     })
     void what_is_none_is_refused_with_what_was_expected(String line, String why) {
         assertThatThrownBy(() -> OverlayControl.parse(line))

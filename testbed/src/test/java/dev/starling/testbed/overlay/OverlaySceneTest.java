@@ -94,8 +94,7 @@ class OverlaySceneTest {
             assertThat(after(job).peers()).hasSize(13).extracting(Node::number).contains(-1);
             job.obey(OverlayControl.parse("kill server"));
             assertThat(after(job).rounds().getLast().reached()).isZero();
-            assertThat(job.obey(OverlayControl.parse("overlay gnutella")))
-                    .isEqualTo("12 peers begin anew with gnutella");
+            assertThat(job.obey(OverlayControl.parse("overlay gnutella"))).isEqualTo("12 peers restart with gnutella");
             OverlayPicture picture = after(job);
             assertThat(picture.kind()).isEqualTo(OverlayKind.GNUTELLA);
             assertThat(picture.rounds().getLast().isWhole()).isTrue();

@@ -71,7 +71,7 @@ class ScenarioFileTest {
                     '{name: x' ~ not YAML
                     '- 1' ~ a scenario is a list of keys with values
                     '{name: x, lasts: 5}' ~ "5" has no unit; write e.g. 5s or 5ms
-                    '{name: x, peers: 4, peers: 5}' ~ a key stands twice: peers in line 1
+                    '{name: x, peers: 4, peers: 5}' ~ duplicate key: peers in line 1
                     '{name: x, links: {latency: 20}}' ~ "20" has no unit
                     '{name: x, seed: 18446744073709551615}' ~ the key "seed" wants a whole number up to 2^63 - 1
                     '{name: x, links: [{loss: 0.5}]}' ~ the key "links" wants names with values, such as {loss: 0.05}

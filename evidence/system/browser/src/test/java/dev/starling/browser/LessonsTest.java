@@ -116,7 +116,7 @@ final class LessonsTest {
             goOn(page);
             act(page, "Lose three of ten");
             goOn(page);
-            assertThat(act(page, "Let peer 0 speak again")).contains("still everybody has it");
+            assertThat(act(page, "Let peer 0 speak again")).contains("still every peer has it");
             Chromium.sees(page, "#spread-text", "“can you hear me” has reached 19 of 19");
             goOn(page);
             act(page, "Make the links good again");
@@ -162,7 +162,7 @@ final class LessonsTest {
             goOn(page);
             act(page, "Let peer 0 speak again");
             goOn(page);
-            act(page, "Let somebody new come in");
+            act(page, "Let a new peer join");
             crossesAreSeen(page, 2);
             heldAtTheEnd(page, 3);
             assertThat(chromium.complaints()).isEmpty();

@@ -151,8 +151,8 @@ final class OverlayTest {
                 page.navigate(running.page.url());
                 page.waitForSelector("#rounds td");
                 type(page, "kill server", "killed the server");
-                type(page, "overlay plumtree", "begin anew");
-                visit(page, "begin anew");
+                type(page, "overlay plumtree", "peers restart with");
+                visit(page, "peers restart with");
                 Chromium.sees(page, "#now", ": 0 have it");
                 page.click("#hall");
                 page.waitForDownload(() -> page.click("#save-page")).saveAs(file);

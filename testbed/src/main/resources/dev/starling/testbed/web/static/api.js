@@ -1,4 +1,4 @@
-// Talks to the testbed: everything by fetch, so that the token travels in a header and in nothing else.
+// The client of the testbed's API. It uses only fetch, so that the token is sent only in a header.
 
 const KEY = 'starling-token';
 
@@ -6,15 +6,15 @@ const fragment = new URLSearchParams(location.hash.slice(1));
 if (fragment.get('token')) {
   localStorage.setItem(KEY, fragment.get('token'));
 }
-/** A run to replay, if the address carried one. */
+/** The run to replay, if the URL contained one. */
 export const sharedRun = fragment.get('replay');
-/** What somebody looked at who passed the address on. */
+/** The view state from a shared URL. */
 export const looked = { view: fragment.get('view'), peer: fragment.get('peer'), trace: fragment.get('trace'), time: fragment.get('time') };
 if (location.hash) {
-  history.replaceState(null, '', location.pathname); // Neither the token nor the run stays in the address bar.
+  history.replaceState(null, '', location.pathname); // Remove the token and the run from the address bar.
 }
 
-// An address that is pasted into this tab differs only behind the #, and for that a browser loads nothing.
+// A pasted URL that differs only in its fragment does not reload the page, so reload explicitly.
 addEventListener('hashchange', event => {
   if (new URL(event.newURL).hash.includes('=')) {
     history.replaceState(null, '', event.newURL);
@@ -22,20 +22,20 @@ addEventListener('hashchange', event => {
   }
 });
 
-/** Puts what one looks at into the address, so that it opens the same again. */
+/** Stores the view state in the URL, so that the URL restores it. */
 export function look(part) {
   Object.assign(looked, part);
   const words = Object.entries(looked).filter(([, value]) => value !== null && value !== '').map(([name, value]) => `${name}=${encodeURIComponent(value)}`);
   history.replaceState(null, '', location.pathname + (words.length ? '#' + words.join('&') : ''));
 }
 
-/** A run that was saved as one file: what a testbed would have answered. */
+/** The recorded API responses, if this page is a run saved as one file. */
 const saved = globalThis.starlingRun;
 export const isSaved = saved !== undefined;
 
 const headers = () => ({ 'X-Starling-Token': localStorage.getItem(KEY) ?? '' });
 
-/** What the testbed answered with a status other than 200, in its own words. */
+/** An error response of the testbed, with its message. */
 export class Refused extends Error {
   constructor(status, message) {
     super(message);
@@ -43,7 +43,7 @@ export class Refused extends Error {
   }
 }
 
-/** As fetch, but that it says in plain words when nobody answers. */
+/** Calls fetch, with a readable error if the server does not respond. */
 export const ask = (path, options) => fetch(path, options).catch(() => {
   throw new Error('Starling does not answer: it may have ended.');
 });
@@ -85,17 +85,17 @@ export async function post(path, body) {
   }));
 }
 
-let loadsAnew = false;
+let reloading = false;
 
-/** Makes room for another page. Once: to ask again would give up a load that is under way, and a slow one would never end. */
-export function loadAnew() {
-  if (!loadsAnew) {
-    loadsAnew = true;
+/** Reloads the page, only once: another reload would cancel the one in progress, and a slow load would never finish. */
+export function reloadOnce() {
+  if (!reloading) {
+    reloading = true;
     location.reload();
   }
 }
 
-/** Reads events until the end of time, or until onEvent says true: nothing more will come. onState hears 'on', 'over', 'off', 'ended' where nobody answers any more, and 'refused'. */
+/** Reads events until onEvent returns true. onState receives 'on', 'over', 'off', 'refused', or 'ended' once the server no longer responds. */
 export async function follow(onEvent, onState) {
   if (isSaved) {
     onEvent(saved.overview);
@@ -129,7 +129,7 @@ export async function follow(onEvent, onState) {
   }
 }
 
-/** Whether nothing more will come. */
+/** Reads one response stream and returns whether the final event has arrived. */
 async function readEvents(reader, onEvent) {
   const decoder = new TextDecoder();
   let parts = [];

@@ -1,6 +1,6 @@
-// The page: views, keys, dialogs, and the stream of events that everything follows.
+// The main page: views, keyboard shortcuts, dialogs, and the event stream that drives them.
 import { store, take, onChange, changed, seconds, millis } from './store.js';
-import { follow, get, isSaved, sharedRun, look, looked, loadAnew } from './api.js';
+import { follow, get, isSaved, sharedRun, look, looked, reloadOnce } from './api.js';
 import { theme, applyTheme } from './colours.js';
 import { press, replay } from './controls.js';
 import { toast } from './toast.js';
@@ -63,9 +63,9 @@ function head() {
     chip(element('b', String(store.peers.size)), ' peers'), chip('topology ', element('b', topology)), chip(element('b', transport)));
 }
 
-const paces = []; // When the world was at which time, over the last seconds.
+const paces = []; // Recent samples of world time against wall time.
 
-/** What the page or the machine does not keep up with. */
+/** Shows a warning if the page or the machine cannot keep up. */
 function behind() {
   if (store.past) {
     paces.length = 0;
@@ -115,7 +115,7 @@ const fillTable = whileOpen($('net-table'), () => table('Peers', [
 let speed = '';
 let generation = null;
 
-/** Whoever set the speed, the page shows it. */
+/** Shows the current speed, which another client may have set. */
 function showSpeed() {
   const now = Number.isFinite(store.clock.speed) ? String(store.clock.speed) : 'max';
   if (now !== speed) {
@@ -140,7 +140,7 @@ onChange(what => {
   behind();
   if (what.has('all')) {
     if (generation !== null && generation !== store.generation) {
-      look({ peer: null, trace: null, time: null }); // They were another run's.
+      look({ peer: null, trace: null, time: null }); // They belonged to the previous run.
       [store.a, store.b] = [0, 1];
     }
     generation = store.generation;
@@ -152,7 +152,7 @@ onChange(what => {
     }
     changed('selection');
     if (looked.peer !== null && looked.view) {
-      store.a = Number(looked.peer); // Its card would cover what the address is about.
+      store.a = Number(looked.peer); // The peer's card would cover the view that the URL selects.
       changed('selection');
     } else if (looked.peer !== null) {
       network.select(Number(looked.peer));
@@ -166,10 +166,10 @@ onChange(what => {
   fillTable();
 });
 
-/** An overlay has taken the testbed's place, and has a page of its own. */
+/** Reloads because an overlay, which has its own page, has replaced the testbed. */
 function makeRoom() {
   look({ view: null, peer: null, trace: null, time: null });
-  loadAnew();
+  reloadOnce();
 }
 
 const STATES = { on: ['on', 'live'], off: ['off', 'reconnecting'], ended: ['off', 'the testbed has ended'], refused: ['off', 'no token'], saved: ['on', 'a saved run'] };
@@ -301,5 +301,5 @@ if (!isSaved && !localStorage.getItem('starling-toured') && !Object.values(looke
   toast('New here? Press Lessons to learn in two minutes, or Tour to be shown around.', true, 8000);
 }
 
-// What the page shows, for tests that compare it with the testbed behind it.
+// Exposes the displayed state to tests, which compare it with the testbed.
 window.starling = { store, network: network.drawn, spacetime: spacetime.drawn, charts: charts.drawn, timeline: timeline.drawn, travel: timeline.goTo };

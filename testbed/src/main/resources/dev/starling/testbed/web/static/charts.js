@@ -1,4 +1,4 @@
-// Live charts. Tooltips are drawn on the canvas, so that no text of a peer ever becomes HTML.
+// Live charts. Tooltips are drawn on the canvas, so that a peer's text never becomes HTML.
 import { store, live, onChange, millis } from './store.js';
 import { colour, kindColour } from './colours.js';
 import { table, whileOpen } from './tables.js';
@@ -13,12 +13,12 @@ let charts = null;
 let shown = false;
 let last = 0;
 let later;
-let earlier = null; // Traffic from before the page was opened, once the log has been read for it.
-const legends = {}; // What the reader has made of each: a chart that is drawn anew forgets it.
+let earlier = null; // The traffic from before the page was opened, once it has been read from the log.
+const legends = {}; // The user's legend selection for each chart, which a redraw would otherwise reset.
 
 function begin() {
   charts = {};
-  // Each box for itself: the table below takes its height from them while their view stays as large.
+  // Observe each box, because opening the table below shrinks them without resizing the view.
   const sizes = new ResizeObserver(() => Object.values(charts).forEach(chart => chart.resize()));
   for (const name of ['delay', 'coverage', 'traffic', 'drops']) {
     charts[name] = echarts.init($('ch-' + name), null, { renderer: 'canvas' });
@@ -55,7 +55,7 @@ function frame(name, more) {
 const short = item => item.text.length > 14 ? item.text.slice(0, 13) + '…' : item.text;
 const items = () => [...store.items.values()].sort((a, b) => a.publishedNs - b.publishedNs).slice(-24);
 
-/** Messages a second before the first sample, by kind, as far as the log remembers them. */
+/** Reads the message rates by kind before the first sample, as far back as the log reaches. */
 async function readEarlier() {
   const mine = earlier = [];
   await read().catch(() => {});
@@ -71,7 +71,7 @@ async function readEarlier() {
   draw();
 }
 
-/** Messages a second of the world between two samples, by kind. */
+/** Returns the messages per second of world time between samples, by kind. */
 function rates() {
   if (!earlier && live.series.length) {
     readEarlier();
@@ -92,7 +92,7 @@ function rates() {
   return points.slice(-POINTS_MAX);
 }
 
-/** The chosen message stands out among the others. */
+/** Highlights the selected message by dimming the others. */
 const marked = (item, value) => store.message === null || store.message === item.id || !store.items.has(store.message) ? value : { value, itemStyle: { opacity: .4 } };
 
 function draw() {
@@ -152,7 +152,7 @@ const fillTable = whileOpen($('ch-table'), () => [
     ['kind', row => row.kind], ['sent', row => row.sent, true], ['received', row => row.received, true],
     ['lost', row => row.lost, true], ['bytes', row => row.bytes, true]], store.traffic),
   table('Lost, by reason', [['reason', row => row[0]], ['messages', row => row[1], true]], Object.entries(store.lost)),
-  table('All that the simulated network dropped, between seeds and strangers too', [['reason', row => row[0]], ['datagrams', row => row[1], true]], Object.entries(store.drops)),
+  table('All datagrams that the simulator dropped, including those of seeds and unknown hosts', [['reason', row => row[0]], ['datagrams', row => row[1], true]], Object.entries(store.drops)),
 ]);
 
 export function visible(now) {
@@ -165,7 +165,7 @@ export function visible(now) {
   }
 }
 
-/** For pictures to keep: each chart as a canvas, or as the text of an SVG. */
+/** Exports each chart as a canvas or as SVG text. */
 export const pictures = (asText, ground) => Object.entries(charts).map(([name, chart]) => {
   if (!asText) {
     return [name, chart.getRenderedCanvas({ pixelRatio: 2, backgroundColor: ground })];
@@ -177,7 +177,7 @@ export const pictures = (asText, ground) => Object.entries(charts).map(([name, c
   return [name, text];
 });
 
-/** What is drawn, for tests. */
+/** Returns the drawn data, for tests. */
 export function drawn() {
   return Object.fromEntries(Object.entries(charts ?? {}).map(([name, chart]) =>
     [name, chart.getOption().series.map(series => ({ name: series.name, data: series.data }))]));
@@ -192,7 +192,7 @@ onChange(what => {
   }
   if (shown) {
     fillTable();
-    // In a saved run nothing follows the last change, which may have come too soon to be drawn.
+    // A saved run sends no further event, so redraw later in case the last change was throttled.
     clearTimeout(later);
     later = setTimeout(() => { draw(); fillTable(); }, 1100);
   }

@@ -1,4 +1,4 @@
-// The colours of things, from the style sheet's variables, so that dark and light stay one decision.
+// Reads colours from the style sheet's variables, so that the themes are defined in one place.
 
 let cache = {};
 
@@ -6,7 +6,7 @@ export function colour(name) {
   return cache[name] ??= getComputedStyle(document.documentElement).getPropertyValue('--' + name).trim();
 }
 
-/** What messages are called, their colour, and what they say. Red is for what is lost. */
+/** The colour and description of each message kind. Red is reserved for losses. */
 const KINDS = {
   PUBLISH: ['accent', 'carries what a peer has published'],
   MESSAGE: ['accent', 'carries what a peer has published'],
@@ -14,13 +14,13 @@ const KINDS = {
   PING: ['warm', 'are you there?'],
   PONG: ['blue', 'I am here'],
   JOIN: ['violet', 'may I be your neighbour?'],
-  INTRO: ['hop-3', 'meet somebody whom I know'],
-  SYNC: ['hop-2', 'do we have the same? Also: send me all that you get'],
-  QUERY: ['hop-7', 'a question to all, or for one packet that is missing'],
+  INTRO: ['hop-3', 'introduces another peer'],
+  SYNC: ['hop-2', 'compares caches, or asks a neighbour to forward everything'],
+  QUERY: ['hop-7', 'a query to all peers, or a request for a missing packet'],
 };
 const EXTRA = ['#d9a066', '#a0a8ff', '#7fb79b', '#b0a07a'];
 
-/** A colour for each kind of message: the same in every view and every run. */
+/** Returns the colour of a message kind, which is the same in every view and run. */
 export function kindColour(kind) {
   const [name] = KINDS[kind] ?? [EXTRA[[...kind].reduce((sum, letter) => sum + letter.codePointAt(0), 0) % EXTRA.length]];
   return name.startsWith('#') ? name : colour(name);
@@ -28,18 +28,18 @@ export function kindColour(kind) {
 
 export const kindMeaning = kind => KINDS[kind]?.[1] ?? '';
 
-/** Neighbouring hops are told apart however long a way is: after so many the colours begin again. */
+/** The hop colours repeat after this many hops, so adjacent hops always differ. */
 const HOP_COLOURS = 7;
 
 export const hopColour = hop => colour('hop-' + ((Math.max(1, hop) - 1) % HOP_COLOURS + 1));
 
-/** For a legend: those of these hops that have the same colour, with a name such as "hop 1, 8, 15". */
+/** Groups hops by colour for a legend, with names such as "hop 1, 8, 15". */
 export function hopsAlike(hops) {
   const sorted = [...new Set(hops)].sort((one, other) => one - other);
   return [...Map.groupBy(sorted, hopColour)].map(([style, alike]) => ({ style, alike, name: `hop ${alike.slice(0, 3).join(', ')}${alike.length > 3 ? ', …' : ''}` }));
 }
 
-/** Dark or light: what was chosen, or what the system prefers. */
+/** Returns the selected theme, or else the system's preference. */
 export function theme() {
   return localStorage.getItem('starling-theme') ?? (matchMedia('(prefers-color-scheme: light)').matches ? 'light' : 'dark');
 }

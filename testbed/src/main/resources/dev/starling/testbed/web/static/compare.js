@@ -1,11 +1,11 @@
-// Two messages side by side, each in its own network, at the same time since they were published.
+// Shows two messages side by side, each in its own network, at the same time after publication.
 import { kept } from './kept.js';
 import { theme, applyTheme, colour, hopColour, hopsAlike } from './colours.js';
 import { element, table } from './tables.js';
 
 const $ = id => document.getElementById(id);
 const LASTS_MS = 8000;
-const BEND = 2; // Most happens at the beginning: there time passes slowly, in the pictures and in the curves.
+const BEND = 2; // The exponent of the time scale, which stretches the start, where most deliveries occur.
 const SIDES = { left: 'accent', right: 'warm' };
 const calm = matchMedia('(prefers-reduced-motion: reduce)');
 const runs = kept();
@@ -33,7 +33,7 @@ function choose(side, index) {
     }
     draw();
   };
-  // The same network lies alike on both sides, whichever ways the message took through its seeds.
+  // Normalize the links so that the same network has the same layout on both sides, whichever seeds the message passed.
   const numbers = [...new Set([...run.peers, ...run.links.flat()])].sort((a, b) => a - b);
   const links = run.links.filter(([one, other]) => one >= 0 && other >= 0).sort((a, b) => a[0] - b[0] || a[1] - b[1]);
   numbers.filter(seed => seed < 0).forEach(seed => links.push(...numbers.filter(peer => peer >= 0).map(peer => [seed, peer])));
@@ -116,7 +116,7 @@ function drawCurves(atMs) {
     svg.append('path').attr('d', `M44 ${y(share)}H${width - 12}`).attr('stroke', colour('line'));
     svg.append('text').attr('x', 38).attr('y', y(share) + 4).attr('text-anchor', 'end').text(share + ' %');
   }
-  let taken = -Infinity; // Labels come closer towards the end.
+  let taken = -Infinity; // Ticks get closer towards the end, so skip labels that would overlap.
   for (const tick of [0, ...x.ticks(12)].filter(each => x(each) - taken > 70 && (taken = x(each)))) {
     svg.append('text').attr('x', x(tick)).attr('y', height - 6).attr('text-anchor', 'middle').text(tick + ' ms');
   }

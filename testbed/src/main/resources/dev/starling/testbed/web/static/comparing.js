@@ -1,4 +1,4 @@
-// Keeps messages to be compared, and makes the two that teachers ask for most by itself.
+// Saves messages for comparison, and runs the predefined comparisons.
 import { store, live } from './store.js';
 import { send } from './controls.js';
 import { toast } from './toast.js';
@@ -8,9 +8,9 @@ import { get, post } from './api.js';
 
 const $ = id => document.getElementById(id);
 const SETTLES_NS = 60e9;
-const LAST_COPIES_MS = 600; // They are sent when the last peer has it.
+const LAST_COPIES_MS = 600; // The time allowed for the copies that are sent after the last delivery.
 
-/** Keeps the message that is followed, with the network as it is now. */
+/** Saves the selected message with the current network. */
 async function keepChosen(title) {
   const item = live.items.get(store.message);
   if (!item) {
@@ -25,7 +25,7 @@ async function keepChosen(title) {
   const loss = Math.round(live.conditions.loss * 1000) / 10;
   keep({
     title: (title ?? `${live.peers.size} peers, ${topology}, ${transport}, ${world}${loss ? `, loss ${loss} %` : ''}: ${item.text.slice(0, 24)}`)
-      + (way.some(hop => hop.unsure) ? ' (not all ways were seen: some hops are too few)' : ''),
+      + (way.some(hop => hop.unsure) ? ' (not all paths were observed: some hop counts are too low)' : ''),
     text: item.text, of: item.of, from: item.from, peers: [...live.peers.keys(), ...live.seeds.keys()], links: [...live.links.values(), ...way.filter(hop => hop.to < 0 || hop.from < 0).map(hop => [hop.from, hop.to])], round: /^(ring|line)$/.test(topology),
     hops: way.map(hop => [hop.to, hop.from, hop.hop, (hop.atNs - item.publishedNs) / 1e6]), messages, lost,
   });
@@ -34,7 +34,7 @@ async function keepChosen(title) {
 
 const wait = ms => new Promise(done => setTimeout(done, ms));
 
-/** With a step left out, what is shown would not be what its title says. */
+/** Sends a command and throws if it fails, because a skipped step would make the comparison's title wrong. */
 async function must(command) {
   const answer = await send(command, true);
   if (!answer.ok) {
@@ -44,14 +44,14 @@ async function must(command) {
 }
 
 async function publishAndKeep(text, title) {
-  const from = live.peers.has(store.a) ? store.a : [...live.peers.keys()][0]; // The chosen one may have died.
+  const from = live.peers.has(store.a) ? store.a : [...live.peers.keys()][0]; // The selected peer may have been killed.
   const known = new Set(live.items.keys());
   const answer = await must(`publish ${from} ${text}`);
   for (let i = 0; i < 100; i++) {
     const item = [...live.items.values()].find(each => !known.has(each.id) && each.text === text);
     if (item) {
       choose(item.id);
-      // The answer comes before the page has heard of the last ones.
+      // The command's result arrives before the events for the last deliveries.
       if (hops().filter(hop => hop.to >= 0).length >= (answer.fields?.received ?? item.of)) {
         break;
       }
@@ -64,13 +64,13 @@ async function publishAndKeep(text, title) {
   }
 }
 
-/** Over datagrams a peer counts on old neighbours until they have been silent for long. */
+/** Waits for a new topology to settle. Over UDP, a peer relies on its old neighbours until they time out. */
 async function settled() {
   if (live.run.transport !== 'udp') {
     await wait(3000);
     return;
   }
-  toast('A minute passes, until peers have found their old neighbours gone …', true, live.clock.simulated ? 3500 : 60_000);
+  toast('A minute passes, until the old neighbours have timed out …', true, live.clock.simulated ? 3500 : 60_000);
   const { simulated, speed } = live.clock;
   const { generation } = live;
   const untilNs = live.timeNs + SETTLES_NS;
@@ -97,7 +97,7 @@ const PAIRS = {
   async shape() {
     const before = live.run.topology;
     for (const seed of live.seeds.keys()) {
-      await must(`kill seed ${-seed}`); // They would carry it across the ring.
+      await must(`kill seed ${-seed}`); // The seeds would provide a shortcut across the ring.
     }
     try {
       await must('topology ring');
@@ -113,7 +113,7 @@ const PAIRS = {
   async tree() {
     const peers = Math.max(3, Math.min(100, live.peers.size));
     const loss = live.conditions.loss ? `, loss ${Math.round(live.conditions.loss * 100)} %` : '';
-    await publishAndKeep('from all sides', `a flood, ${live.peers.size} peers${loss}: everybody passes it on to ${live.run.transport === 'udp' ? 'several neighbours' : 'all who are linked'}`);
+    await publishAndKeep('from all sides', `a flood, ${live.peers.size} peers${loss}: each peer forwards it to ${live.run.transport === 'udp' ? 'several neighbours' : 'all neighbours'}`);
     const tree = await get(`/api/spread?overlay=plumtree&peers=${peers}`);
     keep({ ...ofOverlay(tree, tree.walks[0]), title: `a tree: Plumtree, ${peers} peers${loss && ', no loss'}` });
   },

@@ -1,4 +1,4 @@
-// Every control: what it sends, when it is offered, and what came of it.
+// The controls: their commands, their availability, and the log of results.
 import { store, live, onChange, changed, seconds } from './store.js';
 import { get, post, isSaved, look } from './api.js';
 import { element } from './tables.js';
@@ -10,8 +10,8 @@ const $ = id => document.getElementById(id);
 const value = id => $(id).value.trim();
 const calm = matchMedia('(prefers-reduced-motion: reduce)');
 const REAL_WAIT_MS = 1500;
-const BEGINS_WITHIN_NS = 2e9; // A message, after its command.
-const ASK_AGAIN_MS = 100; // For each command that waits.
+const BEGINS_WITHIN_NS = 2e9; // The maximum delay from a publish command to its message.
+const ASK_AGAIN_MS = 100; // The polling interval per pending command.
 let waiting = 0;
 
 const COMMANDS = {
@@ -33,10 +33,10 @@ const COMMANDS = {
   snapshot: () => 'snapshot',
 };
 
-/** Sends a command; what comes of it stands in everybody's log, and a refusal is told at once. */
+/** Sends a command. Its result appears in every client's log, and a refusal is also shown as a toast. */
 export async function send(command, quietly = false) {
   if (store.past) {
-    returnToNow(); // What is done is done now.
+    returnToNow(); // Commands apply to the present.
   }
   try {
     const answer = await obeyed(command);
@@ -50,7 +50,7 @@ export async function send(command, quietly = false) {
   }
 }
 
-/** What takes long is asked after again and again: a browser has six connections, and commands that wait must not hold them. */
+/** Starts a command and polls for its result. A browser has only six connections per server, which pending commands must not occupy. */
 async function obeyed(command) {
   const { generation } = live;
   let answer = await post('/api/begin', { command });
@@ -66,7 +66,7 @@ async function obeyed(command) {
   return answer;
 }
 
-/** Presses a control by name, if it is offered. */
+/** Activates a control by name if it is available. */
 export function press(name) {
   if (name === 'replay') {
     return replaySeed();
@@ -79,7 +79,7 @@ export function press(name) {
   return sendWatched(line);
 }
 
-/** Sends a command with time slowed for what it sets going; after a refusal there is nothing to watch. */
+/** Sends a command and slows time to show its effect, unless the command is refused. */
 export async function sendWatched(line) {
   if (line.startsWith('publish ') && !store.clock.simulated && $('watch').checked && !calm.matches) {
     return publishAndPlay(line);
@@ -92,7 +92,7 @@ export async function sendWatched(line) {
   return answer;
 }
 
-/** On sockets a message is there before anybody has seen it go: its way is played slowly when it is, or when it takes long. */
+/** On real sockets, delivery is too fast to see, so replay it slowly once it is complete or has timed out. */
 async function publishAndPlay(line) {
   const known = new Set(live.items.keys());
   const item = () => [...live.items.values()].find(each => !known.has(each.id));
@@ -121,7 +121,7 @@ function whyNot(name) {
     return 'The testbed has ended.';
   }
   if (SIMULATED.has(name)) {
-    return 'Only with --simulated: real peers have what the machine gives them, and real time does not wait.';
+    return 'Only with --simulated: real peers use the machine’s network, and real time cannot be paused.';
   }
   return name === 'snapshot' ? store.run.whyNoSnapshot : 'This testbed cannot be started again.';
 }
@@ -130,7 +130,7 @@ function replaySeed() {
   return begin('/api/again', { seed: value('seed') });
 }
 
-/** Begins another run; what is wrong with its file is told. */
+/** Starts another run from a recording, and reports any error in the file. */
 export function replay(file) {
   return begin('/api/replay', { file });
 }
@@ -157,7 +157,7 @@ document.querySelectorAll('form[data-form]').forEach(form => form.addEventListen
   event.preventDefault();
   press(form.dataset.form);
 }));
-// Who has clicked with a pointer has the keys of the page again: space would press the same once more.
+// Blur a button after a pointer click, so that the space key acts as a shortcut instead of pressing it again.
 document.addEventListener('click', event => {
   if (event.detail > 0 && event.target.closest('button[data-command]')) {
     document.activeElement.blur();
@@ -181,7 +181,7 @@ for (const side of ['a', 'b']) {
 }
 $('loss').addEventListener('input', () => { $('loss-out').textContent = value('loss') + ' %'; });
 
-/** A command that begins, or what came of one that is under way: how a publication goes on is told meanwhile. */
+/** Logs the start or the result of a command. */
 function log(timeNs, command, ok, text) {
   const list = $('log');
   const begins = ok === undefined;
@@ -203,7 +203,7 @@ function log(timeNs, command, ok, text) {
   if (begins && !isSaved) {
     entry.lastChild.before(giveUp(command));
   }
-  entry.lastChild.textContent = begins ? 'under way …' : text;
+  entry.lastChild.textContent = begins ? 'in progress …' : text;
   entry.dataset.told = !begins && ok ? text : '';
   entry.lastChild.className = ok === false ? 'no' : '';
   while (list.children.length > 60) {
@@ -211,11 +211,11 @@ function log(timeNs, command, ok, text) {
   }
 }
 
-/** Ends the waiting; what the command has begun goes on. */
+/** Returns a button that stops waiting for a command. The command's effects continue. */
 function giveUp(command) {
   const button = element('button', 'give up', 'when give-up');
   button.type = 'button';
-  button.title = 'Wait no longer for it; what it has begun goes on';
+  button.title = 'Stop waiting; any effects of the command continue';
   button.addEventListener('click', async () => {
     button.disabled = true;
     await post('/api/give-up', { command }).catch(problem => toast(problem.message, false));
@@ -223,9 +223,9 @@ function giveUp(command) {
   return button;
 }
 
-/** How far the publications are: those that somebody waits for, and those that went on when the waiting was over. */
+/** Updates the delivery counts in the log, for pending publications and for those that continued after their command ended. */
 function progress() {
-  // Several may have the same words: each entry has the first that no earlier one has.
+  // Several items may have the same text, so each entry takes the first unmatched one.
   const left = [...live.items.values()].sort((one, other) => one.publishedNs - other.publishedNs || one.last - other.last);
   for (const entry of [...$('log').querySelectorAll('[data-asked^=publish]')].reverse()) {
     const underWay = entry.className === 'under-way';
@@ -236,7 +236,7 @@ function progress() {
     const item = (underWay || entry.dataset.told) && its;
     if (item) {
       const now = `${item.delivered} of ${item.of}`;
-      entry.lastChild.textContent = underWay ? `under way, ${now} …` : entry.dataset.told + (entry.dataset.told.endsWith(now) ? '' : `, by now ${now}`);
+      entry.lastChild.textContent = underWay ? `in progress, ${now} …` : entry.dataset.told + (entry.dataset.told.endsWith(now) ? '' : `, by now ${now}`);
     }
   }
 }
@@ -244,7 +244,7 @@ function progress() {
 let shownLoss = null;
 let shownLatency = '';
 
-/** What applies, whoever set it; what somebody is about to type stays. */
+/** Shows the current conditions when they change, without overwriting the user's input otherwise. */
 function showConditions() {
   const { loss, latencyMinMs, latencyMaxMs } = store.conditions;
   if (!store.clock.simulated) {
@@ -264,9 +264,9 @@ function showConditions() {
   }
 }
 
-let offeredParts = ''; // It follows those who come and go, until somebody types another one.
+let offeredParts = ''; // The suggested partition, which follows joins and kills until the user edits it.
 
-/** Such as {@code 0-4,6-9 | 10-19}. */
+/** Splits the peers into halves, such as {@code 0-4,6-9 | 10-19}. */
 function halves(numbers) {
   const ranges = some => some.map((number, index) => some[index - 1] !== number - 1 ? `,${number}` : some[index + 1] !== number + 1 ? `-${number}` : '').join('').slice(1);
   const half = numbers.length >> 1;
@@ -289,7 +289,7 @@ function offer() {
 
 onChange((what, messages, obeyed, event) => {
   if (what.has('all')) {
-    $('log').replaceChildren(element('li', 'Commands and their answers stand here, whoever gave them.', 'hint'));
+    $('log').replaceChildren(element('li', 'Commands from all sources and their results appear here.', 'hint'));
   }
   for (const entry of (event?.asked ?? []).concat(event?.begun ?? [], obeyed ?? []).sort((one, other) => one[0] - other[0])) {
     log(...entry);

@@ -1,4 +1,4 @@
-// The events of the space–time diagram, in typed arrays: 100,000 messages and more, the oldest going first.
+// The events of the space–time diagram, in typed arrays for 100,000 messages and more. The oldest are evicted first.
 
 const MAX = 150_000;
 
@@ -26,7 +26,7 @@ export class Events {
     this.byMessage = new Map();
     this.marks = []; // {timeNs, peer, what, text, item}
     this.links = []; // {timeNs, one, other, up}
-    this.took = 60e6; // A message on its way, on the average of the last ones.
+    this.took = 60e6; // The moving average of the transit time.
     this.first = null;
     this.next = -1;
     this.longest = 0;
@@ -41,7 +41,7 @@ export class Events {
     }
   }
 
-  /** Forgets the older third. */
+  /** Evicts the oldest third. */
   forget() {
     const gone = Math.floor(this.size / 3);
     for (const name of ARRAYS) {
@@ -121,7 +121,7 @@ export class Events {
     }
   }
 
-  /** The messages that arrive before a cut and were sent behind it; the cut gives each peer a time between those two. */
+  /** Returns the messages that are received before a cut but sent after it. The cut's times lie between earliestNs and latestNs. */
   backwards(crossing, earliestNs, latestNs) {
     const found = [];
     for (let i = this.at(earliestNs), end = this.at(latestNs); i < end; i++) {
@@ -132,7 +132,7 @@ export class Events {
     return found;
   }
 
-  /** The first message sent at or after a time. */
+  /** Returns the index of the first message sent at or after a time. */
   at(timeNs) {
     let low = 0;
     let high = this.size;

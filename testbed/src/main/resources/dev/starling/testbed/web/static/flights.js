@@ -1,4 +1,4 @@
-// Messages on their way through the picture of the network, as dots; a lost one ends halfway with a cross.
+// Draws messages in flight as dots in the network view. A lost message ends halfway with a cross.
 import { store } from './store.js';
 import { colour, kindColour } from './colours.js';
 import { hidden } from './kinds.js';
@@ -8,9 +8,9 @@ const FLIGHTS_MAX = 1500;
 const CARRIERS = new Set(['PUBLISH', 'MESSAGE']);
 const calm = matchMedia('(prefers-reduced-motion: reduce)');
 let flying = [];
-const landing = new Map(); // number → when the next dot with something published comes there.
+const landing = new Map(); // peer number → the arrival time of the next dot that carries a published item.
 
-/** When a peer is reached by the dot that brings it something published; undefined where none is on its way. */
+/** Returns when a dot with a published item reaches a peer, or undefined if none is in flight. */
 export const landsAt = number => landing.get(number);
 
 export const inFlight = () => flying.length;
@@ -20,7 +20,7 @@ export function forgetFlights() {
   landing.clear();
 }
 
-/** The testbed tells of a message when it has arrived; its dot takes long enough to be seen. */
+/** Animates messages. The testbed reports them after their arrival, and each dot lasts long enough to be seen. */
 export function fly(messages) {
   const now = performance.now();
   const speed = Number.isFinite(store.clock.speed) ? store.clock.speed : 50;
@@ -40,7 +40,7 @@ export function fly(messages) {
   }
 }
 
-/** The peers whose dots have landed by now, each once. */
+/** Returns the peers whose dots have arrived since the last call. */
 export function land(now) {
   const landed = [];
   for (const [number, end] of landing) {
@@ -52,7 +52,7 @@ export function land(now) {
   return landed;
 }
 
-/** Those of the moment that is shown, each with the share of its way that it has gone. */
+/** Returns the messages in flight at the displayed time, each with the fraction of its path covered. */
 export function flightsShown(now) {
   if (store.past) {
     flying = [];
@@ -63,7 +63,7 @@ export function flightsShown(now) {
   return flying.filter(flight => flight.share >= 0);
 }
 
-/** In a crowd: specks, which cost a browser that draws in software a tenth of what dots with tails do. */
+/** Draws small squares for large networks. With software rendering, they cost a tenth as much as dots with tails. */
 export function paintSpecks(context, screen, flights) {
   for (const [style, some] of d3.group(flights, flight => flight.lost ? colour('bad') : kindColour(flight.kind))) {
     context.fillStyle = style;

@@ -1,8 +1,8 @@
-// The picture alone, as large as the screen; where the browser does not allow that, as large as its window.
+// Presentation mode, which shows only the picture: full screen, or full window if the browser refuses.
 
 export const inHall = () => document.body.classList.contains('hall');
 
-/** A function that begins and ends it; {@code changed} is called for both, also when the browser ends it. */
+/** Returns a function that toggles the mode. {@code changed} is called on every change, including those made by the browser. */
 export function fullScreenSwitch(changed) {
   const set = on => {
     document.body.classList.toggle('hall', on);
@@ -18,7 +18,7 @@ export function fullScreenSwitch(changed) {
     try {
       await (inHall() ? document.documentElement.requestFullscreen() : document.fullscreenElement && document.exitFullscreen());
     } catch {
-      // The window is large enough.
+      // Full screen was refused, so use the whole window.
     }
   };
   document.getElementById('leave-hall').addEventListener('click', toggle);

@@ -1,4 +1,4 @@
-// For the lecture hall: the picture alone on the screen, with large labels; pictures and whole runs to keep.
+// Presentation features: full screen with large labels, and the export of pictures and whole runs.
 import { store, changed, seconds } from './store.js';
 import { colour } from './colours.js';
 import { toast } from './toast.js';

@@ -1,4 +1,4 @@
-// The page of a job: each input a square, who has it, who computes and is trusted, and where two differ.
+// The page of a compute job: one square per input, the workers and their trust, and disputed results.
 import { follow, get } from './api.js';
 import { theme, applyTheme, colour } from './colours.js';
 import { element, table, whileOpen } from './tables.js';
@@ -7,7 +7,7 @@ const $ = id => document.getElementById(id);
 const OWN = 'here';
 const GAP = 1;
 
-/** Letters of stages: their colour and what they mean. */
+/** The colour and label of each stage, by its code letter. */
 const STAGES = {
   w: ['line', 'waits'],
   l: ['blue', 'is computed'],
@@ -17,11 +17,11 @@ const STAGES = {
   g: ['bad', 'given up'],
 };
 
-/** What was told last. */
+/** The latest state. */
 let now = null;
-/** When something was told first, and how much was done then: how fast it goes is known from there. */
+/** The time and progress at the first event, from which the rate is computed. */
 let first = null;
-/** The worker whose inputs are marked. */
+/** The worker whose inputs are highlighted. */
 let marked = '';
 let grid = { columns: 1, size: 1, left: 0, top: 0 };
 
@@ -32,7 +32,7 @@ const count = (number, one, many = one + 's') => `${number} ${number === 1 ? one
 
 // ---- the squares
 
-/** The largest squares for which there is room. */
+/** Returns the grid with the largest squares that fit. */
 function fit(places, width, height) {
   let columns = Math.max(1, Math.ceil(Math.sqrt(places * width / height)));
   let size = Math.min(width / columns, height / Math.ceil(places / columns));
@@ -76,7 +76,7 @@ function draw() {
   $('units-alt').textContent = `${now.done} of ${now.units} done, ${count(now.held.length, 'input')} being computed, ${now.givenUp} given up.`;
 }
 
-/** The first input of the square under the pointer, or −1. */
+/** Returns the index of the square under the pointer, or −1. */
 function under(event) {
   const column = Math.floor((event.offsetX - grid.left) / grid.size);
   const index = Math.floor((event.offsetY - grid.top) / grid.size) * grid.columns + column;
@@ -85,7 +85,7 @@ function under(event) {
 
 // ---- one input
 
-/** The input that was chosen, as it was told last. */
+/** The latest details of the selected input. */
 let chosen = null;
 
 async function choose(unit) {
@@ -97,7 +97,7 @@ async function choose(unit) {
   }
 }
 
-/** What was chosen may have gone on. */
+/** Refreshes the selected input if its stage has changed. */
 function chooseAgain() {
   const stage = now.each === 1 && chosen ? now.stages[chosen.unit] : chosen?.stage;
   if (stage !== chosen?.stage) {
@@ -123,7 +123,7 @@ function show(seen) {
   $('unit').replaceChildren(list);
 }
 
-// ---- words
+// ---- text
 
 function head() {
   const chip = (...parts) => {
@@ -202,7 +202,7 @@ function legend() {
   }));
 }
 
-// ---- what comes in, and what is asked for
+// ---- events and user input
 
 function take(event) {
   now = event;

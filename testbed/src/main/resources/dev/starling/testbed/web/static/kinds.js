@@ -1,12 +1,12 @@
-// The legend of messages: what each kind says, and a click hides it from the pictures.
+// The legend of message kinds. A click shows or hides a kind in the pictures.
 import { store, onChange, changed } from './store.js';
 import { kindColour, kindMeaning } from './colours.js';
 import { element } from './tables.js';
 
 const boxes = document.querySelectorAll('.kinds');
-/** Talk among neighbours, which goes on all the time. */
+/** The hidden kinds, initially the continuous background traffic. */
 const chatter = new Set(['JOIN', 'INTRO', 'SYNC', 'QUERY']);
-/** Those that are shown as long as a caption speaks of them. */
+/** The kinds that are shown only while a caption mentions them. */
 let named = [];
 const known = new Set();
 
@@ -17,7 +17,7 @@ function tell() {
   changed('kinds');
 }
 
-/** Shows the kinds that a text names, and hides again those that the text before has brought out. */
+/** Shows the kinds that a text mentions, and hides those shown for the previous text. */
 export function showNamed(text) {
   const before = named;
   before.forEach(kind => chatter.add(kind));
@@ -45,7 +45,7 @@ function button(kind) {
   return made;
 }
 
-/** In plain words, for the dialog that explains the pictures. */
+/** Returns a kind's entry for the legend dialog. */
 function meaning(kind) {
   const name = element('dt', kind);
   const dot = element('i', '', 'key round');
@@ -55,11 +55,11 @@ function meaning(kind) {
 }
 
 onChange(what => {
-  const anew = what.has('all') || what.has('theme');
-  if (anew) {
+  const rebuild = what.has('all') || what.has('theme');
+  if (rebuild) {
     known.clear();
   }
-  if (anew || store.traffic.some(({ kind }) => !known.has(kind))) {
+  if (rebuild || store.traffic.some(({ kind }) => !known.has(kind))) {
     store.traffic.forEach(({ kind }) => known.add(kind));
     const kinds = [...known].sort();
     boxes.forEach(box => box.replaceChildren(...kinds.map(button)));

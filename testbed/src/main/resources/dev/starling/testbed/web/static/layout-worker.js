@@ -1,15 +1,15 @@
-// The force layout, away from the page's thread. Told nodes and links; tells positions, until it is cool.
+// Computes the force layout in a worker. It receives nodes and links, and posts positions until the layout has cooled.
 importScripts('/lib/d3.min.js');
 
 let simulation;
 let nodes = [];
 let byNumber = new Map();
 let running = false;
-let first = false; // Whether nothing has been told of this graph yet.
+let first = false; // Whether no positions have been posted for this graph yet.
 let order = '';
-const FEW = 300; // So many are drawn large, and need this much room each:
+const FEW = 300; // Up to this many nodes are drawn large, and each needs this much room:
 const ROOM = 12;
-const gone = new Map(); // Where those were who are not there now: one may look back.
+const gone = new Map(); // The last positions of absent nodes, for viewing earlier times.
 
 function place(number, index, count, ring) {
   const radius = 12 * Math.sqrt(count) + 30;
@@ -28,7 +28,7 @@ function graph({ numbers, links, round, weak, parts, dead = [] }) {
   const now = ring ? 'ring' : '';
   const before = now === order ? byNumber : new Map();
   order = now;
-  // Seeds are in no part, and stand between them.
+  // Seeds belong to no part and are placed between the parts.
   const ofPeers = parts.filter((part, index) => numbers[index] >= 0);
   const apart = new Set(ofPeers).size > 1 ? 26 * Math.sqrt(numbers.length) + 110 : 0;
   const partOf = new Map([...dead, ...numbers.map((number, index) => [number, parts[index]])]);
@@ -37,22 +37,22 @@ function graph({ numbers, links, round, weak, parts, dead = [] }) {
   byNumber.forEach((node, number) => gone.set(number, { number, x: node.x, y: node.y }));
   byNumber = new Map();
   nodes = numbers.map((number, index) => before.get(number) || before.size && gone.get(number) || place(number, index, numbers.length, ring));
-  // The dead lie where they were, and nobody on top of them.
+  // Dead nodes stay fixed where they were, and others avoid them.
   const lying = new Set(dead.map(([number]) => before.get(number) ?? gone.get(number)).filter(node => node));
-  // Those who died before the page was opened find a place among the others.
+  // Nodes that died before the page was opened are laid out like the others.
   nodes.push(...dead.filter(([number]) => !before.has(number) && !gone.has(number)).map(([number], index) => place(number, index, dead.length, false)));
   nodes.push(...lying);
   nodes.forEach(node => byNumber.set(node.number, node));
   const edges = links.filter(([one, other]) => byNumber.has(one) && byNumber.has(other) && partOf.get(one) === partOf.get(other))
     .map(([source, target]) => ({ source, target, weak: source < 0 || target < 0 }));
-  // A ring stands as a ring; whoever has no place in it is outside.
+  // A ring topology is pinned to a circle. Nodes that are not in the ring are placed freely.
   const turn = new Map((round ?? []).map((number, index) => [number, index]));
   nodes.forEach(node => {
     const spot = ring && node.number >= 0 ? place(node.number, turn.get(node.number), turn.size, true) : null;
     node.fx = spot ? spot.x + wanted(node.number) : lying.has(node) ? node.x : null;
     node.fy = spot ? spot.y : lying.has(node) ? node.y : null;
   });
-  // A seed whose links are cut, or too many to be told, would be pushed far out.
+  // Pull in seeds without links (cut, or too many to transmit), which would otherwise drift far out.
   const linked = new Set(edges.flatMap(({ source, target }) => [source, target]));
   const pull = strength => node => node.number < 0 && !linked.has(node.number) ? .25 : strength;
   const big = nodes.length > 2000;
@@ -61,7 +61,7 @@ function graph({ numbers, links, round, weak, parts, dead = [] }) {
   simulation = d3.forceSimulation(nodes).stop()
     .alphaDecay(big ? .05 : .03)
     .velocityDecay(.45)
-    // Without a greatest distance, at which a crowd would gather in arcs that mean nothing.
+    // No maximum distance is set, because it would arrange large networks in meaningless arcs.
     .force('charge', d3.forceManyBody().strength(dense ? -160 : big ? -28 : -60).theta(big ? 1.3 : .9))
     .force('link', d3.forceLink(edges).id(node => node.number).distance(dense ? 110 : big ? 22 : 38)
       .strength(link => link.weak ? weak : dense ? .6 / Math.sqrt(nodes.length) : .5))

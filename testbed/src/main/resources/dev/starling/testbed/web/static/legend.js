@@ -1,4 +1,4 @@
-// What the colours of peers say, and how many have each: beside the picture, and in pictures to keep.
+// The legend of peer colours with their counts, for the page and for exported pictures.
 import { colour, hopsAlike } from './colours.js';
 import { colourOf } from './words.js';
 import { element } from './tables.js';
@@ -9,7 +9,7 @@ let told = '';
 
 const rank = ({ name }) => (FIRST.indexOf(name.split(' ')[0]) + 1 || 5) + (name === 'seed' ? 1 : name === 'dead' ? 2 : 0);
 
-/** @param counts how many peers there are of each word */
+/** @param counts the number of peers for each label */
 export function showLegend(counts) {
   const hops = new Map();
   entries = [];
@@ -37,7 +37,7 @@ function line({ name, count, style }) {
   return made;
 }
 
-/** From that place downwards. */
+/** Draws the legend downwards from a position. */
 export function paintLegend(context, x, y) {
   context.font = '13px system-ui, sans-serif';
   context.textAlign = 'left';

@@ -1,4 +1,4 @@
-// Lessons and scenarios, for the pages of testbeds and of overlays: a list to play from, captions, and checks.
+// Lessons and scenarios for the testbed and overlay pages: the list, captions and checks.
 import { get, post, isSaved } from './api.js';
 import { element } from './tables.js';
 
@@ -11,11 +11,11 @@ const NOTHING_YET = { checks: [], over: false, caption: '' };
 let standing = NOTHING_YET;
 let tools = {}; // {send, toast} of the page, and {show, showNamed} where it has views
 
-/** What checks are about, for those who read their names for the first time. */
+/** Plain descriptions of the checks for new users. */
 const HELD = {
-  coverage: 'each message reached all whom it had to', 'once-only': 'nobody was given one twice', 'delivered-within': 'everything came in time',
-  causality: 'nothing arrived that was not sent', 'cuts-hold': 'nothing came through the cut', parts: 'the network hangs together', peers: 'everybody is there who should be',
-  'pings-answered': 'questions were answered', reached: 'all was found that could be', 'reached-at-last': 'in the end all is found that can be', 'healed-within': 'it recovered quickly',
+  coverage: 'each message reached its recipients', 'once-only': 'no message was delivered twice', 'delivered-within': 'everything came in time',
+  causality: 'nothing arrived that was not sent', 'cuts-hold': 'nothing came through the cut', parts: 'the network is connected', peers: 'the expected peers are running',
+  'pings-answered': 'pings were answered', reached: 'all was found that could be', 'reached-at-last': 'in the end all is found that can be', 'healed-within': 'it recovered quickly',
 };
 
 export function teach(those) {
@@ -32,20 +32,20 @@ async function play(name) {
   $('dialog-lessons').close();
   try {
     await post('/api/play', { scenario: name });
-    tools.toast('Its peers begin …');
+    tools.toast('Starting its peers …');
   } catch (problem) {
     tools.toast(problem.message, false);
   }
 }
 
-/** What is wrong with it stays to be read while the file is mended. */
+/** Plays the user's file. An error stays visible while the user corrects the file. */
 async function playOwn() {
   const [file] = $('own-file').files;
   try {
     await post('/api/play-file', { file: await file.text() });
     $('own-problem').textContent = '';
     $('dialog-lessons').close();
-    tools.toast('Its peers begin …');
+    tools.toast('Starting its peers …');
   } catch (problem) {
     $('own-problem').textContent = `${file.name}: ${problem.message}`;
   }
@@ -85,18 +85,18 @@ function button(text, action) {
   return made;
 }
 
-/** What a step does, in plain words; the line that does it, which can be typed as well, shows on top of it. */
+/** Returns a step's button. Its tooltip shows the equivalent command. */
 function doing(step) {
   const made = button(step.press || step.do, act);
   made.title = step.do;
   return made;
 }
 
-/** Does what the step is about, when the reader says so. */
+/** Executes the current step when the user presses its button. */
 async function act() {
   const now = playing;
   const hadKeys = $('caption').contains(document.activeElement);
-  $('caption-buttons').replaceChildren(element('span', 'under way …', 'note'));
+  $('caption-buttons').replaceChildren(element('span', 'in progress …', 'note'));
   const command = now.scenario.steps[now.step].do;
   if (command.startsWith('publish') && $('watch')?.checked === false) {
     $('watch').click();
@@ -121,7 +121,7 @@ function next() {
   $('caption-buttons').querySelector('button')?.focus();
 }
 
-/** The lesson at this step, or the scenario at this time. */
+/** Shows the lesson's current step or the scenario's current caption. */
 function show() {
   const { scenario, step, done } = playing;
   const over = step >= scenario.steps.length;
@@ -141,12 +141,12 @@ function show() {
   }
   showChecks();
   if (innerWidth <= 860) {
-    // The picture that it speaks of, above it.
+    // Scroll so that the picture is visible above the caption.
     (document.querySelector('main > section:not([hidden]) .picture') ?? $('main')).scrollIntoView({ block: 'start' });
   }
 }
 
-/** Of a lesson at its end; of a scenario from its beginning, but that until its end nothing is said to hold or not. */
+/** Shows the checks: for a lesson at its end, and for a scenario from the start, but without verdicts until it ends. */
 function showChecks() {
   const { lesson, steps, about } = playing.scenario;
   const over = lesson ? playing.step >= steps.length : standing.over;
@@ -166,7 +166,7 @@ function showChecks() {
 
 async function check() {
   const now = playing;
-  asked = Infinity; // One question at a time.
+  asked = Infinity; // Allow one request at a time.
   try {
     const told = await get('/api/checks');
     if (playing === now) {
@@ -174,7 +174,7 @@ async function check() {
       showChecks();
     }
   } catch {
-    // It is asked again soon.
+    // The request is repeated soon.
   }
   asked = performance.now();
 }
@@ -186,7 +186,7 @@ function end() {
 }
 $('caption-end').addEventListener('click', end);
 
-/** Where a lesson stands after these commands, each with whether it was obeyed: whoever opens the page again goes on there. */
+/** Returns a lesson's position after these commands and their results, so that a reloaded page continues there. */
 function after(scenario, commands) {
   let step = -1;
   for (const [command, ok] of commands) {
@@ -196,13 +196,13 @@ function after(scenario, commands) {
   return { scenario, step: Math.max(0, step), done: step >= 0 };
 }
 
-/** A run has begun, perhaps of a scenario; so much has been done in it already. */
+/** Handles the start of a run, with its scenario, if any, and the commands executed so far. */
 export async function begun(name, commands = []) {
   end();
   standing = NOTHING_YET;
   if (name) {
     const { played: scenario, done = [] } = await load();
-    // A saved run obeys nobody, so that no lesson can go on there.
+    // A saved run accepts no commands, so a lesson cannot continue in it.
     playing = scenario && !(isSaved && scenario.lesson) && after(scenario, [...commands, ...done.map(command => [command, true])]);
     if (playing) {
       if (scenario.lesson && !playing.done) {
@@ -214,7 +214,7 @@ export async function begun(name, commands = []) {
   }
 }
 
-/** To be called now and then. */
+/** Polls the checks. It is called periodically. */
 export function goesOn() {
   if (playing && performance.now() - asked > CHECK_MS) {
     check();

@@ -7,7 +7,7 @@ import { showNamed } from './kinds.js';
 import { seen } from './spread.js';
 import { showLatestCut } from './spacetime.js';
 
-/** What comes of it is told when it was to be seen. */
+/** Sends a command and returns its result after the animation has finished. */
 async function slowly(line) {
   const answer = await sendWatched(line);
   await seen();

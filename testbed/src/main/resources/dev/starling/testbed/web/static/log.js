@@ -1,4 +1,4 @@
-// The log of observations, as far as the testbed remembers it: read when a view wants it, once for all of them.
+// The client's copy of the observation log. It is read on demand and shared by all views.
 import { live, onChange } from './store.js';
 import { get } from './api.js';
 import { Events } from './events.js';
@@ -7,7 +7,7 @@ const PART = 20_000;
 export const events = new Events();
 let reading = Promise.resolve();
 
-/** Reads on to where the totals of the page stand, so that both speak of the same observations. */
+/** Reads the log up to the position of the page's totals, so that both cover the same observations. */
 export function read() {
   reading = reading.catch(() => {}).then(readOn);
   return reading;
@@ -22,7 +22,7 @@ async function readOn() {
       return;
     }
     if (part.first > from && events.next >= 0) {
-      events.clear(); // What lies between was forgotten meanwhile: a picture with a hole would lie.
+      events.clear(); // The observations in between were overwritten, and a picture with a gap would mislead.
     }
     events.take(part);
     if (part.first > next) {

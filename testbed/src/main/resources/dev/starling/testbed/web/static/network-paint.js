@@ -1,18 +1,18 @@
-// How links, peers and the dead look. A scene is {screen(number), width, height, scale, hall, seeds}; large crowds are drawn
-// with hairlines and squares, as wide lines and circles are what a browser that draws in software is slow at.
+// Draws links, peers and dead peers. A scene is {screen(number), width, height, scale, hall, seeds}. Large networks use hairlines and squares, because
+// wide lines and circles are slow with software rendering.
 import { store, nameOf } from './store.js';
 import { colour } from './colours.js';
 import { colourOf } from './words.js';
 
 const CUTS_MAX = 150;
-/** From so many peers on nobody looks at a single one. */
+/** Above this number of peers, individual peers are drawn simplified. */
 export const CROWD = 300;
-/** Below this radius a circle is not told from a square. */
+/** Below this radius, a circle looks like a square. */
 const ROUND = 2.5;
 
 export const letters = ({ hall }, size, weight = '') => `${weight} ${hall ? 1.8 * size : size}px system-ui, sans-serif`.trim();
 
-/** The layout keeps few peers so far apart that they never touch. */
+/** Returns the radius of a peer. In small networks, the layout prevents overlaps. */
 export function radius({ scale, hall }) {
   const most = hall ? 24 : 13;
   const count = store.peers.size;
@@ -23,7 +23,7 @@ export function strokeLinks(context, { screen, width, height }, links, style, th
   context.strokeStyle = style;
   context.lineWidth = thickness;
   context.setLineDash(dash);
-  // The crossings of wide lines in one path are worked out, which takes long.
+  // Stroke wide lines individually, because computing their intersections within one path is slow.
   const atOnce = thickness > 1 ? 1 : 500;
   let count = 0;
   context.beginPath();
@@ -59,7 +59,7 @@ export function paintLinks(context, scene) {
   context.globalAlpha = 1;
 }
 
-/** The way that the followed message has taken so far. */
+/** Draws the path that the selected message has taken so far. */
 export function paintWay(context, scene, links) {
   const count = store.peers.size;
   context.globalAlpha = count <= CROWD ? .7 : Math.max(.08, .5 * CROWD / count + .1);
@@ -67,7 +67,7 @@ export function paintWay(context, scene, links) {
   context.globalAlpha = 1;
 }
 
-/** Whoever died stays to be seen, where he was. */
+/** Draws dead peers at their last positions. */
 export function paintGhosts(context, scene, numbers) {
   const r = radius(scene);
   for (const number of numbers) {
@@ -98,7 +98,7 @@ function below(context, scene, { x, y }, text, style) {
   context.fillText(text, x, y + (scene.hall ? 20 : 12));
 }
 
-/** @param groups peers and seeds by their word of the legend */
+/** @param groups the peers and seeds, by legend label */
 export function paintNodes(context, scene, groups) {
   const r = radius(scene);
   const inView = [];
@@ -118,7 +118,7 @@ export function paintNodes(context, scene, groups) {
   }
 }
 
-/** In the dots, where no line and no neighbour covers them; left out where they would be too small to read. */
+/** Draws the numbers inside the dots, where nothing covers them, unless they would be too small to read. */
 function paintNumbers(context, r, peers) {
   const digits = String(d3.max(peers, ([number]) => number)).length;
   const size = Math.round(r * (digits < 3 ? 1.05 : 2.7 / digits));

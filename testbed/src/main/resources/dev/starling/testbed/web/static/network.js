@@ -1,5 +1,4 @@
-// The network: peers on a canvas that is drawn when something has changed, over links that are kept as a picture of their own;
-// messages on another canvas that moves.
+// The network view. Peers are drawn on a canvas that is updated on changes, over a cached image of the links. Messages are animated on another canvas.
 import { store, onChange, changed, linkKey, health, nodeOf, nameOf } from './store.js';
 import { colour } from './colours.js';
 import { look } from './api.js';
@@ -13,20 +12,20 @@ import { CROWD, radius, strokeLinks, paintLinks, paintWay, paintGhosts, paintNod
 const $ = id => document.getElementById(id);
 const still = $('net-still');
 const moving = $('net-moving');
-const below = document.createElement('canvas'); // The links.
+const below = document.createElement('canvas'); // The cached image of the links.
 const worker = new Worker(globalThis.starlingWorker ?? '/layout-worker.js');
 let at = new Map(); // number → {x, y}, as it is drawn
-let settled = at; // What the layout says, which the next picture shows.
+let settled = at; // The latest layout, which the next redraw uses.
 let view = d3.zoomIdentity;
 let dirty = true;
 let linksDirty = true;
 let viewChanged = 0; // When the view last changed, or 0 when the picture has caught up with it.
 let drawnView = d3.zoomIdentity;
 let drawnAt = 0;
-let began = null; // Of a picture whose cost is not known yet: {ms, links}
+let began = null; // The last redraw, until its cost is measured: {ms, links}
 const costMs = { links: 0, peers: 0 };
 let graphDirty = true;
-let fitted = false; // By hand: the view is the reader's from then on.
+let fitted = false; // Whether the user has panned or zoomed, which disables automatic fitting.
 let hotNow = true;
 let tree = null;
 let hovered = null;
@@ -35,13 +34,13 @@ let shown = true;
 let size = { w: 0, h: 0, dpr: 1 };
 let drawnNs = -1;
 let graph = '';
-let order = ''; // What the layout was made for: a ring, halves, or neither.
+let order = ''; // The structure for which the layout was made: a ring, a partition, or neither.
 const drawnAs = new Map();
 const calm = matchMedia('(prefers-reduced-motion: reduce)');
 
 const FRAME_MS = 1000 / 60;
 const LEGEND_WIDTH = 190;
-const SEEDS_SHOWN_MAX = 2000; // Peers; a seed has a line to each.
+const SEEDS_SHOWN_MAX = 2000; // The number of peers above which seeds are hidden, since a seed has a line to each.
 
 const withSeeds = () => $('show-seeds').checked && store.peers.size <= SEEDS_SHOWN_MAX;
 
@@ -55,7 +54,7 @@ function sendGraph() {
   const all = nodes();
   const ring = /^(ring|line)$/.test(store.run.topology ?? '');
   const parts = all.map(node => store.parts.get(node.number) ?? 0);
-  // The dead keep their place in a ring.
+  // Dead peers retain their position in a ring.
   const round = [...new Set([...store.peers.keys(), ...store.dead.keys()])].filter(number => number >= 0).sort((a, b) => a - b);
   const now = `${ring && round.length} ${store.parts.size ? parts : ''}`;
   if (now !== order) {
@@ -74,7 +73,7 @@ function sendGraph() {
 worker.onmessage = event => {
   const { positions, hot, first } = event.data;
   if (calm.matches && hot && !first) {
-    return; // Peers do not glide for those who want less motion: they are where they begin, and then where they stay.
+    return; // With reduced motion, show only the initial and final positions.
   }
   settled = new Map();
   for (let i = 0; i < positions.length; i += 3) {
@@ -102,7 +101,7 @@ function resize() {
     fit(0);
   }
   linksDirty = true;
-  drawStill(); // A canvas of another size is empty.
+  drawStill(); // Resizing has cleared the canvas.
 }
 
 const zoom = d3.zoom().scaleExtent([.02, 12])
@@ -117,7 +116,7 @@ const zoom = d3.zoom().scaleExtent([.02, 12])
   });
 d3.select(moving).call(zoom).on('dblclick.zoom', null);
 
-/** The picture, to be moved over so many milliseconds; at once for those who want less motion. */
+/** Returns a transition of this duration, or an immediate change with reduced motion. */
 const gliding = ms => ms && !calm.matches ? d3.select(moving).transition().duration(ms) : d3.select(moving);
 
 export function fit(duration = 250) {
@@ -140,7 +139,7 @@ function screen(number) {
   return p && { x: view.applyX(p.x), y: view.applyY(p.y) };
 }
 
-/** While the view moves, a large picture is moved as it is, and drawn anew when the hand rests. */
+/** Transforms the existing image during a pan or zoom. A large picture is redrawn only when the gesture pauses. */
 function moveStill() {
   const k = view.k / drawnView.k;
   still.style.transformOrigin = '0 0';
@@ -150,7 +149,7 @@ function moveStill() {
 function drawStill() {
   began = { ms: performance.now(), links: linksDirty || view !== drawnView };
   if (at !== settled) {
-    // Rings, dots and the pointer keep to the peers as they are drawn.
+    // Highlights, dots and hit testing use the positions as drawn.
     at = settled;
     tree = null;
   }
@@ -176,7 +175,7 @@ function drawStill() {
 const isGhost = number => store.dead.has(number) && !store.peers.has(number);
 const ghosts = () => [...store.dead.keys()].filter(number => isGhost(number) && at.has(number));
 
-/** What a peer was before, while the dot of what has changed it is still on its way. A followed message sees to that by itself. */
+/** Returns a peer's previous label while the dot that changes it is still in flight. A selected message handles this itself. */
 function drawnWord(node) {
   const word = wordOf(node);
   if (!store.past && store.message === null && landsAt(node.number) && drawnAs.has(node.number)) {
@@ -200,7 +199,7 @@ const flights = now => $('show-messages').checked ? flightsShown(now) : [];
 
 function drawMoving(now) {
   const some = flights(now);
-  // A canvas that stays as it is costs the browser nothing.
+  // Skip the redraw if nothing has changed.
   const key = some.length ? '' : `${hovered} ${store.a} ${store.b} ${view}`;
   if (key && key === movingKey) {
     return;
@@ -212,7 +211,7 @@ function drawMoving(now) {
   paintMoving(context, some);
 }
 
-/** For a picture to keep, with its legend. */
+/** Returns the view with its legend, for export. */
 export const picture = () => ({
   width: size.w + LEGEND_WIDTH,
   height: size.h,
@@ -241,8 +240,8 @@ function paintMoving(context, some) {
 }
 
 /**
- * A picture takes at most a quarter of the time: what is expensive is drawn less often. Its cost is how late the next frame came,
- * as a browser draws what it was told only when the script has returned.
+ * Redraws if due, using at most a quarter of the time. The cost is measured by the delay of the next frame, because the browser renders only after
+ * the script returns.
  */
 function redraw(now) {
   if (began) {
@@ -262,7 +261,7 @@ function redraw(now) {
 function frame(now) {
   if (shown && !document.hidden) {
     for (const number of land(now)) {
-      // Even if the next one is on its way already.
+      // Update the peer even if another dot is already in flight to it.
       dirty = drawnAs.delete(number) && store.message === null || dirty;
     }
     if (graphDirty && store.peers.size) {
@@ -304,7 +303,7 @@ moving.addEventListener('click', event => {
   }
 });
 
-/** Chooses a peer as A, or as B. */
+/** Selects a peer as A or as B. */
 export function select(number, asB = false) {
   if (asB) {
     store.b = number;
@@ -334,7 +333,7 @@ $('find').addEventListener('input', () => {
   const text = $('find').value.trim().toLowerCase();
   const found = text && [...store.peers.values()].find(peer => String(peer.number) === text)
     || text.length > 1 && [...store.peers.values()].find(peer => peer.id.startsWith(text) || peer.address.includes(text));
-  $('find').setCustomValidity(text && !found ? 'Nobody here has that number, id or address.' : '');
+  $('find').setCustomValidity(text && !found ? 'No peer has that number, id or address.' : '');
   $('find').reportValidity();
   if (found) {
     select(found.number);
@@ -377,7 +376,7 @@ onChange((what, messages) => {
   }
 });
 
-/** Whether the links are others than those of the layout: a time line that is dragged asks often. */
+/** Returns whether the graph differs from the one laid out. Dragging the timeline calls this often. */
 function isOther() {
   let sum = 0;
   for (const [one, other] of store.links.values()) {
@@ -392,13 +391,13 @@ function isOther() {
   return other;
 }
 
-/** Whether anybody looks. */
+/** Sets whether this view is visible. */
 export function visible(now) {
   shown = now;
   dirty = true;
 }
 
-/** What is drawn, for tests: numbers of the nodes that have a place, links, and messages in flight. */
+/** Returns the drawn nodes, links and messages in flight, for tests. */
 export function drawn() {
   return {
     nodes: nodes().filter(node => at.has(node.number)).map(node => node.number),

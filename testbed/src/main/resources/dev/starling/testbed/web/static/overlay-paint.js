@@ -1,4 +1,4 @@
-// The pictures of an overlay: its peers in a ring, what came of a lookup or message over time, and what rounds have reached.
+// Draws an overlay: its peers on a ring, the progress of a lookup or message, and the coverage of the rounds.
 import { colour, hopColour } from './colours.js';
 import { inHall } from './full-screen.js';
 import { SERVER, now, searching, files, early, whole, answered, describe } from './overlay-shown.js';
@@ -26,7 +26,7 @@ export function surface(draw, width, height) {
   return { draw, width, height };
 }
 
-/** Where each peer was drawn last. */
+/** The position at which each peer was last drawn. */
 export const places = new Map();
 
 export function drawRing(walk, until, { draw, width, height } = canvas('ring')) {
@@ -105,13 +105,13 @@ export function drawRing(walk, until, { draw, width, height } = canvas('ring')) 
   $('ring-alt').textContent = `${now.peers.filter(peer => peer[0] !== SERVER && !peer[2]).length} peers${others()}. ${walk ? describe(walk) : ''}`;
 }
 
-/** Who is there beside the peers that the head of the page counts. */
+/** Describes the nodes that the header does not count as peers. */
 function others() {
   const hostile = now.peers.filter(peer => peer[2]).length;
   return places.has(SERVER) ? ' and the server' : hostile ? ` and ${hostile} hostile` : '';
 }
 
-/** In the middle, also when it is dead: everybody still knows where it was. */
+/** Draws the server in the centre, even when it is dead. */
 function server(draw, [x, y], width) {
   const alive = places.has(SERVER);
   draw.fillStyle = draw.strokeStyle = colour(alive ? 'blue' : 'bad');
@@ -151,12 +151,12 @@ function label(draw, [x, y], text, width) {
 
 const stepColour = step => hopColour(step[3]);
 
-/** Kademlia: how close to the key each answer was; a topic: how many have the message. */
+/** Draws the progress over time: for Kademlia, each responder's closeness to the key; for a broadcast, the peers reached. */
 export function drawWay(walk, until, { draw, width, height } = canvas('way')) {
   const steps = files() ? answered() : walk?.steps ?? [];
   const visible = steps.filter(step => step[0] <= until);
   const [left, top, right, bottom] = [46, 40, width - 16, height - 34];
-  const all = files() ? answered(whole) : walk ? whole(walk) : []; // The axes stand still while it is played again.
+  const all = files() ? answered(whole) : walk ? whole(walk) : []; // The axes stay fixed during a replay.
   const last = Math.max(100, all.at(-1)?.[0] ?? 0);
   const most = searching() ? Math.max(8, ...all.map(step => Math.min(step[4], 40))) : Math.max(1, files() ? now.walks.length : now.peers.filter(peer => !peer[2]).length - 1);
   const x = ms => left + (right - left) * ms / last;

@@ -1,16 +1,16 @@
-// The moment of an overlay that is shown, the present one or an earlier one, and what it says.
+// The displayed state of an overlay, present or past, and the values derived from it.
 
 export const SERVER = -1;
 const DEAD_MAX = 64;
 
-/** A picture as the testbed tells it, with {beganMs} of its round and {known}: where on the ring everybody was last, the dead too. */
+/** The picture from the testbed, plus {beganMs} of its round and {known}, the last ring position of every live or dead peer. */
 export let now = null;
 
 export function show(picture) {
   now = picture;
 }
 
-/** Does something as if another picture were shown. */
+/** Runs a function with another picture temporarily displayed. */
 export function within(picture, work) {
   const before = now;
   now = picture;
@@ -22,27 +22,27 @@ export function within(picture, work) {
 }
 
 export const searching = () => now.overlay === 'kademlia';
-/** Who looks for files: all searches of a round are one picture. */
+/** Whether the overlay searches for files. All searches of a round are then drawn together. */
 export const files = () => now.overlay === 'gnutella' || now.overlay === 'napster';
 export const serverLives = () => now.peers.some(peer => peer[0] === SERVER);
 export const nameOf = number => number === SERVER ? 'the server' : 'peer ' + number;
 
-/** Right after the searches of a round have begun nobody can have an answer. */
+/** Whether the round is too young for searches to have responses. */
 export const early = () => now.timeMs - now.beganMs < 700;
 
-/** The steps of a walk, at an earlier moment also those that are still to come. */
+/** Returns all steps of a walk, including those after the displayed time. */
 export const whole = walk => walk.all ?? walk.steps;
 
-/** When each search had its first answer, one after the other. */
+/** Returns the first response of each search, ordered by time. */
 export const answered = (steps = walk => walk.steps) => now.walks.flatMap(walk => steps(walk).slice(0, 1)).sort((a, b) => a[0] - b[0]);
 
-/** All searches together. */
+/** Combines all searches into one walk. */
 function together() {
   const steps = now.walks.flatMap(walk => walk.steps).sort((a, b) => a[0] - b[0]);
   return now.walks.length ? { number: 0, from: null, what: 'all searches', steps, done: true, outcome: `${answered().length} of ${now.walks.length} found${early() ? ' so far' : ''}` } : null;
 }
 
-/** The walk of that number; without one, the way with the most hops says the most. */
+/** Returns the walk with this number, or by default the one with the most hops. */
 export function walkOf(chosen) {
   const most = walk => whole(walk).reduce((hops, step) => Math.max(hops, step[3]), 0) * 1000 + whole(walk).length;
   return now.walks.find(walk => walk.number === chosen)
@@ -50,10 +50,13 @@ export function walkOf(chosen) {
 }
 
 export const describe = walk => files() ? `${walk.from === null ? 'Searches of this round' : `Peer ${walk.from} looks for ${walk.what}`}: ${walk.outcome || 'no answer'}.` : searching()
-  ? `Peer ${walk.from} looks for ${walk.what}: ${walk.outcome || 'under way'}.`
+  ? `Peer ${walk.from} looks for ${walk.what}: ${walk.outcome || 'in progress'}.`
   : `${walk.what}: ${walk.steps.length} have it.`;
 
-/** Where everybody of a picture stands, and the dead of one before it. Where peers stand by their numbers, the dead keep their turn. */
+/**
+ * Returns the ring positions of a picture's peers and of the dead peers of an earlier picture. If peers are placed by number, dead ones retain
+ * their slots.
+ */
 export function placesOf(picture, before) {
   const known = new Map(before?.overlay === picture.overlay ? before.known : []);
   const living = picture.peers.filter(([, place]) => place !== null);

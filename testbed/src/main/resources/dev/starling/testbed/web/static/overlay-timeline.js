@@ -1,17 +1,17 @@
-// The time line of an overlay: the rounds that are over, to be dragged through and played again, with marks for what was done between them.
+// The timeline of an overlay, for seeking and replaying completed rounds, with marks for the commands between them.
 import { get, look, looked } from './api.js';
 import { placesOf } from './overlay-shown.js';
 
 const $ = id => document.getElementById(id);
 const slider = $('tl-at');
 const SVG = 'http://www.w3.org/2000/svg';
-const WATCHED_MS = 5000; // So long the way of a message is to last.
+const WATCHED_MS = 5000; // The target duration of a message's replay.
 const FAULTS = /killed|^a partition|, a partition|hostile/;
-let kept = []; // Pictures of the rounds at their ends.
-let reading = null; // The list that rounds are being read for.
-let past = null; // {timeMs, rounds}: the line stands still while an earlier moment is shown.
+let kept = []; // The pictures at the end of each round.
+let reading = null; // The list for which a request is in flight.
+let past = null; // {timeMs, rounds}: the timeline is frozen while an earlier time is shown.
 let playing = null; // {wallMs}
-let wantedMs = looked.time ? Number(looked.time) * 1000 : null; // What the page's address names, until the rounds are read.
+let wantedMs = looked.time ? Number(looked.time) * 1000 : null; // The time from the URL, until the rounds have been read.
 let render = () => {};
 
 const rowOf = round => round.rounds[0];
@@ -20,14 +20,14 @@ const rounds = () => past?.rounds ?? kept;
 const span = () => rounds().length ? [rounds()[0].beganMs, rounds().at(-1).timeMs] : [0, 1];
 const roundAt = timeMs => rounds().findLast(round => round.beganMs <= timeMs);
 const seconds = ms => (ms / 1000).toFixed(3) + ' s';
-/** After how long its last step was made. */
+/** Returns the time from a round's start to its last step. */
 const lastedMs = round => Math.max(0, ...round.walks.map(walk => walk.steps.at(-1)?.[0] ?? 0));
 
 export const isPast = () => past !== null;
 export const lastRound = () => kept.at(-1);
 export const wholeRound = () => past ? roundAt(past.timeMs) : lastRound();
 
-/** The picture of the time that is shown; null in the present. */
+/** Returns the picture at the displayed time, or null for the present. */
 export function moment() {
   if (!past) {
     return null;
@@ -36,16 +36,16 @@ export function moment() {
   const over = past.timeMs >= round.timeMs;
   const walks = round.walks.map(walk => {
     const steps = walk.steps.filter(step => over || round.beganMs + step[0] <= past.timeMs);
-    // One that has found something without a step had it at once; one that has not, waited in vain.
+    // A walk without steps either succeeded immediately or waited until the end of the round.
     const done = walk.done && (over || steps.length === walk.steps.length && (steps.length > 0 || walk.outcome.startsWith('found')));
     return { ...walk, all: walk.steps, steps, done, outcome: done ? walk.outcome : '' };
   });
   return { ...round, timeMs: past.timeMs, walks, rounds: rounds().filter(each => each.timeMs <= past.timeMs).slice(-60).map(rowOf) };
 }
 
-/** Reads the rounds that have ended since; with {@code anew} another run has begun. */
-export async function goesOn(live, anew) {
-  if (anew) {
+/** Reads the rounds that have ended since the last call. The second argument is true if another run has started. */
+export async function goesOn(live, restarted) {
+  if (restarted) {
     kept = [];
     toNow();
     drawMarks();
@@ -56,10 +56,10 @@ export async function goesOn(live, anew) {
     return;
   }
   reading = mine;
-  const answer = await get('/api/rounds?from=' + from).catch(() => null); // It is asked for again with the next picture.
+  const answer = await get('/api/rounds?from=' + from).catch(() => null); // A failed request is repeated with the next picture.
   reading = reading === mine ? null : reading;
   if (answer && mine === kept) {
-    answer.rounds.forEach(round => kept.push({ ...round, known: placesOf(round, rowOf(round)[1].includes('begin anew') ? null : kept.at(-1)) }));
+    answer.rounds.forEach(round => kept.push({ ...round, known: placesOf(round, rowOf(round)[1].includes(' peers restart with ') ? null : kept.at(-1)) }));
     kept.splice(0, kept.findIndex(round => numberOf(round) >= answer.first));
     if (!past) {
       open();
@@ -68,7 +68,7 @@ export async function goesOn(live, anew) {
   }
 }
 
-/** The time that the page's address names, as long as it is remembered. */
+/** Goes to the time from the URL if it is still available. */
 function open() {
   const [first, last] = span();
   if (wantedMs !== null && wantedMs >= first - .001 && wantedMs <= last + .001) {
@@ -89,11 +89,11 @@ function stopAt(timeMs) {
   playing = null;
   if (rounds().length) {
     at(timeMs);
-    look({ time: (Math.ceil(past.timeMs * 1e6) / 1e9).toFixed(9) }); // Never before it, where another round might be.
+    look({ time: (Math.ceil(past.timeMs * 1e6) / 1e9).toFixed(9) }); // Round up, because an earlier time could fall into the previous round.
   }
 }
 
-/** What there is now, live. */
+/** Returns to the live view. */
 export function toNow() {
   const was = past;
   past = playing = null;
@@ -106,7 +106,7 @@ export function toNow() {
   }
 }
 
-/** From the moment that is shown on; from the present, the last round, so slowly that eyes can follow. */
+/** Plays from the displayed time. From the live view, it replays the last round in slow motion. */
 export function play() {
   if (playing) {
     stopAt(past.timeMs);
@@ -125,7 +125,7 @@ function frame(wallMs) {
   if (playing) {
     const speed = Number($('tl-speed').value);
     const round = roundAt(past.timeMs);
-    // Most of a round is waiting, which is not played slowly.
+    // Most of a round is idle, and that part is not slowed down.
     const rests = past.timeMs > round.beganMs + lastedMs(round);
     const nextMs = rounds().find(each => each.beganMs > past.timeMs)?.beganMs ?? span()[1];
     const timeMs = Math.min(nextMs, past.timeMs + Math.max(0, wallMs - playing.wallMs) * (rests ? Math.max(1, speed) : speed));
@@ -139,7 +139,7 @@ function frame(wallMs) {
   requestAnimationFrame(frame);
 }
 
-/** Goes to the beginning of the round before or behind the time that is shown. */
+/** Goes to the start of the previous or next round. */
 export function jump(direction) {
   const timeMs = past?.timeMs ?? Infinity;
   const near = direction < 0 ? rounds().findLast(round => round.beganMs < timeMs) : rounds().find(round => round.beganMs > timeMs);
@@ -156,12 +156,12 @@ function drawn(name, attributes) {
   return made;
 }
 
-/** A small one for each round, and a large one where something was done before it. */
+/** Draws a small mark for each round, and a large one if a command preceded it. */
 function drawMarks() {
   const width = $('tl-marks').clientWidth;
   const [first, last] = span();
   const svg = drawn('svg', { width: '100%', height: 16 });
-  // The large ones on top.
+  // Draw the large marks last, so that they are on top.
   for (const round of rounds().toSorted((one, other) => Boolean(rowOf(one)[1]) - Boolean(rowOf(other)[1]))) {
     const [number, happened] = rowOf(round);
     const mark = drawn('path', {
@@ -188,7 +188,7 @@ function show() {
   render();
 }
 
-/** @param shows draws the moment that is shown */
+/** @param shows draws the displayed time */
 export function begin(shows) {
   render = shows;
   slider.addEventListener('input', () => {
@@ -202,7 +202,7 @@ export function begin(shows) {
   });
   slider.addEventListener('change', () => past && stopAt(past.timeMs));
   slider.addEventListener('keydown', event => {
-    // A tenth of a second as it is played: fine where it is played slowly.
+    // Step by a tenth of a second of playback, which is finer at slow speeds.
     const step = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1 }[event.key];
     if (step) {
       event.preventDefault();

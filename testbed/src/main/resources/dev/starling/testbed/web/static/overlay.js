@@ -1,5 +1,5 @@
-// The page of an overlay: peers in a ring, each lookup or message as it goes, and what rounds have reached.
-import { follow, post, look, looked, isSaved, loadAnew } from './api.js';
+// The overlay page: the peers on a ring, the progress of each lookup or message, and the coverage of the rounds.
+import { follow, post, look, looked, isSaved, reloadOnce } from './api.js';
 import { theme, applyTheme, colour, hopColour, hopsAlike } from './colours.js';
 import { element, table, whileOpen } from './tables.js';
 import { keep, ofOverlay } from './kept.js';
@@ -15,15 +15,15 @@ import * as timeline from './overlay-timeline.js';
 const $ = id => document.getElementById(id);
 const SLOWNESS = 12;
 
-/** What was told last. */
+/** The latest picture. */
 let live = null;
-/** The walk that was chosen by hand, by its number; it is followed over the rounds. */
+/** The number of the walk that the user selected. The selection persists across rounds. */
 let chosen = Number(looked.trace) || 0;
-/** One that is shown slowly: since when, and as it was when it ended. */
+/** The completed walk that is shown in slow motion, and the start of its playback. */
 let slow = null;
-/** The most hops that anything has gone. */
+/** The highest hop count so far. */
 let deepest = 1;
-/** Whether nobody obeys any more. */
+/** Whether the testbed no longer accepts commands. */
 let ended = false;
 let later;
 
@@ -39,7 +39,7 @@ function chooseWalk(number) {
   look({ trace: number || null });
 }
 
-/** The walk that is drawn, until when, and the picture that it is of. */
+/** Returns the walk to draw, the time up to which to draw it, and its picture. */
 function shown() {
   if (!$('slow').checked || timeline.isPast()) {
     slow = null;
@@ -48,7 +48,7 @@ function shown() {
   const length = slow?.walk.steps.at(-1)?.[0] ?? 0;
   const at = slow ? (performance.now() - slow.since) / SLOWNESS : 0;
   if (!slow || at > length + 100) {
-    // A lookup says when it is done; a message or a search is when its round is.
+    // A lookup reports its own end, whereas a message or file search ends with its round.
     const round = searching() || timeline.lastRound()?.overlay !== now.overlay ? null : timeline.lastRound();
     const next = round ? within(round, current) : searching() && current()?.done ? current() : null;
     if (next && (round ? round !== slow?.round : next.steps.length && next !== slow?.walk)) {
@@ -59,7 +59,7 @@ function shown() {
   return slow ? [slow.walk, at, slow.round ?? now] : [current(), Infinity, now];
 }
 
-// ---- words
+// ---- text
 
 function drawWalks(walk) {
   const box = $('walks');
@@ -100,7 +100,7 @@ function head() {
   $('keep').hidden = $('compare').hidden = searching() || files();
 }
 
-/** What is pressed is done now, whichever moment is shown. */
+/** Enables the controls for the live state, because commands always apply to the present. */
 function offer() {
   const hosts = live.overlay === 'kademlia' || live.overlay === 'gossipsub';
   document.querySelectorAll('[data-line], #form > *').forEach(control => { control.disabled = ended || 'hosts' in control.dataset && !hosts; });
@@ -135,7 +135,7 @@ function legend() {
 
 const fillSteps = whileOpen($('steps'), () => {
   const walk = current();
-  return table(walk ? describe(walk) : 'Nothing is under way', [
+  return table(walk ? describe(walk) : 'Nothing is in progress', [
     ['after ms', step => step[0].toFixed(1), true], [searching() || files() ? 'asked by' : 'from', step => nameOf(step[1])],
     [searching() || files() ? 'answered' : 'to', step => nameOf(step[2])], ...(searching() ? [['hops', step => step[3], true], ['bits', step => step[4], true]] : []),
   ], walk?.steps ?? []);
@@ -152,7 +152,7 @@ function drawRounds() {
       ['round', round => round[0], true], ['reached', round => `${round[5]} of ${round[4]}`, true], ...(now.overlay === 'gossipsub' ? [] : [['hops', round => round[6], true]]),
       ['messages', round => round[9], true], ['last ms', round => round[8] == null ? '–' : Math.round(round[8]), true],
     ], rounds);
-    // What happened before a round stands below it.
+    // The events before a round are listed below it.
     [...made.tBodies[0].rows].forEach((row, index) => {
       if (rounds[index][1]) {
         const cell = made.tBodies[0].insertRow(row.sectionRowIndex + 1).insertCell();
@@ -177,9 +177,9 @@ function draw() {
   drawWalks(walk);
 }
 
-// ---- what comes in, and what is asked for
+// ---- events and user input
 
-/** The moment of the time line, or the present one. */
+/** Renders the time selected on the timeline, or the present. */
 function render() {
   if (!live) {
     return;
@@ -192,7 +192,7 @@ function render() {
   drawRounds();
   fillSteps();
   draw();
-  // Nothing may follow the last change, which may have come too soon for the table.
+  // Refresh the table later, in case the last change was throttled and no other follows.
   clearTimeout(later);
   later = setTimeout(fillSteps, 1100);
 }
@@ -202,23 +202,23 @@ const asked = picture => picture.walks.map(walk => `${walk.from} ${walk.what}`).
 function take(event) {
   if (event.type !== 'overlay') {
     look({ trace: null, time: null });
-    loadAnew(); // A testbed has taken its place, which has a page of its own.
+    reloadOnce(); // A testbed, which has its own page, has replaced the overlay.
     return;
   }
   const before = live;
-  const anew = before?.scenario !== event.scenario || event.timeMs < before.timeMs;
-  // A round has begun when it is first seen.
-  live = { beganMs: !anew && asked(event) === asked(before) ? before.beganMs : event.timeMs, ...event };
-  if (before && (anew || before.overlay !== live.overlay)) {
+  const restarted = before?.scenario !== event.scenario || event.timeMs < before.timeMs;
+  // A round's start time is taken from the first picture that shows it.
+  live = { beganMs: !restarted && asked(event) === asked(before) ? before.beganMs : event.timeMs, ...event };
+  if (before && (restarted || before.overlay !== live.overlay)) {
     chooseWalk(0);
   }
-  if (anew) {
+  if (restarted) {
     $('learn').hidden = !live.scenario;
     begun(live.scenario);
   }
   goesOn();
   offer();
-  timeline.goesOn(live, anew && before !== null);
+  timeline.goesOn(live, restarted && before !== null);
   if (!timeline.isPast()) {
     render();
   }
@@ -243,7 +243,7 @@ async function send(command, quietly = false) {
 teach({ send: command => send(command, true), toast });
 document.querySelectorAll('[data-close]').forEach(button => button.addEventListener('click', () => button.closest('dialog').close()));
 
-/** The message of the round that was over last, or of the one that is shown, with its way, to be compared with others. */
+/** Saves the message of the displayed or last completed round for comparison. */
 $('keep').addEventListener('click', () => {
   const round = timeline.wholeRound();
   if (round?.overlay !== now.overlay || !round.walks.length) {
@@ -262,7 +262,7 @@ $('form').addEventListener('submit', event => {
   }
 });
 
-/** Both pictures as they are now, a file each. */
+/** Exports both pictures, one file each. */
 function save(asText) {
   for (const [id, paint] of now ? [['ring', drawRing], ['way', drawWay]] : []) {
     const { clientWidth: width, clientHeight: height } = $(id);

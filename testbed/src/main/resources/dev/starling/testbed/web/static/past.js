@@ -1,14 +1,14 @@
-// An earlier moment: what there is now, and what was observed since, taken back.
+// Reconstructs an earlier state by undoing the later observations from the present state.
 import { store, live, changed, linkKey, readCut } from './store.js';
 import { events, read } from './log.js';
 import { SENT, RECEIVED, LOST } from './events.js';
 
 const FIELDS = ['timeNs', 'peers', 'links', 'seeds', 'seedLinks', 'cut', 'parts', 'cutPairs', 'traffic', 'lost', 'items', 'summary', 'missing', 'dead', 'series', 'run'];
-let anchor = null; // What there was when the log was read last.
+let anchor = null; // The state at the time when the log was last read.
 
 /** Reads the log, so that any time up to now can be shown. */
 export async function prepare() {
-  const peers = new Map([...live.peers].map(([number, peer]) => [number, { ...peer }])); // Those of the present go on counting.
+  const peers = new Map([...live.peers].map(([number, peer]) => [number, { ...peer }])); // Copy them, because the live objects keep changing.
   const now = { ...live, peers, links: new Map(live.links), seeds: new Map(live.seeds), items: new Map(live.items), dead: new Map(live.dead), series: [...live.series] };
   await read();
   if (now.generation === live.generation) {
@@ -16,17 +16,17 @@ export async function prepare() {
   }
 }
 
-/** The times that can be shown without reading on. */
+/** Returns the time range that can be shown without reading more of the log. */
 export const known = () => anchor && anchor.generation === live.generation ? [anchor.sinceNs, anchor.timeNs] : null;
 
-/** Shows what there was. */
+/** Shows the state at an earlier time. */
 export function travel(timeNs) {
   store.past = true;
   Object.assign(store, pictureAt(timeNs));
   changed('past', 'peers', 'links', 'nodes', 'items', 'totals', 'cut', 'topology', 'time');
 }
 
-/** Shows what there is. */
+/** Shows the present state. */
 export function returnToNow() {
   store.past = false;
   FIELDS.forEach(field => { store[field] = live[field]; });
@@ -66,7 +66,7 @@ function degrees(links, seedLinks) {
   return degree;
 }
 
-/** What the peer itself counts, which may be one less than others do right after a cut. */
+/** Returns the peer's own link count, which may be one less than others report right after a cut. */
 function linksOf(peer, degree) {
   const now = anchor.peers.has(peer.number) || anchor.seeds.has(peer.number) ? peer.links - (anchor.degree.get(peer.number) ?? 0) : 0;
   return Math.max(0, now + (degree.get(peer.number) ?? 0));
@@ -74,7 +74,7 @@ function linksOf(peer, degree) {
 
 const sorted = peers => new Map([...peers].sort(([one], [other]) => one - other));
 
-/** From when to when each peer was there; whoever came before the log begins was there from the start. */
+/** Returns each peer's start and end time. A peer that started before the log counts as present from the start. */
 function livesOf() {
   const nobody = number => ({ number, role: number < 0 ? 'seed' : 'peer', id: '–', address: '–', nat: '-', links: 0, received: 0, cached: 0 });
   const lives = new Map();
@@ -120,7 +120,7 @@ function linksAt(timeNs, there) {
   return { links, seedLinks };
 }
 
-/** The same rules as for the items of the present: docs/testbed.md, "What counts". */
+/** Returns the items at a time, counted by the same rules as the server uses for the present. */
 function itemsAt(timeNs, lives) {
   const items = new Map();
   const open = new Map();
@@ -194,7 +194,7 @@ function trafficAt(timeNs) {
 
 const before = timeNs => live.controls.filter(control => control.ok && control.timeNs <= timeNs);
 
-/** What was cut: each control does at once what it says. */
+/** Returns the cuts at a time, assuming that each command takes effect immediately. */
 function cutAt(timeNs) {
   const cutting = /^(cut|heal|partition|topology)\b/;
   if (!live.controls.some(control => control.ok && cutting.test(control.command) && control.timeNs > timeNs && control.timeNs <= anchor.timeNs)) {
@@ -223,10 +223,10 @@ function cutAt(timeNs) {
 
 const topologyAt = timeNs => before(timeNs).findLast(control => control.command.startsWith('topology '))?.command.slice(9) ?? live.firstTopology;
 
-/** What is on its way at that moment: from whom, to whom, how far, and what it is. */
+/** Returns the messages in flight at a time, with their sender, receiver, progress and kind. */
 export function flightsAt(timeNs, most) {
   const flights = [];
-  // What is lost is on its way as long as others are, so that one sees where it went.
+  // A lost message is shown about as long as others, so that its direction is visible.
   const began = timeNs - Math.max(events.longest, events.took);
   for (let i = events.at(began); i < events.size && events.sent[i] <= timeNs && flights.length < most; i++) {
     const lost = events.state[i] === LOST;

@@ -1,4 +1,4 @@
-// The panel of the chosen peer: state, tables, addresses, counters.
+// The panel of the selected peer: state, tables, addresses and counters.
 import { store, onChange, health, nodeOf, seconds } from './store.js';
 import { get, isSaved } from './api.js';
 import { table, element } from './tables.js';
@@ -8,8 +8,8 @@ const box = document.getElementById('peer');
 let opened = false;
 let asked = 0;
 let last = 0;
-let waiting = 0; // Questions without an answer: a busy testbed is not asked again and again.
-let stale = false; // Something has changed since it was asked for.
+let waiting = 0; // The requests in flight, so that a busy testbed is not polled repeatedly.
+let stale = false; // Whether the peer may have changed since the last request.
 
 async function show() {
   const number = store.a;
@@ -64,13 +64,13 @@ function headed(number) {
   return title;
 }
 
-/** What it said and heard still stands in the space–time diagram. */
+/** Shows the panel of a dead peer, whose messages remain in the space–time diagram. */
 function died(number) {
   box.hidden = false;
   box.replaceChildren(headed(number), element('p', store.dead.has(number) ? `Dead since ${seconds(store.dead.get(number))}. What it said before stands in the space–time diagram.` : 'Not there yet.', 'hint'));
 }
 
-/** What is known of a peer at an earlier time. */
+/** Shows what is known of a peer at an earlier time. */
 function before(number) {
   const peer = store.peers.get(number);
   if (!peer) {

@@ -1,9 +1,9 @@
-// Pictures of the views to keep: SVG, in which text stays text, and PNG at twice the size.
+// Exports views as SVG with real text, or as PNG at twice the resolution.
 
 const escape = text => String(text).replace(/[&<>"]/g, letter => ({ '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' })[letter]);
 const short = number => Math.round(number * 100) / 100;
 
-/** As much of a canvas's context as the views use, written down as SVG. */
+/** Implements the subset of the canvas context that the views use, and writes SVG. */
 export class SvgContext {
   constructor(width, height, ground) {
     Object.assign(this, { width, height, parts: [`<rect width="100%" height="100%" fill="${ground}"/>`], path: '', dash: [], globalAlpha: 1, lineWidth: 1, fillStyle: '#000', strokeStyle: '#000', font: '11px sans-serif', textAlign: 'left' });
@@ -53,7 +53,7 @@ export class SvgContext {
     this.parts.push(`<rect x="${short(x)}" y="${short(y)}" width="${short(width)}" height="${short(height)}" fill="${this.fillStyle}" opacity="${short(this.globalAlpha)}"/>`);
   }
 
-  /** About as wide as letters are. */
+  /** Estimates the width of a text. */
   measureText(text) { return { width: .56 * text.length * parseFloat(/[\d.]+(?=px)/.exec(this.font)) }; }
 
   text(text, x, y, paint) {
@@ -69,7 +69,7 @@ export class SvgContext {
   }
 }
 
-/** Hands a file to the reader. */
+/** Downloads content as a file. */
 export function download(name, content, type) {
   const link = document.createElement('a');
   link.href = URL.createObjectURL(content instanceof Blob ? content : new Blob([content], { type }));
@@ -78,7 +78,7 @@ export function download(name, content, type) {
   setTimeout(() => URL.revokeObjectURL(link.href), 10_000);
 }
 
-/** A canvas twice as fine as the screen. */
+/** Returns a canvas with twice the resolution. */
 export function fineCanvas(width, height, ground) {
   const canvas = document.createElement('canvas');
   canvas.width = 2 * width;
@@ -89,7 +89,7 @@ export function fineCanvas(width, height, ground) {
   return [canvas, context];
 }
 
-/** An element of SVG as it looks here, with the colours that the style sheet gives it. */
+/** Serializes an SVG element with its computed styles inlined. */
 export function standalone(svg, ground) {
   const copy = svg.cloneNode(true);
   const originals = [svg, ...svg.querySelectorAll('*')];
@@ -121,7 +121,7 @@ function outline(element) {
   return path;
 }
 
-/** An element of SVG, painted on a canvas: the page may load no images but its own. */
+/** Paints an SVG element on a canvas directly, because the page may load only its own images. */
 export function painted(svg, ground) {
   const [canvas, context] = fineCanvas(svg.clientWidth, svg.clientHeight, ground);
   for (const element of svg.querySelectorAll('line, rect, path, circle, text')) {
@@ -144,7 +144,7 @@ export function painted(svg, ground) {
   return canvas;
 }
 
-/** Writes texts that come from left to right below each other, where there is room; whatever has none is left out. */
+/** Returns a function that places labels, from left to right, in the first free row. Labels that do not fit are omitted. */
 export function inRows(count) {
   const ends = new Array(count).fill(-Infinity);
   return (context, text, x, y) => {
@@ -157,7 +157,7 @@ export function inRows(count) {
   };
 }
 
-/** From a point to the nearest one between two others. */
+/** Returns the distance from a point to a line segment. */
 export function distanceToLine(px, py, x1, y1, x2, y2) {
   const length = (x2 - x1) ** 2 + (y2 - y1) ** 2;
   const share = length ? Math.max(0, Math.min(1, ((px - x1) * (x2 - x1) + (py - y1) * (y2 - y1)) / length)) : 0;

@@ -1,4 +1,4 @@
-// A run as one file: the page with all its parts, and what the testbed knows, so that it plays without both.
+// Saves a run as one self-contained file with the page and the testbed's data, which plays offline.
 import { live } from './store.js';
 import { ask, get } from './api.js';
 
@@ -13,7 +13,7 @@ async function file(path) {
   return response.text();
 }
 
-/** All that views ask a testbed for, at one moment. */
+/** Fetches all data that the views request from a testbed. */
 async function knowledge() {
   const overview = await get('/api/overview');
   const history = [];
@@ -35,7 +35,7 @@ async function knowledge() {
   return { overview, history, answers };
 }
 
-/** The modules of the page, by name, those that others import included. */
+/** Fetches the page's modules and their transitive imports, by name. */
 async function modules(first) {
   const found = new Map([[first, null]]);
   for (const name of found.keys()) {
@@ -60,7 +60,7 @@ async function packed(text) {
   return btoa(letters);
 }
 
-/** What begins the page when the file is opened; no module itself, since Firefox takes no import map after one. */
+/** The loader of the saved file. It is not a module, because Firefox accepts no import map after a module has loaded. */
 const BEGIN = `
 const unpack = async id => new Response(new Blob([Uint8Array.from(atob(document.getElementById(id).textContent), c => c.charCodeAt(0))]).stream().pipeThrough(new DecompressionStream('gzip'))).text();
 const url = (text, type) => URL.createObjectURL(new Blob([text], { type }));
@@ -80,7 +80,7 @@ await import('starling/' + parts.first);`;
 
 const named = (html, pattern) => [...html.matchAll(pattern)].map(([, name]) => name);
 
-/** A page with all that it names, and a run in place of the testbed that it would ask. */
+/** Bundles a page with all its resources, and a run that replaces the testbed. */
 async function asFile(path, run, worker = '') {
   const [html, mark] = await Promise.all([file(path), file('/mark.svg')]);
   const [first] = named(html, /<script src="\/([a-z-]+\.js)" type="module">/g);
@@ -95,13 +95,13 @@ async function asFile(path, run, worker = '') {
     .replace('</body>', () => `<script type="text/plain" id="saved-parts">${packedParts}</script>\n<script type="text/plain" id="saved-run">${packedRun}</script>\n<script>(async () => {${BEGIN}})();</script>\n</body>`);
 }
 
-/** The whole run of a testbed as the text of a page. */
+/** Returns a testbed's whole run as HTML. */
 export async function asPage() {
   const [run, d3, worker] = await Promise.all([knowledge(), file('/lib/d3.min.js'), file('/layout-worker.js')]);
   return asFile('/index.html', run, d3 + '\n' + worker.replace(/^importScripts.*$/m, ''));
 }
 
-/** That of an overlay, as it stood when the last of its rounds was over. */
+/** Returns an overlay's run, up to its last completed round, as HTML. */
 export async function asOverlayPage() {
   const kept = await get('/api/rounds');
   if (!kept.rounds.length) {

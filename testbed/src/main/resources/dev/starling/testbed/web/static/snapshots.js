@@ -1,4 +1,4 @@
-// Snapshots: whether they hold together, each peer's state, what was on its way, and who was late.
+// The snapshots view: consistency, each peer's state, messages in flight and late peers.
 import { store, onChange, seconds, millis } from './store.js';
 import { get } from './api.js';
 import { table, element, counted } from './tables.js';
@@ -8,7 +8,7 @@ let snapshots = [];
 let chosen = null;
 let shown = false;
 
-/** The snapshots that there are, newest first. */
+/** Loads the snapshots, newest first. */
 export async function load() {
   snapshots = (await get('/api/snapshots')).snapshots;
   snapshots.forEach(snapshot => {
@@ -25,7 +25,7 @@ async function refresh() {
   draw();
 }
 
-/** Those that were over at the time that is shown. */
+/** Returns the snapshots that were complete at the displayed time. */
 const taken = () => snapshots.filter(snapshot => !store.past || snapshot.endNs <= store.timeNs);
 let listed = 0;
 

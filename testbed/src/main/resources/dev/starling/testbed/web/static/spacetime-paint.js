@@ -1,4 +1,4 @@
-// The strokes of the space–time diagram: lines, arrows, marks and cuts, for a scene that says where times and peers are.
+// Draws the lines, arrows, marks and cuts of the space–time diagram. A scene maps times and peers to coordinates.
 import { store, nameOf, onChange } from './store.js';
 import { inHall } from './full-screen.js';
 import { colour } from './colours.js';
@@ -7,7 +7,7 @@ import { events } from './log.js';
 import { hops } from './spread.js';
 import { inRows } from './picture.js';
 
-/** The room for names and for times. */
+/** The margins for names and times. */
 export let LEFT = 62;
 export const TOP = 26;
 onChange(() => { LEFT = inHall() ? 100 : 62; });
@@ -52,7 +52,7 @@ export function paintAxes(context, { x, y, size, t0, t1, lanes, rowHeight }) {
   context.globalAlpha = 1;
 }
 
-/** Returns how many of them are in view. */
+/** Draws arrows and returns how many are visible. */
 export function strokeArrows(context, { x, y, size, laneOf, rowHeight }, list, style, heads, width, dash = []) {
   context.strokeStyle = context.fillStyle = style;
   context.lineWidth = width;
@@ -140,7 +140,7 @@ export function paintMarks(context, { x, y, size, t0, t1, laneOf, rowHeight }) {
   }
 }
 
-/** The way of the chosen message, and the time that the time line shows. */
+/** Draws the path of the selected message and the timeline's position. */
 export function paintChosen(context, { x, y, size, t0, t1, laneOf }) {
   context.strokeStyle = colour('text');
   context.lineWidth = 2.4;

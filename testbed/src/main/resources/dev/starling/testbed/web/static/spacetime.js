@@ -20,7 +20,7 @@ let lanes = [];
 let laneOf = new Map();
 let size = { w: 0, h: 0 };
 let dirty = true, hastyUntil = 0;
-let own = null; // A cut of one's own: peer → time.
+let own = null; // The user's own cut: peer → time.
 let inconsistent = 0, backwards = 0, drawnCount = 0;
 let dragging = null;
 let drawnNs = -1;
@@ -58,13 +58,13 @@ function offerCuts() {
 }
 
 function makeLanes() {
-  // Whoever died keeps his line: what came before is what one wants to see.
+  // Dead peers retain their lanes, so that their history stays visible.
   const numbers = [...new Set([...live.seeds.keys(), ...live.peers.keys(), ...live.dead.keys()])];
   lanes = [...numbers.filter(number => number < 0).sort((a, b) => b - a), ...numbers.filter(number => number >= 0).sort((a, b) => a - b)];
   laneOf = new Map(lanes.map((number, index) => [number, index]));
   rowHeight = Math.max(1.2, Math.min(56, (size.h - TOP - 6) / Math.max(1, lanes.length)));
   if (rowHeight < 4) {
-    rowHeight = 7; // Too many for one view: scroll.
+    rowHeight = 7; // There are too many lanes for one view, so scroll.
   }
   row0 = Math.max(0, Math.min(row0, lanes.length - (size.h - TOP) / rowHeight));
 }
@@ -76,7 +76,7 @@ const scene = () => ({ x, y, size, t0, t1, lanes, laneOf, rowHeight });
 
 const chosenSnapshot = () => latest().find(each => 's' + each.id === $('st-cut').value);
 
-/** Where the chosen cut crosses each line, or null. */
+/** Returns a function that gives the selected cut's time for each peer, or null. */
 function cut() {
   if ($('st-cut').value === 'own') {
     own ??= { base: (t0 + t1) / 2, at: new Map() };
@@ -90,9 +90,9 @@ function cut() {
   return number => times.get(number);
 }
 
-/** One's own cut is to cross the line of a peer at that time. */
+/** Moves the user's cut to this time on a peer's lane. */
 function bend(number, timeNs) {
-  cut(); // One's own begins when it is first asked for.
+  cut(); // This creates the user's cut on first use.
   own.at.set(number, timeNs);
   dirty = true;
 }
@@ -119,7 +119,7 @@ function draw() {
   dirty = performance.now() < hastyUntil;
 }
 
-/** For a picture to keep. */
+/** Returns the view for export. */
 export const picture = () => ({ width: size.w, height: size.h, paint: (context, dpr) => { context.setTransform(dpr, 0, 0, dpr, 0, 0); paint(context); } });
 
 function paint(context) {
@@ -138,7 +138,7 @@ function paint(context) {
   context.restore();
 }
 
-/** Whether a message is of a kind that is shown; what was lost always is. */
+/** Returns whether a message's kind is shown. Lost messages are shown even if their kind is hidden. */
 const wanted = (i, only) => only >= 0 ? events.kind[i] === only : !hidden(events.kinds[events.kind[i]]) || events.state[i] === LOST;
 
 function drawMessages(context, crossing) {
@@ -149,9 +149,9 @@ function drawMessages(context, crossing) {
   const heads = (end - begin) / stride < 3000;
   const byKind = new Map();
   const lost = [];
-  // A cut is judged by all messages, whichever are in view.
+  // A cut's consistency depends on all messages, not only the visible ones.
   const across = crossing ? events.backwards(crossing, ...d3.extent(lanes, crossing)) : [];
-  // A snapshot speaks of payments, which arrive in order, and not of each message.
+  // A snapshot covers only payments, which arrive in order, so other messages may cross its cut.
   const red = new Set($('st-cut').value === 'own' ? across : []);
   inconsistent = red.size;
   backwards = across.length;
@@ -268,7 +268,7 @@ canvas.addEventListener('pointerup', event => {
   }
   dragging = null;
 });
-canvas.addEventListener('pointercancel', () => { dragging = null; }); // The finger scrolls the page.
+canvas.addEventListener('pointercancel', () => { dragging = null; }); // The touch scrolls the page instead.
 canvas.addEventListener('pointerleave', () => { $('st-hover').hidden = true; });
 canvas.addEventListener('keydown', event => {
   const keys = {
@@ -284,7 +284,7 @@ canvas.addEventListener('keydown', event => {
   }
 });
 
-/** A click chooses the two peers of an arrow, or the one of a line. */
+/** Selects both peers of the clicked arrow, or the peer of the clicked lane. */
 function pick(event) {
   const message = nearest(event);
   const line = lanes[Math.floor((event.offsetY - TOP) / rowHeight + row0)];
@@ -297,7 +297,7 @@ function pick(event) {
   }
 }
 
-/** The message nearest to the pointer, or −1. */
+/** Returns the message nearest to the pointer, or −1. */
 function nearest(event) {
   let best = -1;
   let distance = 7;
@@ -360,7 +360,7 @@ function showCut() {
   dirty = true;
 }
 
-/** Chooses the latest snapshot as the cut, where there is one. */
+/** Selects the latest snapshot, if any, as the cut. */
 export async function showLatestCut() {
   await loadSnapshots().then(offerCuts, () => {});
   if (latest().length) {
@@ -387,7 +387,7 @@ function frame() {
       dirty = true;
     }
     const width = t1 - t0;
-    // For those who want less motion it does not glide: a page is turned.
+    // With reduced motion, advance a page at a time instead of scrolling.
     const stays = calm.matches && !store.past && !store.clock.paused && store.timeNs >= t1 && store.timeNs < t1 + width;
     if ($('st-follow').checked && (store.past ? dirty : !store.clock.paused || followedNs !== store.timeNs) && store.timeNs > 0 && !stays) {
       t1 = store.past ? store.timeNs + .4 * width : store.timeNs;
@@ -437,7 +437,7 @@ export function visible(now) {
   }
 }
 
-/** What is drawn, for tests. */
+/** Returns the drawn state, for tests. */
 export function drawn() {
   return { messages: events.size, arrows: drawnCount, inconsistent, lanes: lanes.length, bent: own ? [...own.at.keys()] : [], kinds: [...events.kinds], from: t0, to: t1,
     point: (number, timeNs) => ({ x: x(timeNs), y: y(laneOf.get(number)) }),

@@ -1,5 +1,5 @@
-// "Watch it spread": one published message on its way. Peers take the colour of their hop, the way stays as a tree, and the curve
-// beside it says how many have it.
+// "Watch it spread": follows one published message. Peers are coloured by hop count, the path is drawn as a tree, and a curve shows the deliveries over
+// time.
 import { store, live, onChange, changed, millis, newest } from './store.js';
 import { get, look, post } from './api.js';
 import { colour } from './colours.js';
@@ -7,35 +7,36 @@ import { landsAt } from './flights.js';
 
 const $ = id => document.getElementById(id);
 const ASK_MS = 300;
-const ASK_COST = 4; // The way of a message to thousands is asked for less often: a quarter of the time at most.
+const ASK_COST = 4; // Requests for large trees are spaced so that they take at most a quarter of the time.
 const REVEAL_MS = 60;
 const POINTS_MAX = 300;
 const UNKNOWN = 'has it, way unknown';
 const SLOW = 0.1;
 const HEALING = 0.3;
 const WATCH_MS = 30_000;
-/** After so long a message that still goes on goes on more quickly, and one that has reached nobody else is over. */
+/** After this time, a message that is still spreading is sped up. */
 const LONG_MS = 8_000;
+/** After this time without a new delivery, a message counts as finished. */
 const QUIET_MS = 4_000;
 let followed = null; // {id, from, publishedNs, hops: peer → {from, hop, atNs, seenMs, seen}, begun, over}
-let before = null; // The speed that comes back afterwards.
-let slowed = null; // The one that was set for eyes to follow.
-let heldBack = false; // What is published next is chosen by whoever plays it again.
+let before = null; // The speed to restore afterwards.
+let slowed = null; // The reduced speed that was set for the animation.
+let heldBack = false; // Whether new messages are left for the replay to select.
 let revealing;
 
 export const isFollowing = () => followed !== null;
 
-/** Time passes for the reader's eyes: no command of a person, so that no log tells of it. */
+/** Sets the speed for the animation. This is not a user's command, so it is not logged. */
 async function pace(speed) {
   slowed = speed;
   try {
     await post('/api/pace', { speed: Number.isFinite(speed) ? String(speed) : 'max' });
   } catch {
-    // Time passes as before.
+    // The speed stays unchanged.
   }
 }
 
-/** What a peer is called in the picture while a message is followed; null when none is. */
+/** Returns a peer's legend label while a message is followed, or null. */
 export function hopOf(number) {
   if (!followed || number < 0 || store.past && store.timeNs < followed.publishedNs) {
     return null;
@@ -50,16 +51,16 @@ export function hopOf(number) {
   return !hop && followed.forgotten && !store.missing.has(number) ? UNKNOWN : 'not yet';
 }
 
-/** Whether it had come by the time that is shown; in the present, whether its dot has landed. */
+/** Returns whether a hop had arrived by the displayed time; in the live view, whether its dot has landed. */
 const by = hop => store.past ? hop.atNs <= store.timeNs : hop.seen;
 const unseen = () => followed ? [...followed.hops.values()].some(hop => !hop.seen) : false;
 
-/** Real time cannot be slowed: what is published from now on is not shown at once, or is again. */
+/** Suspends or resumes following new messages. Real time cannot be slowed, so they are replayed instead. */
 export function holdBack(on) {
   heldBack = on;
 }
 
-/** From whom to whom the message has gone. */
+/** Returns the sender and receiver of each hop so far. */
 export const way = () => followed ? [...followed.hops].filter(([, hop]) => !hop.unknown && by(hop)).map(([peer, hop]) => [hop.from, peer]) : [];
 
 async function slow(speed) {
@@ -69,7 +70,7 @@ async function slow(speed) {
   }
 }
 
-/** Slows time, where it can be slowed, so that eyes can follow what comes next: a message, or one that reaches those who missed it. */
+/** Slows time, if possible, before a command that publishes a message or lets it reach the peers that missed it. */
 export async function beforehand(line) {
   if (!$('watch').checked) {
     return;
@@ -77,7 +78,7 @@ export async function beforehand(line) {
   const item = followed && live.items.get(followed.id);
   if (line.startsWith('publish ')) {
     if (followed) {
-      followed.over = true; // Another one takes its place.
+      followed.over = true; // The new message replaces it.
     }
     await slow(SLOW);
   } else if (line.startsWith('heal') && item && item.delivered < item.of) {
@@ -85,11 +86,11 @@ export async function beforehand(line) {
     Object.assign(followed, { over: false, quick: true, begun: now, newsMs: now + QUIET_MS });
     await slow(HEALING);
   } else if ((followed?.over || item?.delivered >= item?.of) && /^(add|cut|kill|partition|topology)\b/.test(line)) {
-    stop(); // Its way led over a network that is another one from now on.
+    stop(); // The command changes the network that its path belongs to.
   }
 }
 
-/** Until time passes as before, and the picture has caught up. */
+/** Waits until the speed is restored and the animation has finished. */
 export async function seen() {
   const since = performance.now();
   while ((before !== null || unseen()) && performance.now() - since < WATCH_MS) {
@@ -97,17 +98,17 @@ export async function seen() {
   }
 }
 
-/** Lets time pass as before. */
+/** Restores the previous speed. */
 export function goOn() {
   if (before !== null) {
-    if ([slowed, before].includes(live.clock.speed)) { // Otherwise somebody has chosen another one meanwhile.
+    if ([slowed, before].includes(live.clock.speed)) { // Otherwise a user has selected another speed in the meantime.
       pace(before);
     }
     before = null;
   }
 }
 
-/** Chooses a message, in all views: an item, or any trace. */
+/** Selects an item or any other trace in all views. */
 export function choose(id) {
   if (id === store.message) {
     return;
@@ -123,10 +124,10 @@ export function choose(id) {
   }
 }
 
-/** Those who have died since were there, too, and those who have come since were not. */
+/** Returns the peers that were running at an item's publication, including those that have died since. */
 const thereAt = item => new Set([...live.peers.keys(), ...[...live.dead].filter(([, diedNs]) => diedNs > item.publishedNs).map(([number]) => number)].filter(number => number <= item.last));
 
-/** Whether a peer was there when the chosen message was published. */
+/** Returns whether a peer was running when the selected message was published. */
 export const isFor = number => followed.there.has(number);
 
 export function stop() {
@@ -134,10 +135,10 @@ export function stop() {
   goOn();
 }
 
-/** The way of the chosen message: from whom to whom, when it left and when it was given. */
+/** Returns the hops of the selected message, with their send and delivery times. */
 export const hops = () => followed ? [...followed.hops].map(([to, hop]) => ({ to, ...hop })).filter(hop => hop.from != null) : [];
 
-/** Whether the way to all who have it is known: they are counted before that. */
+/** Returns whether the hops to all receivers are known. The delivery count arrives earlier. */
 const isTold = item => [...followed.hops.keys()].filter(peer => peer >= 0).length >= item.delivered;
 
 async function ask() {
@@ -154,7 +155,7 @@ async function ask() {
     try {
       take(now, item, (await get('/api/trace/' + encodeURIComponent(now.id))).spans);
     } catch (problem) {
-      now.forgotten = problem.status === 404; // Only the latest ones are kept.
+      now.forgotten = problem.status === 404; // The server retains only the most recent traces.
     }
   }
   now.had = item.delivered;
@@ -168,7 +169,7 @@ async function ask() {
   }
 }
 
-/** Peers whose dots have landed take their colour, and the words and the curve count them: all three say the same. */
+/** Colours the peers whose dots have landed, and updates the text and the curve to match. */
 function reveal(anyway = false) {
   clearTimeout(revealing);
   const due = [...followed?.hops.values() ?? []].filter(hop => !hop.seen && hop.seenMs <= performance.now());
@@ -182,7 +183,7 @@ function reveal(anyway = false) {
   }
 }
 
-/** Whether it has been watched for long enough. */
+/** Returns whether the message has been followed for long enough. */
 function isLong(now) {
   const ms = performance.now();
   if (before !== null && !now.quick && ms - now.begun > LONG_MS) {
@@ -192,7 +193,7 @@ function isLong(now) {
   return ms - now.newsMs > QUIET_MS || ms - now.begun > WATCH_MS;
 }
 
-/** Of those who have it only as many as the item has counted: of the others the page has not been told yet. */
+/** Takes only as many hops as the item has deliveries, because the page has not received the other events yet. */
 function take(now, item, spans) {
   const byId = new Map(spans.map(span => [span.id, span]));
   const wayTo = span => {
@@ -202,7 +203,7 @@ function take(now, item, spans) {
     }
     return way;
   };
-  const unseen = span => span.name.startsWith('not seen'); // Who has it from such a one is further away than can be counted.
+  const unseen = span => span.name.startsWith('not seen'); // The hop counts below such a span are lower bounds.
   const end = span => span.startNs + span.durationNs;
   const known = now.hops;
   let room = item.delivered + item.later;
@@ -217,17 +218,17 @@ function take(now, item, spans) {
   }
 }
 
-/** The words and the curve: how many have it, over time. */
+/** Draws the text and the curve of deliveries over time. */
 function draw() {
   const item = followed && store.items.get(followed.id);
   $('spread').hidden = !item;
   if (!item) {
-    return; // There is none, or a time before it was published is shown.
+    return; // No message is selected, or the displayed time precedes its publication.
   }
   const reached = [...followed.hops].filter(([peer]) => peer >= 0).map(([, hop]) => hop);
   const come = reached.filter(by);
   const after = hop => (hop.atNs - item.publishedNs) / 1e6;
-  // Newcomers, who are not counted, hear of it last.
+  // Peers that joined later are not counted, and receive the message last.
   const count = store.past ? item.delivered : Math.max(0, Math.min(followed.had, Math.max(followed.had, reached.length) - (reached.length - come.length)));
   const times = come.map(after).sort((a, b) => a - b).slice(0, count);
   const whole = count > 0 && times.length === count;
@@ -268,7 +269,7 @@ onChange(what => {
   if (followed && what.has('past')) {
     draw();
   }
-  // One that was over goes on when it reaches somebody after all.
+  // A finished message is followed again if it reaches another peer.
   if (followed && (!followed.over || live.items.get(followed.id)?.delivered !== followed.had) && performance.now() >= followed.nextMs) {
     ask();
   }

@@ -1,10 +1,10 @@
-// What the page knows of the testbed, and who wants to hear when it changes.
+// The page's state of the testbed, and its change listeners.
 
 const listeners = [];
 
 const CONTROLS_MAX = 400;
 
-/** What there is now. */
+/** The present state. */
 export const live = {
   run: {}, forms: [], clock: { simulated: false, paused: false, speed: 1 }, timeNs: 0, sinceNs: 0, generation: -1,
   peers: new Map(), links: new Map(), seeds: new Map(), seedLinks: [], cut: [], parts: new Map(), cutPairs: new Set(),
@@ -13,12 +13,12 @@ export const live = {
   former: new Map(), firstTopology: '', controls: [],
 };
 
-/** What is shown: the same, or what there was at an earlier time; and what the reader has chosen. */
+/** The displayed state, present or past, and the user's selection. */
 export const store = { ...live, past: false, ended: false, a: 0, b: 1, message: null };
 
 export const linkKey = (one, other) => one < other ? `${one} ${other}` : `${other} ${one}`;
 
-/** Calls back after each change, with a set of words for what has changed. */
+/** Registers a callback that receives the set of changed aspects after each change. */
 export function onChange(listener) {
   listeners.push(listener);
 }
@@ -77,7 +77,7 @@ export function take(event) {
   listeners.forEach(listener => listener(what, event.messages ?? [], event.obeyed ?? [], event));
 }
 
-/** Whoever changed it, here or in the terminal, the page says what applies now. */
+/** Updates the conditions, which this page or the terminal may have changed. */
 function takeConditions(event, what) {
   if (event.whyNoSnapshot && !live.run.whyNoSnapshot) {
     live.run.whyNoSnapshot = event.whyNoSnapshot;
@@ -118,7 +118,7 @@ function takeLinks(event, what) {
   }
 }
 
-/** What was asked for, with the time at which it began; a refusal takes it back, and giving up the waiting does not. */
+/** Records commands with their start times. A refusal voids a command, but giving up waiting does not. */
 function takeControls(event) {
   for (const [timeNs, command, ok, text] of (event.asked ?? []).concat(event.begun ?? [], event.obeyed ?? [])) {
     if (ok === undefined) {
@@ -141,7 +141,7 @@ function takeCut(event, what) {
   what.add('cut');
 }
 
-/** Lines such as {@code cut 1 2} and {@code partition 0-4 | 5-9}, as pairs and as the part of each peer. */
+/** Parses lines such as {@code cut 1 2} and {@code partition 0-4 | 5-9} into cut pairs and the part of each peer. */
 export function readCut(lines) {
   const parts = new Map();
   const cutPairs = new Set();
@@ -211,10 +211,10 @@ function takeMissing(event, what) {
   live.dead = new Map(dead);
 }
 
-/** The item that was published last; the map has them in the order in which they changed. */
+/** Returns the most recently published item. The map is ordered by last change instead. */
 export const newest = items => [...items.values()].reduce((best, item) => best && best.publishedNs > item.publishedNs ? best : item, null);
 
-/** How a peer fares: the words of the legend. */
+/** Returns a peer's health as a legend label. */
 export function health(peer) {
   if (peer.role === 'seed') {
     return 'seed';
@@ -238,7 +238,7 @@ function cutOff(number) {
   return false;
 }
 
-/** What a number is called. */
+/** Returns the display name of a peer number. */
 export const nameOf = number => number < 0 ? 'seed ' + -number : 'peer ' + number;
 
 export const nodeOf = number => store.peers.get(number) ?? store.seeds.get(number);

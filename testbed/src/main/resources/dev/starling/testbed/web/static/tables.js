@@ -1,8 +1,8 @@
-// Tables beside the pictures, for those who cannot see them or want numbers.
+// Tables that accompany the pictures, for accessibility and exact numbers.
 
 const ROWS_MAX = 300;
 
-/** A table; columns are [title, value of a row, whether it is a number]. */
+/** Returns a table. Each column is [title, function from row to value, whether it is numeric]. */
 export function table(caption, columns, rows, onRow) {
   const element = document.createElement('table');
   element.createCaption().textContent = rows.length > ROWS_MAX ? `${caption}: the first ${ROWS_MAX} of ${rows.length}` : caption;
@@ -31,7 +31,7 @@ export function table(caption, columns, rows, onRow) {
   return element;
 }
 
-/** Fills a box while it is open, at most once a second. */
+/** Returns a function that fills a box while it is open, at most once per second. */
 export function whileOpen(box, make) {
   const details = box.closest('details');
   let last = 0;

@@ -1,4 +1,4 @@
-// The time line under all views: drag back, play again at any speed, and see what was asked for when.
+// The timeline below all views, for seeking, replaying at any speed, and showing when commands ran.
 import { store, live, newest, onChange, seconds } from './store.js';
 import { look, looked } from './api.js';
 import { prepare, known, travel, returnToNow } from './past.js';
@@ -7,24 +7,24 @@ import { choose, hops } from './spread.js';
 
 const $ = id => document.getElementById(id);
 const slider = $('tl-at');
-const AT_ONCE_MS = 90; // Views are told of another time so often; what moves is drawn in every frame.
-const WATCHED_S = 6; // So long the way of a message is to last.
+const AT_ONCE_MS = 90; // The interval at which views are updated during playback. Animations are drawn in every frame.
+const WATCHED_S = 6; // The target duration of a message's replay.
 const BEFORE_NS = 2e6;
 const FAULTS = /^(kill|cut|partition|loss|latency)\b/;
 const HEALING = /^(heal|add|topology)\b|^loss 0(\.0*)?%?$/;
 let playing = null; // {wallMs, untilNs}
 let toldMs = 0;
-let wanted = null; // What is to be shown as soon as the log has been read.
+let wanted = null; // The time to show once the log has been read.
 let drawnKey = '';
-let opened = false; // Whether the time that the page's address names has been gone to.
+let opened = false; // Whether the time from the URL has been applied.
 
-/** Where the line ends: it grows with the run, and stands still while an earlier moment is shown. */
+/** The end of the timeline, which grows with the run and is frozen while an earlier time is shown. */
 const end = () => store.past && known() ? known()[1] : live.timeNs;
 
-/** Where it begins: what the page has read stays, though the testbed forgets it. */
+/** The start of the timeline. Data that the page has read remains after the testbed discards it. */
 const start = () => store.past && known() ? known()[0] : live.sinceNs;
 
-/** Shows that time; reads the log first, where it has not been read that far. */
+/** Shows a time, after reading the log up to it if necessary. */
 export async function goTo(timeNs, keepMessage = false) {
   wanted = timeNs;
   if (!store.past || timeNs > end()) {
@@ -32,7 +32,7 @@ export async function goTo(timeNs, keepMessage = false) {
     try {
       await prepare();
     } catch {
-      // What was read before can still be shown.
+      // The data read earlier can still be shown.
     }
     if (wanted === null || !known()) {
       show();
@@ -54,9 +54,9 @@ function at(timeNs, keepMessage = false) {
   show();
 }
 
-let playedAgain = null; // Its way is shown from a moment before it began.
+let playedAgain = null; // The replayed message, which is shown from shortly before its publication.
 
-/** The message that was on its way then, unless the chosen one was, too. */
+/** Selects the message that was spreading at a time, unless the selected one was spreading too. */
 function follow(timeNs) {
   const chosen = live.items.get(store.message);
   const leadNs = store.message === playedAgain ? BEFORE_NS : 0;
@@ -69,7 +69,7 @@ function follow(timeNs) {
   }
 }
 
-/** What there is now, live. */
+/** Returns to the live view. */
 export function now() {
   wanted = playing = null;
   if (store.past) {
@@ -83,7 +83,7 @@ export function play() {
   if (playing) {
     playing = null;
     document.body.classList.remove('playing');
-    // Counts and texts follow the time only now and then while it plays.
+    // During playback, counts and texts are updated only periodically, so update them now.
     at(store.timeNs);
     remember();
     show();
@@ -104,7 +104,7 @@ function begin(untilNs = Infinity) {
   }
 }
 
-/** The way of a message from its beginning, so slowly that eyes can follow: on sockets it takes a few milliseconds. With {@code once} the present follows. */
+/** Replays a message in slow motion, since on real sockets it takes only milliseconds. With {@code once}, the live view follows. */
 export async function again(item, once = false) {
   playedAgain = item.id;
   choose(item.id);
@@ -138,7 +138,7 @@ function frame(wallMs) {
 
 // ---- marks
 
-/** What people did and what was published, with the time at which it began. */
+/** Returns the commands and publications with their start times. */
 function marks() {
   const asked = live.controls.filter(control => control.ok && !/^(publish|step|speed|pause|resume)\b/.test(control.command))
     .map(({ timeNs, command }) => ({ timeNs, text: command, colour: HEALING.test(command) ? 'good' : FAULTS.test(command) ? 'bad' : 'dim' }));
@@ -146,7 +146,7 @@ function marks() {
   return [...asked, ...published].filter(mark => mark.timeNs >= start()).sort((a, b) => a.timeNs - b.timeNs);
 }
 
-/** Goes to the mark before or behind the time that is shown. */
+/** Goes to the previous or next mark. */
 export function jump(direction) {
   const all = marks();
   const time = store.timeNs;
@@ -220,7 +220,7 @@ slider.addEventListener('input', () => {
 });
 slider.addEventListener('change', remember);
 slider.addEventListener('keydown', event => {
-  // A tenth of a second as it is played: fine where it is played slowly.
+  // Step by a tenth of a second of playback, which is finer at slow speeds.
   const step = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1 }[event.key];
   if (step) {
     event.preventDefault();
@@ -231,7 +231,7 @@ slider.addEventListener('keydown', event => {
 $('tl-play').addEventListener('click', play);
 $('tl-now').addEventListener('click', now);
 
-/** The time that the page's address names. */
+/** Goes to the time from the URL. */
 export function open() {
   const time = Math.round(Number(looked.time) * 1e9);
   opened = true;
@@ -242,7 +242,7 @@ export function open() {
   }
 }
 
-/** What is drawn, for tests. */
+/** Returns the drawn state, for tests. */
 export const drawn = () => ({ marks: marks().map(({ timeNs, text }) => ({ timeNs, text })), hops: hops(), playing: playing !== null });
 
 onChange(what => {
@@ -253,7 +253,7 @@ onChange(what => {
     show();
   } else if (!store.past) {
     if (opened && looked.time && wanted === null) {
-      look({ time: null }); // A command was given, which is about now.
+      look({ time: null }); // A command has returned the page to the present.
     }
     show();
   } else if (what.has('live') || what.has('theme')) {

@@ -1,4 +1,4 @@
-// A few words for a moment, where they cover nothing that can be pressed.
+// Shows a brief message in a place where it covers no controls.
 
 let timer;
 
@@ -10,7 +10,7 @@ export function toast(text, ok = true, ms = ok ? 3500 : 7000) {
   if (box.matches(':popover-open')) {
     box.hidePopover();
   }
-  box.showPopover(); // Above a dialog, too.
+  box.showPopover(); // A popover also appears above dialogs.
   clearTimeout(timer);
   timer = setTimeout(() => { box.hidden = true; }, ms);
 }

@@ -1,10 +1,10 @@
-// Six steps for somebody who has never seen this.
+// A six-step tour for new users.
 
 const $ = id => document.getElementById(id);
 const STEPS = [
   ['network', 'A network, live', 'Each dot is a peer with keys, a cache and a protocol of its own; each line a link between two. Dots on the move are messages. Point at a peer to see what it is, click to look inside.'],
   ['controls', 'Change something', 'Choose a peer as A and another as B, then ping, publish, kill or add. Each button does the same as the command typed where the testbed was started.'],
-  ['log', 'See what came of it', 'Every command and its answer stands here, whoever gave it: this page, the terminal, or a replayed run.'],
+  ['log', 'See what came of it', 'Every command and its result appears here, whether it came from this page, the terminal, or a replayed run.'],
   ['time', 'Hold time still', 'In the simulated world time is yours: pause, take a small step, slow it down a hundredfold or let it run as fast as it goes. Real peers do not wait, so there these are off.'],
   ['tabs', 'Look from other sides', 'Space–time shows who said what to whom, and when; Traces follows one message from peer to peer; Snapshots checks that the whole adds up; Charts has the numbers.'],
   ['network', 'Break it, then share it', 'Cut a link or split the network in two and watch what still arrives; heal it and watch it repair. Share gives you a link or a file that replays the run exactly. Press ? for keys.'],
@@ -57,7 +57,7 @@ $('tour-next').addEventListener('click', () => {
 });
 document.addEventListener('keydown', event => {
   if (event.key === 'Tab' && touring()) {
-    // The page behind waits until the tour is over.
+    // Trap the focus until the tour ends.
     event.preventDefault();
     const buttons = [...$('tour-step').querySelectorAll('button:enabled')];
     const index = buttons.indexOf(document.activeElement) + (event.shiftKey ? -1 : 1);

@@ -1,4 +1,4 @@
-// Traces: a list to search, the waterfall of one, and its tree over the peers with the delay of each hop.
+// The traces view: a searchable list, and one trace's waterfall and tree with the delay of each hop.
 import { store, live, onChange, millis, seconds, nameOf } from './store.js';
 import { get } from './api.js';
 import { choose } from './spread.js';
@@ -7,14 +7,14 @@ import { table, element, counted } from './tables.js';
 const $ = id => document.getElementById(id);
 const BARS_MAX = 400;
 const TREE_MAX = 500;
-/** What peers do by themselves, many times over: a line for all of them. */
+/** Frequent background traces, which are folded into one entry per name. */
 const FOLDED = { PING: 'pings', dial: 'connections', negotiate: 'agreements on a protocol' };
 let chosen = null;
 let shown = false;
 let timer;
-let drawnWith; // How many had the chosen message when its way was asked for.
+let drawnWith; // The selected message's delivery count when its trace was requested.
 let openedMs = 0;
-let found = []; // All traces that the search has found, and the spans of the chosen one.
+let found = []; // The traces that the search found, and below, the spans of the selected one.
 let allSpans = [];
 let listed = 0;
 let spansDrawn = '';
@@ -35,11 +35,11 @@ async function refresh() {
   }
 }
 
-/** Those that had begun at the time that is shown. */
+/** Returns the traces that had started at the displayed time. */
 const begun = () => found.filter(([, , startNs]) => !store.past || startNs <= store.timeNs);
 
 const isUnderWay = (startNs, durationNs) => store.past && store.timeNs < startNs + durationNs;
-/** Changes when one begins or ends. */
+/** Returns a value that changes when a trace starts or ends. */
 const standing = () => d3.sum(begun(), ([, , startNs, durationNs]) => isUnderWay(startNs, durationNs) ? 1 : 2);
 
 function listBegun() {
@@ -50,7 +50,7 @@ function listBegun() {
   return messages;
 }
 
-/** What had ended at the time that is shown, and so much of what it is part of. */
+/** Returns the spans that had ended at the displayed time, and their ancestors truncated to that time. */
 function spansSoFar() {
   if (!store.past) {
     return allSpans;
@@ -67,7 +67,7 @@ function spansSoFar() {
 
 const extent = spans => `${spans.length} ${d3.sum(spans, span => span.durationNs)}`;
 
-/** A newcomer gets a message long after all others; he stays where somebody has it from him. */
+/** Omits peers that joined later and received the message long after the others, unless they forwarded it to one of those. */
 function withoutNewcomers(spans) {
   const parents = new Set(spans.filter(span => !span.attributes['came later']).map(span => span.parent));
   const kept = spans.filter(span => !span.attributes['came later'] || parents.has(span.id));
@@ -86,7 +86,7 @@ function drawSoFar(spans = spansSoFar()) {
 
 const count = ([name, all]) => `${all.length} ${FOLDED[name]}`;
 
-/** Each message once, as its way over the peers where that is known; apart from that, by name, what is folded. */
+/** Returns each message once, as its propagation tree if known, and separately the folded traces by name. */
 function sorted(traces) {
   const ways = traces.filter(([, name]) => name.startsWith('publish: '));
   const same = ([, name, startNs]) => name === 'publish' && ways.some(way => Math.abs(way[2] - startNs) < 5e8);
@@ -111,7 +111,7 @@ function lines(traces) {
     button.type = 'button';
     button.dataset.trace = id;
     button.setAttribute('aria-pressed', String(id === chosen));
-    button.append(element('small', `${isUnderWay(startNs, durationNs) ? 'under way' : `${millis(durationNs / 1e6)} · ${counted(spans, 'span')} · ${counted(peers, 'peer')}`} · at ${seconds(startNs)}`), element('small', id));
+    button.append(element('small', `${isUnderWay(startNs, durationNs) ? 'in progress' : `${millis(durationNs / 1e6)} · ${counted(spans, 'span')} · ${counted(peers, 'peer')}`} · at ${seconds(startNs)}`), element('small', id));
     button.addEventListener('click', () => choose(id));
     return button;
   });
@@ -137,7 +137,7 @@ function draw(spans) {
   const box = $('tr-detail');
   const width = Math.max(340, box.clientWidth - 40);
   const ids = new Set(spans.map(span => span.id));
-  // Spans may begin in the same nanosecond, and come in any order then.
+  // Spans that start in the same nanosecond arrive in any order.
   const first = spans.find(span => !ids.has(span.parent)) ?? spans[0];
   const root = d3.stratify().id(span => span.id)
     .parentId(span => span === first ? '' : ids.has(span.parent) ? span.parent : first.id)(spans);
@@ -154,14 +154,14 @@ function draw(spans) {
     element('h2', 'Tree over the peers'), tree(root, spans.length, width, d3.quantile(hops, .9)), spanTable(ordered, start));
 }
 
-/** Seeds have numbers below zero, which say nothing to people. */
+/** Replaces the negative numbers of seeds with their names. */
 const what = node => node.data.name.replace(/-\d+/g, seed => nameOf(Number(seed)));
 
 const label = (node, left) => `${nameOf(node.data.peer).replace('peer ', '')} · ${what(node)}`.slice(0, Math.floor((left - 9 * Math.min(node.depth, 8)) / 6.2));
 
 function waterfall(ordered, start, end, width) {
   const rows = ordered.slice(0, BARS_MAX);
-  const left = width > 600 ? 240 : 186; // Where bars begin, behind their labels.
+  const left = width > 600 ? 240 : 186; // The x position at which the bars start, after their labels.
   const x = d3.scaleLinear([0, (end - start) / 1e6 || 1], [left, width - 70]);
   const svg = d3.create('svg').attr('class', 'bars').attr('role', 'img').attr('aria-label', 'Waterfall; the table below has the same')
     .attr('width', width).attr('height', 30 + rows.length * 19);
@@ -250,7 +250,7 @@ onChange((what, messages, obeyed) => {
     open(store.message);
   }
   if (shown && chosen !== null && live.items.get(chosen)?.delivered !== drawnWith && performance.now() - openedMs > 1000) {
-    open(chosen); // It has gone on.
+    open(chosen); // The message has reached more peers.
     refresh();
   }
   if (shown && (what.has('all') || (obeyed ?? []).some(([, command]) => command.startsWith('publish')))) {

@@ -1,4 +1,4 @@
-// What a peer is in the picture: a word of the legend, and its colour.
+// Maps each peer to a legend label and its colour.
 import { store, health, onChange, changed } from './store.js';
 import { colour, hopColour } from './colours.js';
 import { hopOf, isFollowing, stop } from './spread.js';
@@ -8,7 +8,7 @@ const HEALTH = { healthy: 'accent', 'waiting for a message': 'warm', 'a link cut
 const PARTS = ['accent', 'warm', 'violet', 'blue', 'bad', 'good'];
 
 const select = document.getElementById('colour');
-let by = select.value; // What colours say while no message is followed.
+let by = select.value; // The colouring that applies while no message is followed.
 
 select.addEventListener('change', () => {
   by = select.value;
