@@ -28,6 +28,7 @@ public final class Wording {
 
     private static final Pattern JAVADOC_CODE = Pattern.compile("\\{@(?:code|link|value)\\s[^{}]*}|@param \\w+");
     private static final Pattern CODE_SPAN = Pattern.compile("`[^`\n]+`");
+    private static final Pattern YAML_KEY = Pattern.compile("(?m)^\\s*[\\w-]+:");
 
     private final List<Rule> rules = new ArrayList<>();
     private final List<String> findings = new ArrayList<>();
@@ -76,8 +77,10 @@ public final class Wording {
             report(name, blank(CODE_SPAN, Files.readString(file)));
         } else if (name.matches(".*/src/main/.*\\.java")) {
             report(name, prose(Files.readString(file)));
-        } else if (name.matches(".*/src/main/.*\\.(html|js|css|yaml)") && !name.endsWith("/yjs.js")) {
+        } else if (name.matches(".*/src/main/.*\\.(html|js|css)") && !name.endsWith("/yjs.js")) {
             report(name, Files.readString(file));
+        } else if (name.matches(".*/src/main/.*\\.yaml")) {
+            report(name, blank(YAML_KEY, Files.readString(file)));
         }
     }
 

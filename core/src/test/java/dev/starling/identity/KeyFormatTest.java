@@ -209,7 +209,7 @@ final class KeyFormatTest {
             byte[] part = Bytes.fromHex(VECTOR.substring(0, length)).toArray();
             assertThatIllegalArgumentException().isThrownBy(() -> KeyFormat.decode(part));
         }
-        refused(VECTOR + "00", "nothing after");
+        refused(VECTOR + "00", "no trailing data");
     }
 
     @Seeds(500)

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The extension field that Starling peers exchange in usr1 of PING and PONG, which other peers ignore.
- * docs/protocol/srp.md §17 calls it a greeting.
+ * See docs/protocol/srp.md §17.
  *
  * @param flags a combination of {@link #CHOOSES_FEEDERS}, {@link #FEED_ME}, {@link #PROVE}, {@link #COUNT} and
  *     {@link #FULL}
