@@ -1,11 +1,11 @@
 package dev.starling.reach;
 
-import dev.starling.autonat.DialAsker;
-import dev.starling.autonat.DialBack;
-import dev.starling.autonat.DialOrder;
-import dev.starling.autonat.DialServer;
-import dev.starling.autonat.DialVerdict;
-import dev.starling.autonat.FirstVersion;
+import dev.starling.autonat.DialRequestClient;
+import dev.starling.autonat.DialBackStream;
+import dev.starling.autonat.DialBackOrder;
+import dev.starling.autonat.DialRequestServer;
+import dev.starling.autonat.DialBackResult;
+import dev.starling.autonat.AutoNatV1Stream;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
@@ -74,7 +74,7 @@ final class DialService implements HostProtocol {
 
     @Override
     public Map<String, StreamService> serves() {
-        return Map.of(DialAsker.PROTOCOL, this::second, FirstVersion.PROTOCOL, this::first);
+        return Map.of(DialRequestClient.PROTOCOL, this::second, AutoNatV1Stream.PROTOCOL, this::first);
     }
 
     /** Applies the rate limits to a new request. Runs on the event loop of any connection. */
@@ -181,17 +181,17 @@ final class DialService implements HostProtocol {
 
     private StreamUse<?> second(HostConnection connection) {
         Order order = new Order(connection);
-        return new StreamUse<>(new DialServer(order.refused, address -> opinion(address, connection)), order);
+        return new StreamUse<>(new DialRequestServer(order.refused, address -> opinion(address, connection)), order);
     }
 
-    private DialServer.Opinion opinion(Multiaddr address, HostConnection asker) {
+    private DialRequestServer.Decision opinion(Multiaddr address, HostConnection asker) {
         if (!mayBeDialed(address, asker) || !host().dials(address) || !hasFamily(address)) {
-            return DialServer.Opinion.PASS;
+            return DialRequestServer.Decision.PASS;
         }
         if (ip(address).equals(ip(asker.remoteAddress()))) {
-            return DialServer.Opinion.DIAL;
+            return DialRequestServer.Decision.DIAL;
         }
-        return mayGoElsewhere(asker.loop().nowNs()) ? DialServer.Opinion.DIAL_FOR_DATA : DialServer.Opinion.PASS;
+        return mayGoElsewhere(asker.loop().nowNs()) ? DialRequestServer.Decision.DIAL_FOR_DATA : DialRequestServer.Decision.PASS;
     }
 
     private synchronized boolean mayGoElsewhere(long nowNs) {
@@ -210,13 +210,13 @@ final class DialService implements HostProtocol {
         return elsewhere.take("", 1, nowNs);
     }
 
-    private final class Order extends Turn<DialOrder> {
+    private final class Order extends Turn<DialBackOrder> {
         Order(HostConnection connection) {
             super(connection);
         }
 
         @Override
-        void dial(DialOrder order) {
+        void dial(DialBackOrder order) {
             if (!ip(order.address()).equals(ip(connection.remoteAddress()))
                     && !goesElsewhere(connection.loop().nowNs())) {
                 // Other clients have used up the limit in the meantime.
@@ -237,12 +237,12 @@ final class DialService implements HostProtocol {
             });
         }
 
-        private void tell(HostConnection made, DialOrder order) {
+        private void tell(HostConnection made, DialBackOrder order) {
             AtomicBoolean told = new AtomicBoolean();
             made.loop()
                     .execute(() -> made.open(
-                            List.of(DialBack.PROTOCOL),
-                            new StreamUse<>(DialBack.telling(order.nonce()), new StreamUse.Result<Long>() {
+                            List.of(DialBackStream.PROTOCOL),
+                            new StreamUse<>(DialBackStream.server(order.nonce()), new StreamUse.Result<Long>() {
                                 @Override
                                 public void ready(Long nonce) {
                                     told.set(true);
@@ -256,16 +256,16 @@ final class DialService implements HostProtocol {
                             })));
         }
 
-        private void answer(DialOrder order, boolean dialed, boolean told) {
+        private void answer(DialBackOrder order, boolean dialed, boolean told) {
             host().count(dialed ? "autonat-dialed" : "autonat-dialed-in-vain");
-            answer(order.answer(dialed, told));
+            answer(order.response(dialed, told));
         }
     }
 
     // ---- version 1
 
     private StreamUse<?> first(HostConnection connection) {
-        return new StreamUse<>(FirstVersion.answering(connection.remote()), new Question(connection));
+        return new StreamUse<>(AutoNatV1Stream.server(connection.remote()), new Question(connection));
     }
 
     /**
@@ -306,7 +306,7 @@ final class DialService implements HostProtocol {
                     .limit(DIALS_MAX)
                     .toList());
             if (left.isEmpty()) {
-                answer(new DialVerdict(DialVerdict.Outcome.NOT_TRIED, Optional.empty()));
+                answer(new DialBackResult(DialBackResult.Outcome.NOT_TRIED, Optional.empty()));
             } else {
                 next(left);
             }
@@ -315,14 +315,14 @@ final class DialService implements HostProtocol {
         private void next(Deque<Multiaddr> left) {
             Multiaddr address = left.poll();
             if (address == null) {
-                answer(new DialVerdict(DialVerdict.Outcome.UNREACHABLE, Optional.empty()));
+                answer(new DialBackResult(DialBackResult.Outcome.UNREACHABLE, Optional.empty()));
                 return;
             }
             host().tryOut(connection.remote(), address, EACH_WITHIN, new ProtocolHost.Answer() {
                 @Override
                 public void connected(HostConnection made) {
                     made.close();
-                    answer(new DialVerdict(DialVerdict.Outcome.REACHED, Optional.of(address)));
+                    answer(new DialBackResult(DialBackResult.Outcome.REACHED, Optional.of(address)));
                 }
 
                 @Override
@@ -332,8 +332,8 @@ final class DialService implements HostProtocol {
             });
         }
 
-        private void answer(DialVerdict verdict) {
-            answer(FirstVersion.answer(verdict));
+        private void answer(DialBackResult verdict) {
+            answer(AutoNatV1Stream.response(verdict));
         }
     }
 }

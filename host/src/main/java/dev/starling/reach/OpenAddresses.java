@@ -1,9 +1,9 @@
 package dev.starling.reach;
 
-import dev.starling.autonat.DialAsker;
-import dev.starling.autonat.DialBack;
-import dev.starling.autonat.DialVerdict;
-import dev.starling.autonat.FirstVersion;
+import dev.starling.autonat.DialRequestClient;
+import dev.starling.autonat.DialBackStream;
+import dev.starling.autonat.DialBackResult;
+import dev.starling.autonat.AutoNatV1Stream;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
@@ -161,8 +161,8 @@ final class OpenAddresses implements HostProtocol {
     @Override
     public Map<String, StreamService> serves() {
         return Map.of(
-                DialBack.PROTOCOL,
-                connection -> new StreamUse<>(DialBack.hearing(), new StreamUse.Result<Long>() {
+                DialBackStream.PROTOCOL,
+                connection -> new StreamUse<>(DialBackStream.client(), new StreamUse.Result<Long>() {
                     @Override
                     public void ready(Long number) {
                         if (!connection.relayed() && !connection.outbound() && number == nonce) {
@@ -179,7 +179,7 @@ final class OpenAddresses implements HostProtocol {
 
     @Override
     public void identified(HostConnection connection, Identified said) {
-        boolean serves = connection.speaks(DialAsker.PROTOCOL) || connection.speaks(FirstVersion.PROTOCOL);
+        boolean serves = connection.speaks(DialRequestClient.PROTOCOL) || connection.speaks(AutoNatV1Stream.PROTOCOL);
         if (serves && !connection.relayed() && servers.size() < SERVERS_MAX) {
             servers.put(connection.remote(), connection);
         }
@@ -372,23 +372,23 @@ final class OpenAddresses implements HostProtocol {
 
     private void ask(HostConnection server, Multiaddr address, Tried known) {
         asking = true;
-        boolean proves = server.speaks(DialAsker.PROTOCOL);
+        boolean proves = server.speaks(DialRequestClient.PROTOCOL);
         Answer answer = new Answer(network(server).orElseThrow(), address, known, proves);
         dialedBackByUdp = null;
         nonce = host().home().random().nextLong();
-        StreamUse<DialVerdict> use = proves
-                ? new StreamUse<>(new DialAsker(List.of(address), nonce), answer)
-                : new StreamUse<>(FirstVersion.asking(host().identity().peerId(), List.of(address)), answer);
-        String protocol = proves ? DialAsker.PROTOCOL : FirstVersion.PROTOCOL;
+        StreamUse<DialBackResult> use = proves
+                ? new StreamUse<>(new DialRequestClient(List.of(address), nonce), answer)
+                : new StreamUse<>(AutoNatV1Stream.client(host().identity().peerId(), List.of(address)), answer);
+        String protocol = proves ? DialRequestClient.PROTOCOL : AutoNatV1Stream.PROTOCOL;
         server.loop().execute(() -> server.open(List.of(protocol), use));
     }
 
-    private final class Answer implements StreamUse.Result<DialVerdict> {
+    private final class Answer implements StreamUse.Result<DialBackResult> {
         private final IpAddress network;
         private final Multiaddr address;
         private final Tried known;
         private final boolean proves;
-        private DialVerdict.Outcome outcome = DialVerdict.Outcome.NOT_TRIED;
+        private DialBackResult.Outcome outcome = DialBackResult.Outcome.NOT_TRIED;
 
         /** @param proves whether the nonce must have come back on a separate connection (AutoNAT v2) */
         Answer(IpAddress network, Multiaddr address, Tried known, boolean proves) {
@@ -399,11 +399,11 @@ final class OpenAddresses implements HostProtocol {
         }
 
         @Override
-        public void ready(DialVerdict verdict) {
+        public void ready(DialBackResult verdict) {
             // A dial-back over another transport proves nothing about this address.
             boolean came = Objects.equals(dialedBackByUdp, address.has(MultiaddrProtocol.UDP));
-            boolean unproven = proves && verdict.outcome() == DialVerdict.Outcome.REACHED && !came;
-            outcome = unproven ? DialVerdict.Outcome.NOT_TRIED : verdict.outcome();
+            boolean unproven = proves && verdict.outcome() == DialBackResult.Outcome.REACHED && !came;
+            outcome = unproven ? DialBackResult.Outcome.NOT_TRIED : verdict.outcome();
         }
 
         @Override

@@ -1,8 +1,8 @@
 package dev.starling.reach;
 
-import dev.starling.autonat.DialAsker;
-import dev.starling.autonat.DialVerdict;
-import dev.starling.autonat.FirstVersion;
+import dev.starling.autonat.DialRequestClient;
+import dev.starling.autonat.DialBackResult;
+import dev.starling.autonat.AutoNatV1Stream;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
@@ -169,10 +169,10 @@ final class Strangers implements HostProtocol {
 
     /** Requests a dial-back. The inbound connection itself is the proof, so the nonce is not checked. */
     private void ask(HostConnection server, Multiaddr address) {
-        StreamUse.Result<DialVerdict> answer = new StreamUse.Result<>() {
+        StreamUse.Result<DialBackResult> answer = new StreamUse.Result<>() {
             @Override
-            public void ready(DialVerdict verdict) {
-                if (verdict.outcome() == DialVerdict.Outcome.UNREACHABLE) {
+            public void ready(DialBackResult verdict) {
+                if (verdict.outcome() == DialBackResult.Outcome.UNREACHABLE) {
                     server.remoteAddress()
                             .endpoint()
                             .ifPresent(from -> host().home()
@@ -184,14 +184,14 @@ final class Strangers implements HostProtocol {
             @Override
             public void ended(String code, String reason) {}
         };
-        if (server.speaks(DialAsker.PROTOCOL)) {
-            DialAsker asker =
-                    new DialAsker(List.of(address), host().home().random().nextLong());
-            server.loop().execute(() -> server.open(List.of(DialAsker.PROTOCOL), new StreamUse<>(asker, answer)));
-        } else if (server.speaks(FirstVersion.PROTOCOL)) {
-            FirstVersion<DialVerdict> asker =
-                    FirstVersion.asking(host().identity().peerId(), List.of(address));
-            server.loop().execute(() -> server.open(List.of(FirstVersion.PROTOCOL), new StreamUse<>(asker, answer)));
+        if (server.speaks(DialRequestClient.PROTOCOL)) {
+            DialRequestClient asker =
+                    new DialRequestClient(List.of(address), host().home().random().nextLong());
+            server.loop().execute(() -> server.open(List.of(DialRequestClient.PROTOCOL), new StreamUse<>(asker, answer)));
+        } else if (server.speaks(AutoNatV1Stream.PROTOCOL)) {
+            AutoNatV1Stream<DialBackResult> asker =
+                    AutoNatV1Stream.client(host().identity().peerId(), List.of(address));
+            server.loop().execute(() -> server.open(List.of(AutoNatV1Stream.PROTOCOL), new StreamUse<>(asker, answer)));
         }
     }
 

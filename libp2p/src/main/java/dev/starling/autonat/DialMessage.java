@@ -27,9 +27,9 @@ sealed interface DialMessage {
      * DialResponse: {@code {1 status, 2 address index, 3 dial status}}.
      *
      * @param status {@link #OK}, or the reason why the server did not dial
-     * @param dialed the dial status: {@link #OK}, {@link #DIAL_ERROR} or {@link #DIAL_BACK_ERROR}
+     * @param dialStatus the dial status: {@link #OK}, {@link #DIAL_ERROR} or {@link #DIAL_BACK_ERROR}
      */
-    record Response(int status, int index, int dialed) implements DialMessage {
+    record Response(int status, int index, int dialStatus) implements DialMessage {
         static final int INTERNAL_ERROR = 0;
         static final int REJECTED = 100;
         static final int REFUSED = 101;

@@ -96,59 +96,59 @@ final class DialTalksTest {
         }
     }
 
-    private static DialServer.Opinion opinion(Multiaddr address) {
+    private static DialRequestServer.Decision opinion(Multiaddr address) {
         return address.equals(HOME)
-                ? DialServer.Opinion.DIAL
-                : address.equals(ELSEWHERE) ? DialServer.Opinion.DIAL_FOR_DATA : DialServer.Opinion.PASS;
+                ? DialRequestServer.Decision.DIAL
+                : address.equals(ELSEWHERE) ? DialRequestServer.Decision.DIAL_FOR_DATA : DialRequestServer.Decision.PASS;
     }
 
     @Test
     void a_server_takes_the_first_address_that_it_can_dial_and_only_that() {
-        End<DialOrder> server = new End<>(new DialServer(false, DialTalksTest::opinion));
+        End<DialBackOrder> server = new End<>(new DialRequestServer(false, DialTalksTest::opinion));
         Multiaddr strange = Multiaddr.parse("/ip4/198.51.100.7/udp/4001/quic-v1");
-        End<DialVerdict> client = new End<>(new DialAsker(List.of(strange, HOME, ELSEWHERE), -42));
+        End<DialBackResult> client = new End<>(new DialRequestClient(List.of(strange, HOME, ELSEWHERE), -42));
         client.talk(server);
-        assertThat(server.ready).containsExactly(new DialOrder(1, HOME, -42));
+        assertThat(server.ready).containsExactly(new DialBackOrder(1, HOME, -42));
         assertThat(client.saidBytes).isLessThan(100);
 
-        server.machine.handle(new LayerInput.FromAbove(server.ready.getFirst().answer(true, true)), server);
+        server.machine.handle(new LayerInput.FromAbove(server.ready.getFirst().response(true, true)), server);
         client.talk(server);
-        assertThat(client.ready).containsExactly(new DialVerdict(DialVerdict.Outcome.REACHED, Optional.of(HOME)));
+        assertThat(client.ready).containsExactly(new DialBackResult(DialBackResult.Outcome.REACHED, Optional.of(HOME)));
     }
 
     @Test
     void whoever_wants_another_place_dialed_sends_more_than_it_gets() {
-        End<DialOrder> server = new End<>(new DialServer(false, DialTalksTest::opinion));
-        End<DialVerdict> client = new End<>(new DialAsker(List.of(ELSEWHERE), 7));
+        End<DialBackOrder> server = new End<>(new DialRequestServer(false, DialTalksTest::opinion));
+        End<DialBackResult> client = new End<>(new DialRequestClient(List.of(ELSEWHERE), 7));
         client.talk(server);
         assertThat(server.ready).as("not at a moment that the asker can choose").isEmpty();
         server.nowNs = server.machine.deadlineNs();
         assertThat(server.nowNs).isBetween(0L, 3_000_000_000L);
         server.machine.handle(new LayerInput.Tick(), server);
-        assertThat(server.ready).containsExactly(new DialOrder(0, ELSEWHERE, 7));
+        assertThat(server.ready).containsExactly(new DialBackOrder(0, ELSEWHERE, 7));
         assertThat(client.saidBytes).isBetween(30_000L, 102_000L);
 
-        server.machine.handle(new LayerInput.FromAbove(server.ready.getFirst().answer(false, false)), server);
+        server.machine.handle(new LayerInput.FromAbove(server.ready.getFirst().response(false, false)), server);
         client.talk(server);
         assertThat(client.ready)
-                .containsExactly(new DialVerdict(DialVerdict.Outcome.UNREACHABLE, Optional.of(ELSEWHERE)));
+                .containsExactly(new DialBackResult(DialBackResult.Outcome.UNREACHABLE, Optional.of(ELSEWHERE)));
     }
 
     @Test
     void a_server_without_time_and_one_without_a_way_there_have_tried_nothing() {
-        for (DialServer none : List.of(
-                new DialServer(true, DialTalksTest::opinion),
-                new DialServer(false, address -> DialServer.Opinion.PASS))) {
-            End<DialVerdict> client = new End<>(new DialAsker(List.of(HOME), 7));
+        for (DialRequestServer none : List.of(
+                new DialRequestServer(true, DialTalksTest::opinion),
+                new DialRequestServer(false, address -> DialRequestServer.Decision.PASS))) {
+            End<DialBackResult> client = new End<>(new DialRequestClient(List.of(HOME), 7));
             client.talk(new End<>(none));
-            assertThat(client.ready).containsExactly(new DialVerdict(DialVerdict.Outcome.NOT_TRIED, Optional.empty()));
+            assertThat(client.ready).containsExactly(new DialBackResult(DialBackResult.Outcome.NOT_TRIED, Optional.empty()));
         }
     }
 
     @Test
     void the_nonce_comes_back_over_the_new_connection() {
-        End<Long> server = new End<>(DialBack.telling(Long.MIN_VALUE + 3));
-        End<Long> client = new End<>(DialBack.hearing());
+        End<Long> server = new End<>(DialBackStream.server(Long.MIN_VALUE + 3));
+        End<Long> client = new End<>(DialBackStream.client());
         client.talk(server);
         assertThat(client.ready).containsExactly(Long.MIN_VALUE + 3);
         assertThat(server.ready).containsExactly(Long.MIN_VALUE + 3);
@@ -156,12 +156,12 @@ final class DialTalksTest {
 
     @Test
     void the_first_version_asks_for_all_addresses_at_once() {
-        End<List<Multiaddr>> server = new End<>(FirstVersion.answering(PEER));
-        End<DialVerdict> client = new End<>(FirstVersion.asking(PEER, List.of(HOME, ELSEWHERE)));
+        End<List<Multiaddr>> server = new End<>(AutoNatV1Stream.server(PEER));
+        End<DialBackResult> client = new End<>(AutoNatV1Stream.client(PEER, List.of(HOME, ELSEWHERE)));
         client.talk(server);
         assertThat(server.ready).containsExactly(List.of(HOME, ELSEWHERE));
-        DialVerdict verdict = new DialVerdict(DialVerdict.Outcome.REACHED, Optional.of(HOME));
-        server.machine.handle(new LayerInput.FromAbove(FirstVersion.answer(verdict)), server);
+        DialBackResult verdict = new DialBackResult(DialBackResult.Outcome.REACHED, Optional.of(HOME));
+        server.machine.handle(new LayerInput.FromAbove(AutoNatV1Stream.response(verdict)), server);
         client.talk(server);
         assertThat(client.ready).containsExactly(verdict);
     }
@@ -177,7 +177,7 @@ final class DialTalksTest {
                 .number(1, 0)
                 .message(2, new ProtoWriter().message(1, peer))
                 .toBytes();
-        End<List<Multiaddr>> server = new End<>(FirstVersion.answering(PEER));
+        End<List<Multiaddr>> server = new End<>(AutoNatV1Stream.server(PEER));
         server.machine.handle(new LayerInput.FromBelow(LengthPrefixed.framed(question)), server);
         assertThat(server.ready.getFirst()).hasSize(41).endsWith(HOME);
     }
@@ -185,27 +185,27 @@ final class DialTalksTest {
     @Test
     void nobody_has_somebody_else_dialed() {
         End<List<Multiaddr>> server = new End<>(
-                FirstVersion.answering(Identity.generate(new Random(2)).peerId()));
-        new End<>(FirstVersion.asking(PEER, List.of(HOME))).talk(server);
+                AutoNatV1Stream.server(Identity.generate(new Random(2)).peerId()));
+        new End<>(AutoNatV1Stream.client(PEER, List.of(HOME))).talk(server);
         assertThat(server.failures).containsExactly("autonat1-malformed");
     }
 
     @Test
     void success_at_another_address_and_an_unknown_status_prove_nothing() {
-        End<DialVerdict> first = new End<>(FirstVersion.asking(PEER, List.of(ELSEWHERE)));
-        DialVerdict atHome = new DialVerdict(DialVerdict.Outcome.REACHED, Optional.of(HOME));
-        first.machine.handle(new LayerInput.FromBelow(FirstVersion.answer(atHome)), first);
-        End<DialVerdict> second = new End<>(new DialAsker(List.of(HOME), 7));
+        End<DialBackResult> first = new End<>(AutoNatV1Stream.client(PEER, List.of(ELSEWHERE)));
+        DialBackResult atHome = new DialBackResult(DialBackResult.Outcome.REACHED, Optional.of(HOME));
+        first.machine.handle(new LayerInput.FromBelow(AutoNatV1Stream.response(atHome)), first);
+        End<DialBackResult> second = new End<>(new DialRequestClient(List.of(HOME), 7));
         Bytes unknown = new DialMessage.Response(DialMessage.Response.OK, 0, 77).encoded();
         second.machine.handle(new LayerInput.FromBelow(LengthPrefixed.framed(unknown)), second);
-        DialVerdict nothing = new DialVerdict(DialVerdict.Outcome.NOT_TRIED, Optional.empty());
+        DialBackResult nothing = new DialBackResult(DialBackResult.Outcome.NOT_TRIED, Optional.empty());
         assertThat(first.ready).containsExactly(nothing);
         assertThat(second.ready).containsExactly(nothing);
     }
 
     @Test
     void nothing_is_paid_for_an_address_that_was_not_named() {
-        End<DialVerdict> client = new End<>(new DialAsker(List.of(HOME), 7));
+        End<DialBackResult> client = new End<>(new DialRequestClient(List.of(HOME), 7));
         client.machine.handle(
                 new LayerInput.FromBelow(LengthPrefixed.framed(new DialMessage.DataRequest(1, 30_000).encoded())),
                 client);
@@ -216,10 +216,10 @@ final class DialTalksTest {
     @Test
     void an_answer_of_the_first_version_is_no_question() {
         End<List<Multiaddr>> server = new End<>(
-                FirstVersion.answering(Identity.generate(new Random(1)).peerId()));
+                AutoNatV1Stream.server(Identity.generate(new Random(1)).peerId()));
         server.machine.handle(
                 new LayerInput.FromBelow(
-                        FirstVersion.answer(new DialVerdict(DialVerdict.Outcome.REACHED, Optional.of(HOME)))),
+                        AutoNatV1Stream.response(new DialBackResult(DialBackResult.Outcome.REACHED, Optional.of(HOME)))),
                 server);
         assertThat(server.failures).containsExactly("autonat1-malformed");
     }

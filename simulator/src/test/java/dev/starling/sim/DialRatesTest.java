@@ -2,9 +2,9 @@ package dev.starling.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.autonat.DialAsker;
-import dev.starling.autonat.DialVerdict;
-import dev.starling.autonat.FirstVersion;
+import dev.starling.autonat.DialRequestClient;
+import dev.starling.autonat.DialBackResult;
+import dev.starling.autonat.AutoNatV1Stream;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
 import dev.starling.peer.protocol.HostConnection;
@@ -24,7 +24,7 @@ class DialRatesTest {
 
     private final SimulatedWorld world = SimulatedWorld.seeded(14).latency(Duration.ofMillis(1), Duration.ofMillis(1));
     private final Peer server = world.peer(options -> options.srp(false).listen("/ip4/0.0.0.0/tcp/4001"));
-    private final List<DialVerdict.Outcome> verdicts = new ArrayList<>();
+    private final List<DialBackResult.Outcome> verdicts = new ArrayList<>();
 
     @AfterEach
     void close() {
@@ -50,9 +50,9 @@ class DialRatesTest {
 
     private List<OpenedStream> ask(Peer asker, Multiaddr address, boolean second) {
         HostConnection connection = ProtocolHost.of(asker).connections().getFirst();
-        StreamUse.Result<DialVerdict> result = new StreamUse.Result<>() {
+        StreamUse.Result<DialBackResult> result = new StreamUse.Result<>() {
             @Override
-            public void ready(DialVerdict verdict) {
+            public void ready(DialBackResult verdict) {
                 verdicts.add(verdict.outcome());
             }
 
@@ -65,12 +65,12 @@ class DialRatesTest {
                 .execute(() -> stream.add(
                         second
                                 ? connection.open(
-                                        List.of(DialAsker.PROTOCOL),
-                                        new StreamUse<>(new DialAsker(List.of(address), 7), result))
+                                        List.of(DialRequestClient.PROTOCOL),
+                                        new StreamUse<>(new DialRequestClient(List.of(address), 7), result))
                                 : connection.open(
-                                        List.of(FirstVersion.PROTOCOL),
+                                        List.of(AutoNatV1Stream.PROTOCOL),
                                         new StreamUse<>(
-                                                FirstVersion.asking(asker.peerId(), List.of(address)), result))));
+                                                AutoNatV1Stream.client(asker.peerId(), List.of(address)), result))));
         return stream;
     }
 
@@ -86,14 +86,14 @@ class DialRatesTest {
     }
 
     private long dialed() {
-        return verdicts.stream().filter(DialVerdict.Outcome.UNREACHABLE::equals).count();
+        return verdicts.stream().filter(DialBackResult.Outcome.UNREACHABLE::equals).count();
     }
 
     @Test
     void one_peer_has_two_questions_under_way_in_both_versions_together() {
         Peer asker = asker(NatKind.PRC);
         askInTurn(asker, 5);
-        assertThat(verdicts).hasSize(3).containsOnly(DialVerdict.Outcome.NOT_TRIED);
+        assertThat(verdicts).hasSize(3).containsOnly(DialBackResult.Outcome.NOT_TRIED);
         askInTurn(asker(NatKind.OPEN), 1);
         assertThat(dialed()).as("for another peer").isEqualTo(1);
         world.run(Duration.ofSeconds(25));

@@ -2,10 +2,10 @@ package dev.starling.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.autonat.DialAsker;
-import dev.starling.autonat.DialBack;
-import dev.starling.autonat.DialServer;
-import dev.starling.autonat.FirstVersion;
+import dev.starling.autonat.DialRequestClient;
+import dev.starling.autonat.DialBackStream;
+import dev.starling.autonat.DialRequestServer;
+import dev.starling.autonat.AutoNatV1Stream;
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.Env;
@@ -44,11 +44,11 @@ final class ReachScript {
         Bytes message = Bytes.of(input);
         say(PunchTalk.starting(OWN), message);
         say(PunchTalk.answering(OWN), message);
-        say(new DialAsker(OWN, 7), message);
-        say(new DialServer(/* refuses= */ false, address -> DialServer.Opinion.DIAL_FOR_DATA), message);
-        say(DialBack.hearing(), message);
-        say(FirstVersion.asking(PEER, OWN), message);
-        say(FirstVersion.answering(PEER), message);
+        say(new DialRequestClient(OWN, 7), message);
+        say(new DialRequestServer(/* refuses= */ false, address -> DialRequestServer.Decision.DIAL_FOR_DATA), message);
+        say(DialBackStream.client(), message);
+        say(AutoNatV1Stream.client(PEER, OWN), message);
+        say(AutoNatV1Stream.server(PEER), message);
         new PathMachine(/* chooses= */ false, List.of(), PathConfig.DEFAULT)
                 .handle(new DatagramInput.Command<>(new PathCommand.Heard(message)), new Deaf<>());
         EncodingTargets.read(() -> Testimony.of(message))

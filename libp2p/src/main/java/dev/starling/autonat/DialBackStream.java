@@ -16,30 +16,30 @@ import java.util.OptionalLong;
  * nonce}} and the client responds with {@code {1 status}}. Both sides become ready with the nonce, the server only
  * after the response has arrived.
  */
-public final class DialBack implements Machine<LayerInput, LayerOutput<Long>> {
+public final class DialBackStream implements Machine<LayerInput, LayerOutput<Long>> {
     /** The protocol id. */
     public static final String PROTOCOL = "/libp2p/autonat/2/dial-back";
 
     private static final long TIMEOUT_NS = 5_000_000_000L;
     private static final int BYTES_MAX = 1024;
 
-    private final OptionalLong tells;
+    private final OptionalLong nonceToSend;
     private final LengthPrefixed messages = new LengthPrefixed(BYTES_MAX);
-    private boolean over;
+    private boolean finished;
     private long deadlineNs = Env.NEVER;
 
-    private DialBack(OptionalLong tells) {
-        this.tells = tells;
+    private DialBackStream(OptionalLong nonceToSend) {
+        this.nonceToSend = nonceToSend;
     }
 
     /** Creates the server side, which sends the nonce. */
-    public static DialBack telling(long nonce) {
-        return new DialBack(OptionalLong.of(nonce));
+    public static DialBackStream server(long nonce) {
+        return new DialBackStream(OptionalLong.of(nonce));
     }
 
     /** Creates the client side, which receives the nonce. */
-    public static DialBack hearing() {
-        return new DialBack(OptionalLong.empty());
+    public static DialBackStream client() {
+        return new DialBackStream(OptionalLong.empty());
     }
 
     @Override
@@ -52,13 +52,13 @@ public final class DialBack implements Machine<LayerInput, LayerOutput<Long>> {
         switch (input) {
             case LayerInput.Begin() -> {
                 deadlineNs = env.nowNs() + TIMEOUT_NS;
-                tells.ifPresent(nonce -> say(new ProtoWriter().fixed64(1, nonce), env));
+                nonceToSend.ifPresent(nonce -> send(new ProtoWriter().fixed64(1, nonce), env));
             }
             case LayerInput.FromBelow(ByteBuffer data) -> {
                 try {
-                    Bytes whole = over ? null : messages.read(data);
+                    Bytes whole = finished ? null : messages.read(data);
                     if (whole != null) {
-                        said(ProtoReader.of(whole), env);
+                        onMessage(ProtoReader.of(whole), env);
                     }
                 } catch (IllegalArgumentException e) {
                     fail("malformed", String.valueOf(e.getMessage()), env);
@@ -78,30 +78,30 @@ public final class DialBack implements Machine<LayerInput, LayerOutput<Long>> {
         }
     }
 
-    private static void say(ProtoWriter message, Env<? super LayerOutput<Long>> env) {
+    private static void send(ProtoWriter message, Env<? super LayerOutput<Long>> env) {
         env.out(new LayerOutput.Down<>(LengthPrefixed.framed(message.toBytes())));
     }
 
-    private void said(ProtoReader in, Env<? super LayerOutput<Long>> env) {
-        over = true;
+    private void onMessage(ProtoReader in, Env<? super LayerOutput<Long>> env) {
+        finished = true;
         long nonce = 0;
         while (in.next()) {
-            if (in.field() == 1 && tells.isEmpty()) {
+            if (in.field() == 1 && nonceToSend.isEmpty()) {
                 nonce = in.fixed64();
             } else {
                 in.skip();
             }
         }
-        if (tells.isEmpty()) {
+        if (nonceToSend.isEmpty()) {
             // Status 0 means OK.
-            say(new ProtoWriter().number(1, 0), env);
+            send(new ProtoWriter().number(1, 0), env);
         }
-        env.out(new LayerOutput.Ready<>(tells.orElse(nonce)));
+        env.out(new LayerOutput.Ready<>(nonceToSend.orElse(nonce)));
         env.out(new LayerOutput.End<>());
     }
 
     private void fail(String code, String reason, Env<? super LayerOutput<Long>> env) {
-        over = true;
+        finished = true;
         deadlineNs = Env.NEVER;
         env.out(new LayerOutput.Fail<>("autonat-back-" + code, reason));
     }

@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param outcome the result of the server's dial
  * @param address the address that the result applies to; empty if the server did not dial
  */
-public record DialVerdict(Outcome outcome, Optional<Multiaddr> address) {
+public record DialBackResult(Outcome outcome, Optional<Multiaddr> address) {
     /** The possible results of a check. */
     public enum Outcome {
         /** The server dialed the address and connected. */

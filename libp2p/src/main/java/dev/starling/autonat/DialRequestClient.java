@@ -15,7 +15,7 @@ import java.util.Optional;
  * The client side of an AutoNAT v2 dial-request stream. It asks a server to dial one of our addresses, and sends dial
  * data if the server requests it.
  */
-public final class DialAsker implements Machine<LayerInput, LayerOutput<DialVerdict>> {
+public final class DialRequestClient implements Machine<LayerInput, LayerOutput<DialBackResult>> {
     /** The protocol id. */
     public static final String PROTOCOL = "/libp2p/autonat/2/dial-request";
 
@@ -23,13 +23,13 @@ public final class DialAsker implements Machine<LayerInput, LayerOutput<DialVerd
     /** The most dial data that a server may request. */
     private static final long DATA_BYTES_MAX = 100_000;
 
-    private static final int PIECE_BYTES = 4000;
+    private static final int CHUNK_BYTES = 4000;
 
     private final List<Multiaddr> addresses;
     private final long nonce;
     private final LengthPrefixed messages = new LengthPrefixed(DialMessage.BYTES_MAX);
-    private boolean over;
-    private boolean paid;
+    private boolean finished;
+    private boolean dialDataSent;
     private long deadlineNs = Env.NEVER;
 
     /**
@@ -38,7 +38,7 @@ public final class DialAsker implements Machine<LayerInput, LayerOutput<DialVerd
      * @param addresses the addresses to test, in descending order of priority
      * @param nonce the value that the server returns on the dial-back connection
      */
-    public DialAsker(List<Multiaddr> addresses, long nonce) {
+    public DialRequestClient(List<Multiaddr> addresses, long nonce) {
         this.addresses = List.copyOf(addresses);
         this.nonce = nonce;
     }
@@ -49,18 +49,18 @@ public final class DialAsker implements Machine<LayerInput, LayerOutput<DialVerd
     }
 
     @Override
-    public void handle(LayerInput input, Env<? super LayerOutput<DialVerdict>> env) {
+    public void handle(LayerInput input, Env<? super LayerOutput<DialBackResult>> env) {
         switch (input) {
             case LayerInput.Begin() -> {
                 deadlineNs = env.nowNs() + TIMEOUT_NS;
-                say(new DialMessage.Request(addresses, nonce), env);
+                send(new DialMessage.Request(addresses, nonce), env);
             }
-            case LayerInput.FromBelow(ByteBuffer data) -> below(data, env);
+            case LayerInput.FromBelow(ByteBuffer data) -> onData(data, env);
             case LayerInput.FromAbove from ->
                 throw new IllegalArgumentException("an AutoNAT stream does not carry application data: " + from);
             case LayerInput.EndAbove() -> {}
             case LayerInput.EndBelow() -> {
-                if (!over) {
+                if (!finished) {
                     fail("ended-early", "the AutoNAT server closed the stream without a response", env);
                 }
                 deadlineNs = Env.NEVER;
@@ -73,16 +73,16 @@ public final class DialAsker implements Machine<LayerInput, LayerOutput<DialVerd
         }
     }
 
-    private static void say(DialMessage message, Env<? super LayerOutput<DialVerdict>> env) {
+    private static void send(DialMessage message, Env<? super LayerOutput<DialBackResult>> env) {
         env.out(new LayerOutput.Down<>(LengthPrefixed.framed(message.encoded())));
     }
 
-    private void below(ByteBuffer data, Env<? super LayerOutput<DialVerdict>> env) {
+    private void onData(ByteBuffer data, Env<? super LayerOutput<DialBackResult>> env) {
         try {
-            for (Bytes next = over ? null : messages.read(data);
+            for (Bytes next = finished ? null : messages.read(data);
                     next != null;
-                    next = over ? null : messages.read(data)) {
-                said(DialMessage.of(next), env);
+                    next = finished ? null : messages.read(data)) {
+                onMessage(DialMessage.of(next), env);
             }
         } catch (IllegalArgumentException e) {
             fail("malformed", String.valueOf(e.getMessage()), env);
@@ -90,14 +90,14 @@ public final class DialAsker implements Machine<LayerInput, LayerOutput<DialVerd
         data.position(data.limit());
     }
 
-    private void said(DialMessage message, Env<? super LayerOutput<DialVerdict>> env) {
+    private void onMessage(DialMessage message, Env<? super LayerOutput<DialBackResult>> env) {
         switch (message) {
             case DialMessage.DataRequest(int index, long bytes) -> {
-                if (paid || bytes > DATA_BYTES_MAX) {
+                if (dialDataSent || bytes > DATA_BYTES_MAX) {
                     fail(
                             "greedy",
                             "the AutoNAT server requested " + bytes + " bytes of dial data"
-                                    + (paid ? " in a second request" : "; the limit is " + DATA_BYTES_MAX),
+                                    + (dialDataSent ? " in a second request" : "; the limit is " + DATA_BYTES_MAX),
                             env);
                     return;
                 }
@@ -108,13 +108,13 @@ public final class DialAsker implements Machine<LayerInput, LayerOutput<DialVerd
                             env);
                     return;
                 }
-                paid = true;
-                for (long left = bytes; left > 0; left -= PIECE_BYTES) {
-                    say(new DialMessage.Data((int) Math.min(left, PIECE_BYTES)), env);
+                dialDataSent = true;
+                for (long left = bytes; left > 0; left -= CHUNK_BYTES) {
+                    send(new DialMessage.Data((int) Math.min(left, CHUNK_BYTES)), env);
                 }
             }
             case DialMessage.Response response -> {
-                over = true;
+                finished = true;
                 env.out(new LayerOutput.Ready<>(verdict(response)));
                 env.out(new LayerOutput.End<>());
             }
@@ -123,22 +123,22 @@ public final class DialAsker implements Machine<LayerInput, LayerOutput<DialVerd
         }
     }
 
-    private DialVerdict verdict(DialMessage.Response response) {
+    private DialBackResult verdict(DialMessage.Response response) {
         Optional<Multiaddr> address =
                 response.index() < addresses.size() ? Optional.of(addresses.get(response.index())) : Optional.empty();
         boolean tried = response.status() == DialMessage.Response.OK && address.isPresent();
         boolean known =
-                response.dialed() == DialMessage.Response.OK || response.dialed() == DialMessage.Response.DIAL_ERROR;
-        DialVerdict.Outcome outcome = !tried || !known
-                ? DialVerdict.Outcome.NOT_TRIED
-                : response.dialed() == DialMessage.Response.OK
-                        ? DialVerdict.Outcome.REACHED
-                        : DialVerdict.Outcome.UNREACHABLE;
-        return new DialVerdict(outcome, outcome == DialVerdict.Outcome.NOT_TRIED ? Optional.empty() : address);
+                response.dialStatus() == DialMessage.Response.OK || response.dialStatus() == DialMessage.Response.DIAL_ERROR;
+        DialBackResult.Outcome outcome = !tried || !known
+                ? DialBackResult.Outcome.NOT_TRIED
+                : response.dialStatus() == DialMessage.Response.OK
+                        ? DialBackResult.Outcome.REACHED
+                        : DialBackResult.Outcome.UNREACHABLE;
+        return new DialBackResult(outcome, outcome == DialBackResult.Outcome.NOT_TRIED ? Optional.empty() : address);
     }
 
-    private void fail(String code, String reason, Env<? super LayerOutput<DialVerdict>> env) {
-        over = true;
+    private void fail(String code, String reason, Env<? super LayerOutput<DialBackResult>> env) {
+        finished = true;
         deadlineNs = Env.NEVER;
         env.out(new LayerOutput.Fail<>("autonat-" + code, reason));
     }

@@ -22,7 +22,7 @@ import java.util.function.Function;
  *
  * @param <R> the decoded content of the remote peer's message
  */
-public final class FirstVersion<R> implements Machine<LayerInput, LayerOutput<R>> {
+public final class AutoNatV1Stream<R> implements Machine<LayerInput, LayerOutput<R>> {
     /** The protocol id. */
     public static final String PROTOCOL = "/libp2p/autonat/1.0.0";
 
@@ -36,53 +36,53 @@ public final class FirstVersion<R> implements Machine<LayerInput, LayerOutput<R>
     private static final int DIAL_ERROR = 100;
     private static final int DIAL_REFUSED = 101;
 
-    private final Optional<Bytes> question;
+    private final Optional<Bytes> request;
     private final Function<Bytes, R> read;
     private final LengthPrefixed messages = new LengthPrefixed(BYTES_MAX);
-    private boolean over;
+    private boolean finished;
     private long deadlineNs = Env.NEVER;
 
-    private FirstVersion(Optional<Bytes> question, Function<Bytes, R> read) {
-        this.question = question;
+    private AutoNatV1Stream(Optional<Bytes> request, Function<Bytes, R> read) {
+        this.request = request;
         this.read = read;
     }
 
     /** Creates the client side, which asks the server to dial any of {@code addresses}. */
-    public static FirstVersion<DialVerdict> asking(PeerId self, List<Multiaddr> addresses) {
+    public static AutoNatV1Stream<DialBackResult> client(PeerId self, List<Multiaddr> addresses) {
         ProtoWriter peer = new ProtoWriter().bytes(1, self.bytes());
         addresses.stream().limit(ADDRESSES_MAX).forEach(address -> peer.bytes(2, address.bytes()));
-        Bytes question = new ProtoWriter()
+        Bytes request = new ProtoWriter()
                 .number(1, 0)
                 .message(2, new ProtoWriter().message(1, peer))
                 .toBytes();
-        return new FirstVersion<>(Optional.of(question), encoded -> about(addresses, verdict(encoded)));
+        return new AutoNatV1Stream<>(Optional.of(request), encoded -> restrictTo(addresses, verdict(encoded)));
     }
 
     /**
      * Discards a success at an address that was not requested. Servers also dial the client's observed address, and
      * success there proves nothing about the requested ones.
      */
-    private static DialVerdict about(List<Multiaddr> named, DialVerdict verdict) {
+    private static DialBackResult restrictTo(List<Multiaddr> named, DialBackResult verdict) {
         boolean elsewhere = verdict.address()
                 .flatMap(Multiaddr::withoutPeerId)
                 .filter(reached ->
                         named.stream().noneMatch(one -> one.withoutPeerId().equals(Optional.of(reached))))
                 .isPresent();
-        return elsewhere && verdict.outcome() == DialVerdict.Outcome.REACHED
-                ? new DialVerdict(DialVerdict.Outcome.NOT_TRIED, Optional.empty())
+        return elsewhere && verdict.outcome() == DialBackResult.Outcome.REACHED
+                ? new DialBackResult(DialBackResult.Outcome.NOT_TRIED, Optional.empty())
                 : verdict;
     }
 
     /**
-     * Creates the server side, which waits for a request from the given peer. The owner writes {@link #answer} from
+     * Creates the server side, which waits for a request from the given peer. The owner writes {@link #response} from
      * above.
      */
-    public static FirstVersion<List<Multiaddr>> answering(PeerId asker) {
-        return new FirstVersion<>(Optional.empty(), encoded -> addresses(encoded, asker));
+    public static AutoNatV1Stream<List<Multiaddr>> server(PeerId clientId) {
+        return new AutoNatV1Stream<>(Optional.empty(), encoded -> addresses(encoded, clientId));
     }
 
     /** Encodes a response for the wire. It contains an address only if the result has one. */
-    public static ByteBuffer answer(DialVerdict verdict) {
+    public static ByteBuffer response(DialBackResult verdict) {
         ProtoWriter response = new ProtoWriter()
                 .number(
                         1,
@@ -96,7 +96,7 @@ public final class FirstVersion<R> implements Machine<LayerInput, LayerOutput<R>
                 new ProtoWriter().number(1, 1).message(3, response).toBytes());
     }
 
-    private static DialVerdict verdict(Bytes encoded) {
+    private static DialBackResult verdict(Bytes encoded) {
         long status = -1;
         Optional<Multiaddr> address = Optional.empty();
         ProtoReader in = ProtoReader.of(encoded);
@@ -107,20 +107,20 @@ public final class FirstVersion<R> implements Machine<LayerInput, LayerOutput<R>
                     switch (response.field()) {
                         // OK is the Protobuf default value, so some implementations omit the status.
                         case 1 -> status = response.number();
-                        case 3 -> address = readable(response.bytes(BYTES_MAX));
+                        case 3 -> address = tryDecode(response.bytes(BYTES_MAX));
                         default -> response.skip();
                     }
                 }
                 status = status < 0 ? OK : status;
             }
         }
-        DialVerdict.Outcome outcome = status == OK
-                ? DialVerdict.Outcome.REACHED
-                : status == DIAL_ERROR ? DialVerdict.Outcome.UNREACHABLE : DialVerdict.Outcome.NOT_TRIED;
-        return new DialVerdict(outcome, address);
+        DialBackResult.Outcome outcome = status == OK
+                ? DialBackResult.Outcome.REACHED
+                : status == DIAL_ERROR ? DialBackResult.Outcome.UNREACHABLE : DialBackResult.Outcome.NOT_TRIED;
+        return new DialBackResult(outcome, address);
     }
 
-    private static List<Multiaddr> addresses(Bytes encoded, PeerId asker) {
+    private static List<Multiaddr> addresses(Bytes encoded, PeerId clientId) {
         List<Multiaddr> addresses = new ArrayList<>();
         ProtoReader in = ProtoReader.of(encoded);
         while (in.next()) {
@@ -131,7 +131,7 @@ public final class FirstVersion<R> implements Machine<LayerInput, LayerOutput<R>
                 ProtoReader dial = in.message();
                 while (dial.next()) {
                     if (dial.field() == 1) {
-                        peer(dial.message(), asker, addresses);
+                        peer(dial.message(), clientId, addresses);
                     }
                 }
             }
@@ -139,16 +139,16 @@ public final class FirstVersion<R> implements Machine<LayerInput, LayerOutput<R>
         return addresses;
     }
 
-    private static void peer(ProtoReader in, PeerId asker, List<Multiaddr> addresses) {
+    private static void peer(ProtoReader in, PeerId clientId, List<Multiaddr> addresses) {
         while (in.next()) {
             switch (in.field()) {
                 case 1 -> {
-                    if (!in.bytes(BYTES_MAX).equals(asker.bytes())) {
+                    if (!in.bytes(BYTES_MAX).equals(clientId.bytes())) {
                         throw new IllegalArgumentException("the AutoNAT request names a peer other than its sender");
                     }
                 }
                 case 2 -> {
-                    Optional<Multiaddr> address = readable(in.bytes(BYTES_MAX));
+                    Optional<Multiaddr> address = tryDecode(in.bytes(BYTES_MAX));
                     if (addresses.size() < ADDRESSES_READ_MAX) {
                         address.ifPresent(addresses::add);
                     }
@@ -158,7 +158,7 @@ public final class FirstVersion<R> implements Machine<LayerInput, LayerOutput<R>
         }
     }
 
-    private static Optional<Multiaddr> readable(Bytes binary) {
+    private static Optional<Multiaddr> tryDecode(Bytes binary) {
         try {
             return Optional.of(Multiaddr.of(binary));
         } catch (IllegalArgumentException unknown) {
@@ -176,16 +176,16 @@ public final class FirstVersion<R> implements Machine<LayerInput, LayerOutput<R>
         switch (input) {
             case LayerInput.Begin() -> {
                 deadlineNs = env.nowNs() + TIMEOUT_NS;
-                question.ifPresent(asked -> env.out(new LayerOutput.Down<>(LengthPrefixed.framed(asked))));
+                request.ifPresent(encodedRequest -> env.out(new LayerOutput.Down<>(LengthPrefixed.framed(encodedRequest))));
             }
             case LayerInput.FromBelow(ByteBuffer data) -> {
                 try {
-                    Bytes whole = over ? null : messages.read(data);
+                    Bytes whole = finished ? null : messages.read(data);
                     if (whole != null) {
-                        R said = read.apply(whole);
-                        over = true;
-                        env.out(new LayerOutput.Ready<>(said));
-                        question.ifPresent(asked -> env.out(new LayerOutput.End<>()));
+                        R received = read.apply(whole);
+                        finished = true;
+                        env.out(new LayerOutput.Ready<>(received));
+                        request.ifPresent(encodedRequest -> env.out(new LayerOutput.End<>()));
                     }
                 } catch (IllegalArgumentException e) {
                     fail("malformed", String.valueOf(e.getMessage()), env);
@@ -195,7 +195,7 @@ public final class FirstVersion<R> implements Machine<LayerInput, LayerOutput<R>
             case LayerInput.FromAbove(ByteBuffer data) -> env.out(new LayerOutput.Down<>(data));
             case LayerInput.EndAbove() -> env.out(new LayerOutput.End<>());
             case LayerInput.EndBelow() -> {
-                if (!over) {
+                if (!finished) {
                     fail("ended-early", "the remote peer closed the AutoNAT stream without sending a message", env);
                 }
                 deadlineNs = Env.NEVER;
@@ -209,7 +209,7 @@ public final class FirstVersion<R> implements Machine<LayerInput, LayerOutput<R>
     }
 
     private void fail(String code, String reason, Env<? super LayerOutput<R>> env) {
-        over = true;
+        finished = true;
         deadlineNs = Env.NEVER;
         env.out(new LayerOutput.Fail<>("autonat1-" + code, reason));
     }
