@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  * value is missing or has another type.
  */
 public final class Bencoded {
-    private final Outline outline;
+    private final BencodeIndex outline;
     private final byte[] source;
     private final int from;
     private final int to;
     /** The offsets of a list's items or a dictionary's keys, computed on first use. */
     private volatile int @Nullable [] parts;
 
-    private Bencoded(Outline outline, int from) {
+    private Bencoded(BencodeIndex outline, int from) {
         this.outline = outline;
         this.from = from;
         source = outline.source();
@@ -52,7 +52,7 @@ public final class Bencoded {
 
     /** Decodes the first value of the source. {@link #end} returns where it ends. */
     public static Bencoded first(byte[] source, int valuesMax) {
-        return new Bencoded(Outline.of(source, valuesMax), 0);
+        return new Bencoded(BencodeIndex.of(source, valuesMax), 0);
     }
 
     /** Returns the offset after this value. */

@@ -14,7 +14,7 @@ final class FileTree {
     private static final long BYTES_MAX = 1L << 60;
     // A folder's name and the hashes of equal files are encoded once, but take memory for each file.
     private static final int PIECES_MAX = 1 << 21;
-    private static final int LETTERS_MAX = 32 << 20;
+    private static final int PATH_CHARS_MAX = 32 << 20;
     /** The limit on dictionary keys. A file has two: its name, and the empty key below it. */
     private static final int NAMES_MAX = 1_000_000;
 
@@ -31,7 +31,7 @@ final class FileTree {
     private final List<Root> roots = new ArrayList<>();
 
     private long at;
-    private long letters;
+    private long pathChars;
     private long names;
 
     /** A file's size and Merkle root. */
@@ -87,7 +87,7 @@ final class FileTree {
         }
         Map<String, Bencoded> byRoot = layers.table();
         ByteArrayOutputStream all = new ByteArrayOutputStream();
-        Bytes nothing = PieceHash.nothing((int) pieceBytes);
+        Bytes nothing = PieceHash.padding((int) pieceBytes);
         for (Root root : roots) {
             if (root.bytes <= pieceBytes) {
                 all.writeBytes(root.hash.shared());
@@ -143,9 +143,9 @@ final class FileTree {
         String original = TorrentPaths.joined(path);
         files.add(new Metainfo.File(TorrentPaths.confined(original), length, false));
         attributes.add(TorrentPaths.attributes(file, original));
-        letters += original.length();
-        if (letters > LETTERS_MAX) {
-            throw new IllegalArgumentException("the torrent's paths have more than " + LETTERS_MAX + " letters in all");
+        pathChars += original.length();
+        if (pathChars > PATH_CHARS_MAX) {
+            throw new IllegalArgumentException("the torrent's paths have more than " + PATH_CHARS_MAX + " letters in all");
         }
         if (Math.ceilDiv(at + length, pieceBytes) > PIECES_MAX) {
             throw new IllegalArgumentException("the torrent has more than " + PIECES_MAX + " pieces");

@@ -23,9 +23,9 @@ import java.util.regex.Pattern;
 public record Magnet(Bytes infoHash, String name, List<String> trackers, List<Endpoint> peers) {
     public static final String SCHEME = "magnet:?";
 
-    private static final String FIRST = "urn:btih:";
-    private static final String SECOND = "urn:btmh:1220";
-    private static final int MANY = 200;
+    private static final String V1_PREFIX = "urn:btih:";
+    private static final String V2_PREFIX = "urn:btmh:1220";
+    private static final int PARAMETERS_MAX = 200;
     /** An ampersand, also as HTML and JSON escape it. */
     private static final Pattern SEPARATOR = Pattern.compile("(?i)(?:&|\\\\u0026)(?:amp;|#0*38;|#x0*26;)*+");
 
@@ -49,14 +49,14 @@ public record Magnet(Bytes infoHash, String name, List<String> trackers, List<En
         String name = "";
         List<String> trackers = new ArrayList<>();
         List<Endpoint> peers = new ArrayList<>();
-        for (String part : SEPARATOR.split(text.substring(SCHEME.length()), MANY)) {
+        for (String part : SEPARATOR.split(text.substring(SCHEME.length()), PARAMETERS_MAX)) {
             int equals = part.indexOf('=');
             String key = equals < 0 ? part : part.substring(0, equals);
             String value = decoded(part.substring(equals + 1));
             // Repeated parameters may be numbered: tr.1, tr.2.
             switch (key.toLowerCase(Locale.ROOT).replaceFirst("\\.[0-9]+$", "")) {
                 // A hybrid torrent has both hashes. Most peers know the version 1 hash.
-                case "xt" -> hash = hash.isEmpty() || startsWith(value, FIRST) ? hash(value, hash) : hash;
+                case "xt" -> hash = hash.isEmpty() || startsWith(value, V1_PREFIX) ? hash(value, hash) : hash;
                 case "dn" -> name = value;
                 case "tr" -> trackers.add(withLowerCaseScheme(value));
                 case "x.pe" -> addAddress(value, peers);
@@ -66,7 +66,7 @@ public record Magnet(Bytes infoHash, String name, List<String> trackers, List<En
             }
         }
         if (hash.isEmpty()) {
-            throw new IllegalArgumentException("the magnet link names no torrent: it has no xt=" + FIRST + "…");
+            throw new IllegalArgumentException("the magnet link names no torrent: it has no xt=" + V1_PREFIX + "…");
         }
         return new Magnet(hash, name, trackers, peers);
     }
@@ -77,7 +77,7 @@ public record Magnet(Bytes infoHash, String name, List<String> trackers, List<En
         Pattern key = Pattern.compile("(?is)" + Pattern.quote(name) + "(?:\\.[0-9]+)?=.*");
         return SEPARATOR
                 .splitAsStream(text.substring(text.indexOf('?') + 1))
-                .limit(MANY)
+                .limit(PARAMETERS_MAX)
                 .filter(key.asMatchPredicate())
                 .map(part -> decoded(part.substring(part.indexOf('=') + 1)))
                 .toList();
@@ -107,17 +107,17 @@ public record Magnet(Bytes infoHash, String name, List<String> trackers, List<En
     }
 
     private static Bytes hash(String topic, Bytes otherwise) {
-        if (startsWith(topic, SECOND)) {
-            String digits = topic.substring(SECOND.length());
+        if (startsWith(topic, V2_PREFIX)) {
+            String digits = topic.substring(V2_PREFIX.length());
             if (!digits.matches("[0-9A-Fa-f]{64}")) {
                 throw new IllegalArgumentException("the magnet link's hash of version 2 has 64 digits, not " + digits);
             }
             return Bytes.fromHex(digits).slice(0, Metainfo.HASH_BYTES);
         }
-        if (!startsWith(topic, FIRST)) {
+        if (!startsWith(topic, V1_PREFIX)) {
             return otherwise;
         }
-        String digits = topic.substring(FIRST.length());
+        String digits = topic.substring(V1_PREFIX.length());
         if (digits.matches("[0-9A-Fa-f]{40}")) {
             return Bytes.fromHex(digits);
         }
@@ -130,7 +130,7 @@ public record Magnet(Bytes infoHash, String name, List<String> trackers, List<En
     @Override
     public String toString() {
         StringBuilder text =
-                new StringBuilder(SCHEME).append("xt=").append(FIRST).append(infoHash.hex());
+                new StringBuilder(SCHEME).append("xt=").append(V1_PREFIX).append(infoHash.hex());
         if (!name.isEmpty()) {
             text.append("&dn=").append(encoded(name));
         }

@@ -140,11 +140,11 @@ public record Metainfo(
             throw new IllegalArgumentException("pieces of " + pieceBytes + " bytes; they have 1 to " + PIECE_BYTES_MAX);
         }
         Bytes hashes = info.bytes("pieces");
-        boolean onlySecond = isOnlySecond(info);
+        boolean v2Only = isV2Only(info);
         boolean folder =
-                onlySecond ? !isSingle(info, originalName) : info.get("files").isPresent();
+                v2Only ? !isSingle(info, originalName) : info.get("files").isPresent();
         List<File> files;
-        if (onlySecond) {
+        if (v2Only) {
             FileTree tree = FileTree.read(info);
             files = tree.files(name, folder);
             hashes = tree.hashes(layers);
@@ -161,7 +161,7 @@ public record Metainfo(
                 FileRow.of(files),
                 info.number("private", 0) == 1,
                 Bytes.wrap(
-                                onlySecond
+                                v2Only
                                         ? Hashes.sha256(info.raw().shared())
                                         : Hashes.sha1(info.raw().shared()))
                         .slice(0, HASH_BYTES),
@@ -169,14 +169,14 @@ public record Metainfo(
                 trackers,
                 webSeeds);
         long pieces = Math.ceilDiv(read.row.bytes(), pieceBytes);
-        if (!onlySecond && hashes.length() != pieces * HASH_BYTES) {
+        if (!v2Only && hashes.length() != pieces * HASH_BYTES) {
             throw new IllegalArgumentException("the torrent has hashes for " + hashes.length() / (double) HASH_BYTES
                     + " pieces, and " + pieces + " pieces");
         }
         return read;
     }
 
-    private static boolean isOnlySecond(Bencoded info) {
+    private static boolean isV2Only(Bencoded info) {
         return info.bytes("pieces").isEmpty() && info.number("meta version", 1) == 2;
     }
 
@@ -233,7 +233,7 @@ public record Metainfo(
     /** Returns the attributes of each file that is not padding, in order. Each call parses {@link #info} again. */
     public List<Attributes> attributes() {
         Bencoded table = Bencoded.read(info.shared(), VALUES_MAX);
-        if (isOnlySecond(table)) {
+        if (isV2Only(table)) {
             return FileTree.read(table).attributes();
         }
         if (!folder) {
@@ -246,13 +246,13 @@ public record Metainfo(
     }
 
     /** Tests for a v2-only torrent, in which a piece ends with its file and padding is never sent. */
-    private boolean isSecond() {
+    private boolean isV2() {
         return hashes.length() != (long) HASH_BYTES * pieces();
     }
 
     /** Returns the number of bytes that peers transfer. */
     public long bytes() {
-        return isSecond() ? row.contentBytes() : row.bytes();
+        return isV2() ? row.contentBytes() : row.bytes();
     }
 
     public int pieces() {
@@ -262,7 +262,7 @@ public record Metainfo(
     /** Returns the length of a piece. */
     public int bytesOf(int piece) {
         long begin = (long) piece * pieceBytes;
-        return (int) Math.min(pieceBytes, (isSecond() ? row.endAt(begin) : row.bytes()) - begin);
+        return (int) Math.min(pieceBytes, (isV2() ? row.endAt(begin) : row.bytes()) - begin);
     }
 
     /** Returns the length of the last piece, including padding. */
@@ -273,7 +273,7 @@ public record Metainfo(
     /** Returns the lengths of the pieces that are shorter than {@link #pieceBytes}, by index. */
     public Map<Integer, Integer> shorter() {
         Map<Integer, Integer> shorter = new HashMap<>();
-        boolean each = isSecond();
+        boolean each = isV2();
         long at = 0;
         for (File file : files) {
             at += file.bytes();
@@ -293,7 +293,7 @@ public record Metainfo(
 
     /** Returns a new hasher for a piece, whose result {@link #isPiece} verifies. */
     public PieceHash hashOf(int piece) {
-        return isSecond() ? PieceHash.second(row.lengthAt((long) piece * pieceBytes), pieceBytes) : PieceHash.first();
+        return isV2() ? PieceHash.v2(row.lengthAt((long) piece * pieceBytes), pieceBytes) : PieceHash.v1();
     }
 
     /** Tests whether the piece hashes are known, which a download requires. */

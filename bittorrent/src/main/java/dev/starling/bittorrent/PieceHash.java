@@ -11,7 +11,7 @@ import java.util.List;
  */
 public final class PieceHash {
     private static final int BLOCK_BYTES = 16 << 10;
-    private static final int SECOND_BYTES = 32;
+    private static final int SHA256_BYTES = 32;
 
     private final Hashes.Running hash;
     /** The number of leaves of the tree, or 0 for SHA-1. */
@@ -25,7 +25,7 @@ public final class PieceHash {
         this.width = width;
     }
 
-    static PieceHash first() {
+    static PieceHash v1() {
         return new PieceHash(Hashes.Running.sha1(), 0);
     }
 
@@ -34,7 +34,7 @@ public final class PieceHash {
      *
      * @param fileBytes the file's size; a file that is shorter than a piece has a smaller tree
      */
-    static PieceHash second(long fileBytes, int pieceBytes) {
+    static PieceHash v2(long fileBytes, int pieceBytes) {
         int blocks = (int) Math.ceilDiv(Math.min(fileBytes, pieceBytes), BLOCK_BYTES);
         return new PieceHash(new Hashes.Running(), powerOfTwo(blocks));
     }
@@ -75,7 +75,7 @@ public final class PieceHash {
         if (filled > 0) {
             block();
         }
-        return root(blocks, width, Bytes.wrap(new byte[SECOND_BYTES]));
+        return root(blocks, width, Bytes.wrap(new byte[SHA256_BYTES]));
     }
 
     /**
@@ -93,20 +93,20 @@ public final class PieceHash {
             }
             List<Bytes> above = new ArrayList<>(level.size() / 2);
             for (int i = 0; i < level.size(); i += 2) {
-                above.add(above(level.get(i), level.get(i + 1)));
+                above.add(parent(level.get(i), level.get(i + 1)));
             }
             level = above;
-            empty = above(empty, empty);
+            empty = parent(empty, empty);
         }
         return level.isEmpty() ? empty : level.getFirst();
     }
 
-    private static Bytes above(Bytes left, Bytes right) {
+    private static Bytes parent(Bytes left, Bytes right) {
         return Bytes.wrap(Hashes.sha256(left.shared(), right.shared()));
     }
 
     /** Returns the hash of an absent piece, which pads a file's piece layer. */
-    static Bytes nothing(int pieceBytes) {
-        return root(List.of(), pieceBytes / BLOCK_BYTES, Bytes.wrap(new byte[SECOND_BYTES]));
+    static Bytes padding(int pieceBytes) {
+        return root(List.of(), pieceBytes / BLOCK_BYTES, Bytes.wrap(new byte[SHA256_BYTES]));
     }
 }

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /** Reads the names, paths and attributes (BEP 47) of a torrent's files. */
 final class TorrentPaths {
-    private static final int PATH_LETTERS_MAX = 4_096;
+    private static final int PATH_CHARS_MAX = 4_096;
 
     private TorrentPaths() {}
 
@@ -34,18 +34,18 @@ final class TorrentPaths {
     }
 
     private static String joined(List<Bencoded> names, Charset encoding) {
-        if (names.size() > PATH_LETTERS_MAX) {
+        if (names.size() > PATH_CHARS_MAX) {
             throw new IllegalArgumentException("the torrent has a path of " + names.size() + " names; at most "
-                    + PATH_LETTERS_MAX + " letters are taken");
+                    + PATH_CHARS_MAX + " letters are taken");
         }
         return joined(names.stream().map(name -> name.text(encoding).orElse("")).toList());
     }
 
     static String joined(List<String> names) {
         long letters = names.stream().mapToLong(name -> name.length() + 1L).sum() - 1;
-        if (letters > PATH_LETTERS_MAX) {
+        if (letters > PATH_CHARS_MAX) {
             throw new IllegalArgumentException(
-                    "the torrent has a path of " + letters + " letters; at most " + PATH_LETTERS_MAX + " are taken");
+                    "the torrent has a path of " + letters + " letters; at most " + PATH_CHARS_MAX + " are taken");
         }
         return String.join("/", names);
     }

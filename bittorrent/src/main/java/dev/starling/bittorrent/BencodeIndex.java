@@ -6,7 +6,7 @@ import java.util.Arrays;
  * Validates bencoded data (BEP 3) and indexes where its lists and dictionaries end. It stores nothing else, so millions
  * of tiny values take little more memory than their encoding.
  */
-final class Outline {
+final class BencodeIndex {
     /** The nesting limit, which is far above real use. */
     private static final int DEPTH_MAX = 64;
 
@@ -20,7 +20,7 @@ final class Outline {
     private int nested;
     private int valuesLeft;
 
-    private Outline(byte[] source, int valuesMax, int room) {
+    private BencodeIndex(byte[] source, int valuesMax, int room) {
         this.source = source;
         valuesLeft = valuesMax;
         begins = new int[room];
@@ -33,8 +33,8 @@ final class Outline {
      *
      * @throws IllegalArgumentException with the offset, if it is invalid or contains too many values
      */
-    static Outline of(byte[] source, int valuesMax) {
-        return new Outline(source, valuesMax, new Outline(source, valuesMax, 0).nested);
+    static BencodeIndex of(byte[] source, int valuesMax) {
+        return new BencodeIndex(source, valuesMax, new BencodeIndex(source, valuesMax, 0).nested);
     }
 
     byte[] source() {
@@ -44,7 +44,7 @@ final class Outline {
     /** Returns the offset after a value. */
     int endOf(int from) {
         return switch (source[from]) {
-            case 'i' -> behind('e', from);
+            case 'i' -> after('e', from);
             case 'l', 'd' -> ends[Arrays.binarySearch(begins, from)];
             default -> endOfString(from);
         };
@@ -56,7 +56,7 @@ final class Outline {
 
     /** Returns the offset of a string's content. */
     int contentOf(int from) {
-        return behind(':', from);
+        return after(':', from);
     }
 
     /** Returns the offsets of a list's items or a dictionary's keys. */
@@ -79,15 +79,15 @@ final class Outline {
     /** Validates a value and returns the offset after it. */
     private int check(int from, int depth) {
         if (depth > DEPTH_MAX) {
-            throw wrong("more than " + DEPTH_MAX + " levels", from);
+            throw invalid("more than " + DEPTH_MAX + " levels", from);
         }
         if (--valuesLeft < 0) {
-            throw wrong("too many values", from);
+            throw invalid("too many values", from);
         }
         return switch (at(from)) {
             case 'i' -> {
                 numberAt(from);
-                yield behind('e', from);
+                yield after('e', from);
             }
             case 'l', 'd' -> checkParts(from, depth);
             default -> endOfString(from);
@@ -111,12 +111,12 @@ final class Outline {
         long length = digits(from, ':', false);
         int content = contentOf(from);
         if (length > source.length - content) {
-            throw wrong("a string of " + length + " bytes, more than there are,", from);
+            throw invalid("a string of " + length + " bytes, more than there are,", from);
         }
         return content + (int) length;
     }
 
-    private int behind(char mark, int from) {
+    private int after(char mark, int from) {
         int at = from;
         while (at(at) != mark) {
             at++;
@@ -136,25 +136,25 @@ final class Outline {
         while (at(at) != end) {
             int digit = source[at] - '0';
             if (digit < 0 || digit > 9 || at - first >= DIGITS_MAX) {
-                throw wrong("no number", from);
+                throw invalid("no number", from);
             }
             number = number * 10 + digit;
             at++;
         }
         if (at == first || number < 0 || (source[first] == '0' && (at > first + 1 || negative))) {
-            throw wrong("no number", from);
+            throw invalid("no number", from);
         }
         return negative ? -number : number;
     }
 
     private byte at(int index) {
         if (index >= source.length) {
-            throw wrong("it ends too soon,", index);
+            throw invalid("it ends too soon,", index);
         }
         return source[index];
     }
 
-    private static IllegalArgumentException wrong(String what, int at) {
+    private static IllegalArgumentException invalid(String what, int at) {
         return new IllegalArgumentException(what + " at byte " + at);
     }
 }
