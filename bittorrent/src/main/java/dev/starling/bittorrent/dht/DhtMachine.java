@@ -10,11 +10,11 @@ import dev.starling.core.Machine;
 import java.util.List;
 
 /** The state machine of a Mainline DHT node. */
-public final class DhtMachine implements Machine<DatagramInput<DhtWish>, DatagramOutput<DhtNews>> {
+public final class DhtMachine implements Machine<DatagramInput<DhtCommand>, DatagramOutput<DhtEvent>> {
     private static final int VALUES_MAX = 1_000;
 
-    private final DhtTable table;
-    private final DhtTable tableV6;
+    private final RoutingTable table;
+    private final RoutingTable tableV6;
     private final DhtNetwork network;
     private final DhtNetwork networkV6;
 
@@ -26,11 +26,11 @@ public final class DhtMachine implements Machine<DatagramInput<DhtWish>, Datagra
      * @param privateAddresses whether to accept private and loopback addresses from other nodes
      */
     public DhtMachine(Bytes id, Bytes secret, boolean privateAddresses) {
-        table = new DhtTable(id);
-        tableV6 = new DhtTable(id);
-        network = new DhtNetwork(true, table, new Visitors(true, table, tableV6, secret.toArray()), privateAddresses);
+        table = new RoutingTable(id);
+        tableV6 = new RoutingTable(id);
+        network = new DhtNetwork(true, table, new QueryHandler(true, table, tableV6, secret.toArray()), privateAddresses);
         networkV6 =
-                new DhtNetwork(false, tableV6, new Visitors(false, table, tableV6, secret.toArray()), privateAddresses);
+                new DhtNetwork(false, tableV6, new QueryHandler(false, table, tableV6, secret.toArray()), privateAddresses);
     }
 
     /** Returns the number of nodes in the routing tables. */
@@ -44,52 +44,52 @@ public final class DhtMachine implements Machine<DatagramInput<DhtWish>, Datagra
     }
 
     @Override
-    public void handle(DatagramInput<DhtWish> input, Env<? super DatagramOutput<DhtNews>> env) {
-        network.helping = networkV6.isLonely();
-        networkV6.helping = network.isLonely();
+    public void handle(DatagramInput<DhtCommand> input, Env<? super DatagramOutput<DhtEvent>> env) {
+        network.wantsOtherFamily = networkV6.needsNodes();
+        networkV6.wantsOtherFamily = network.needsNodes();
         switch (input) {
-            case DatagramInput.Command<DhtWish> in -> wish(in.command(), env);
-            case DatagramInput.Received<DhtWish> in -> {
+            case DatagramInput.Command<DhtCommand> in -> command(in.command(), env);
+            case DatagramInput.Received<DhtCommand> in -> {
                 boolean v4 = in.from().ip().v4();
                 try {
                     Bencoded message = Bencoded.read(in.data(), VALUES_MAX);
-                    meet((v4 ? network : networkV6).received(in, message, env), env);
-                } catch (IllegalArgumentException nonsense) {
+                    bootstrap((v4 ? network : networkV6).received(in, message, env), env);
+                } catch (IllegalArgumentException malformed) {
                     // Malformed datagrams are ignored.
                 }
             }
-            case DatagramInput.Tick<DhtWish> in -> {
+            case DatagramInput.Tick<DhtCommand> in -> {
                 network.tick(env);
                 networkV6.tick(env);
             }
-            case DatagramInput.SocketOpened<DhtWish> in -> {}
-            case DatagramInput.SocketFailed<DhtWish> in -> {}
+            case DatagramInput.SocketOpened<DhtCommand> in -> {}
+            case DatagramInput.SocketFailed<DhtCommand> in -> {}
         }
     }
 
-    private void wish(DhtWish wish, Env<? super DatagramOutput<DhtNews>> env) {
-        switch (wish) {
-            case DhtWish.Meet meet -> meet(meet.nodes(), env);
-            case DhtWish.Seek seek -> {
+    private void command(DhtCommand command, Env<? super DatagramOutput<DhtEvent>> env) {
+        switch (command) {
+            case DhtCommand.AddNodes meet -> bootstrap(meet.nodes(), env);
+            case DhtCommand.Seek seek -> {
                 network.seek(seek.infoHash(), seek.port(), env);
                 networkV6.seek(seek.infoHash(), seek.port(), env);
             }
-            case DhtWish.OnlyRead only -> {
-                network.onlyReads = true;
-                networkV6.onlyReads = true;
+            case DhtCommand.ReadOnly only -> {
+                network.readOnly = true;
+                networkV6.readOnly = true;
             }
-            case DhtWish.Forget forget -> {
+            case DhtCommand.Forget forget -> {
                 network.forget(forget.infoHash());
                 networkV6.forget(forget.infoHash());
             }
         }
     }
 
-    private void meet(List<Endpoint> nodes, Env<? super DatagramOutput<DhtNews>> env) {
+    private void bootstrap(List<Endpoint> nodes, Env<? super DatagramOutput<DhtEvent>> env) {
         for (boolean v4 : new boolean[] {true, false}) {
             List<Endpoint> own = nodes.stream().filter(at -> at.ip().v4() == v4).toList();
             if (!own.isEmpty()) {
-                (v4 ? network : networkV6).meet(own, env);
+                (v4 ? network : networkV6).bootstrap(own, env);
             }
         }
     }

@@ -24,70 +24,70 @@ import org.jspecify.annotations.Nullable;
 /** This node's part in the IPv4 or the IPv6 DHT (BEP 32). */
 final class DhtNetwork {
     private static final long SECOND = 1_000_000_000L;
-    private static final long PATIENCE_NS = 3 * SECOND;
-    private static final long AGAIN_NS = 5 * 60 * SECOND;
-    private static final long ALONE_NS = 10 * SECOND;
+    private static final long QUERY_TIMEOUT_NS = 3 * SECOND;
+    private static final long REFRESH_INTERVAL_NS = 5 * 60 * SECOND;
+    private static final long BOOTSTRAP_INTERVAL_NS = 10 * SECOND;
     private static final int V6_BYTES = 18;
     private static final int PEERS_MAX = 200;
-    private static final int QUESTIONS_MAX = 1_000;
+    private static final int QUERIES_MAX = 1_000;
     private static final int PING_BYTES = 60;
 
-    private static final int FIRST_MAX = 50;
+    private static final int BOOTSTRAP_NODES_MAX = 50;
 
     private final boolean v4;
     private final boolean privateAddresses;
-    private final DhtTable table;
-    private final OwnId ownId = new OwnId();
-    private final Visitors visitors;
-    private final Map<Bytes, Question> questions = new LinkedHashMap<>();
+    private final RoutingTable table;
+    private final SecureNodeId ownId = new SecureNodeId();
+    private final QueryHandler queryHandler;
+    private final Map<Bytes, PendingQuery> queries = new LinkedHashMap<>();
     private final List<Lookup> lookups = new ArrayList<>();
     private final Map<Bytes, Integer> sought = new HashMap<>();
     /** The info-hashes whose lookup got no response. They are retried when a node responds. */
     private final Set<Bytes> waiting = new HashSet<>();
 
-    private final Set<Endpoint> first = new LinkedHashSet<>();
+    private final Set<Endpoint> bootstrapNodes = new LinkedHashSet<>();
     /** Whether to request nodes of the other address family too, because its table is almost empty. */
-    boolean helping;
+    boolean wantsOtherFamily;
 
-    boolean onlyReads;
+    boolean readOnly;
 
     private int number;
-    private long againNs = Env.NEVER;
+    private long refreshAtNs = Env.NEVER;
 
-    private record Question(@Nullable Lookup lookup, DhtNode node, long untilNs) {}
+    private record PendingQuery(@Nullable Lookup lookup, DhtNode node, long untilNs) {}
 
-    DhtNetwork(boolean v4, DhtTable table, Visitors visitors, boolean privateAddresses) {
+    DhtNetwork(boolean v4, RoutingTable table, QueryHandler queryHandler, boolean privateAddresses) {
         this.v4 = v4;
         this.table = table;
-        this.visitors = visitors;
+        this.queryHandler = queryHandler;
         this.privateAddresses = privateAddresses;
     }
 
     /** Tests whether this network is in use and its routing table is almost empty. */
-    boolean isLonely() {
-        return againNs != Env.NEVER && table.size() < DhtTable.BUCKET_NODES;
+    boolean needsNodes() {
+        return refreshAtNs != Env.NEVER && table.size() < RoutingTable.BUCKET_NODES;
     }
 
     long deadlineNs() {
-        long next = againNs;
-        for (Question question : questions.values()) {
-            next = Math.min(next, question.untilNs());
+        long next = refreshAtNs;
+        for (PendingQuery query : queries.values()) {
+            next = Math.min(next, query.untilNs());
         }
         return next;
     }
 
     /** Contacts bootstrap nodes, and remembers some of them for when the table becomes empty. */
-    void meet(List<Endpoint> nodes, Env<? super DatagramOutput<DhtNews>> env) {
+    void bootstrap(List<Endpoint> nodes, Env<? super DatagramOutput<DhtEvent>> env) {
         for (Endpoint at : nodes) {
-            if (first.size() < FIRST_MAX) {
-                first.add(at);
+            if (bootstrapNodes.size() < BOOTSTRAP_NODES_MAX) {
+                bootstrapNodes.add(at);
             }
-            ask(null, new DhtNode(table.own(), at), env);
+            query(null, new DhtNode(table.own(), at), env);
         }
-        againNs = Math.min(againNs, env.nowNs() + ALONE_NS);
+        refreshAtNs = Math.min(refreshAtNs, env.nowNs() + BOOTSTRAP_INTERVAL_NS);
     }
 
-    void seek(Bytes infoHash, int port, Env<? super DatagramOutput<DhtNews>> env) {
+    void seek(Bytes infoHash, int port, Env<? super DatagramOutput<DhtEvent>> env) {
         sought.put(infoHash, port);
         begin(infoHash, true, env);
     }
@@ -96,24 +96,24 @@ final class DhtNetwork {
         sought.remove(infoHash);
     }
 
-    private void begin(Bytes target, boolean peers, Env<? super DatagramOutput<DhtNews>> env) {
+    private void begin(Bytes target, boolean peers, Env<? super DatagramOutput<DhtEvent>> env) {
         if (lookups.stream().noneMatch(one -> one.target.equals(target))) {
-            Lookup lookup = new Lookup(target, peers, table.nearest(target, DhtTable.BUCKET_NODES));
+            Lookup lookup = new Lookup(target, peers, table.nearest(target, RoutingTable.BUCKET_NODES));
             lookups.add(lookup);
-            further(lookup, env);
+            advance(lookup, env);
         }
     }
 
-    private void further(Lookup lookup, Env<? super DatagramOutput<DhtNews>> env) {
+    private void advance(Lookup lookup, Env<? super DatagramOutput<DhtEvent>> env) {
         for (Optional<DhtNode> next = lookup.next(); next.isPresent(); next = lookup.next()) {
-            ask(lookup, next.get(), env);
+            query(lookup, next.get(), env);
         }
         if (lookup.isOver() && lookups.remove(lookup) && lookup.peers) {
-            over(lookup, env);
+            completeLookup(lookup, env);
         }
     }
 
-    private void over(Lookup lookup, Env<? super DatagramOutput<DhtNews>> env) {
+    private void completeLookup(Lookup lookup, Env<? super DatagramOutput<DhtEvent>> env) {
         if (lookup.answers() == 0) {
             waiting.add(lookup.target);
             return;
@@ -128,13 +128,13 @@ final class DhtNetwork {
                         "port", Bencode.number(port),
                         "token", Bencode.bytes(token)),
                 env));
-        env.out(new DatagramOutput.Notify<>(new DhtNews.Over(lookup.target, lookup.answers(), holders.size())));
+        env.out(new DatagramOutput.Notify<>(new DhtEvent.LookupDone(lookup.target, lookup.answers(), holders.size())));
     }
 
     /** Queries a node for the lookup's target, or for the local id if there is no lookup. */
-    private void ask(@Nullable Lookup lookup, DhtNode node, Env<? super DatagramOutput<DhtNews>> env) {
+    private void query(@Nullable Lookup lookup, DhtNode node, Env<? super DatagramOutput<DhtEvent>> env) {
         // A lookup is exempt from the limit: it has few queries in flight, and would wait forever for a dropped one.
-        if (lookup == null && questions.size() >= QUESTIONS_MAX) {
+        if (lookup == null && queries.size() >= QUERIES_MAX) {
             return;
         }
         Bytes asked = lookup != null && lookup.peers
@@ -144,19 +144,19 @@ final class DhtNetwork {
                         "find_node",
                         Map.of("target", Bencode.bytes(lookup == null ? table.own() : lookup.target)),
                         env);
-        questions.put(asked, new Question(lookup, node, env.nowNs() + PATIENCE_NS));
+        queries.put(asked, new PendingQuery(lookup, node, env.nowNs() + QUERY_TIMEOUT_NS));
     }
 
-    private Bytes send(Endpoint to, String method, Map<String, byte[]> said, Env<? super DatagramOutput<DhtNews>> env) {
+    private Bytes send(Endpoint to, String method, Map<String, byte[]> fields, Env<? super DatagramOutput<DhtEvent>> env) {
         // The transaction id is random, so that responses cannot be forged.
         Bytes transaction = Bytes.of(
                 (byte) number++,
                 (byte) env.random().nextInt(),
                 (byte) env.random().nextInt(),
                 (byte) env.random().nextInt());
-        Map<String, byte[]> all = new TreeMap<>(said);
+        Map<String, byte[]> all = new TreeMap<>(fields);
         all.put("id", Bencode.bytes(table.own()));
-        if (helping && (said.containsKey("target") || method.equals("get_peers"))) {
+        if (wantsOtherFamily && (fields.containsKey("target") || method.equals("get_peers"))) {
             all.put("want", Bencode.list(List.of(Bencode.text("n4"), Bencode.text("n6"))));
         }
         Map<String, byte[]> message = new TreeMap<>(Map.of(
@@ -168,7 +168,7 @@ final class DhtNetwork {
                 Bencode.text(method),
                 "a",
                 Bencode.table(all)));
-        if (onlyReads) {
+        if (readOnly) {
             message.put("ro", Bencode.number(1));
         }
         env.out(new DatagramOutput.Send<>(0, to, Bencode.table(message)));
@@ -181,92 +181,92 @@ final class DhtNetwork {
      * @return the nodes of the other address family that it contained
      */
     List<Endpoint> received(
-            DatagramInput.Received<DhtWish> in, Bencoded message, Env<? super DatagramOutput<DhtNews>> env) {
+            DatagramInput.Received<DhtCommand> in, Bencoded message, Env<? super DatagramOutput<DhtEvent>> env) {
         // Any message shows that this network is in use.
-        againNs = Math.min(againNs, env.nowNs() + AGAIN_NS);
+        refreshAtNs = Math.min(refreshAtNs, env.nowNs() + REFRESH_INTERVAL_NS);
         if (message.text("y", "").equals("q")) {
-            if (onlyReads) {
+            if (readOnly) {
                 return List.of();
             }
             // A read-only node does not respond to queries, so it is not added to the table (BEP 43).
-            int greeting = message.number("ro", 0) == 1
+            int pingBytes = message.number("ro", 0) == 1
                     ? 0
-                    : greet(message.get("a").orElse(message).bytes("id"), in, env);
-            byte[] answer = visitors.answer(message, in.data().length, greeting, in.from(), env);
+                    : pingCandidate(message.get("a").orElse(message).bytes("id"), in, env);
+            byte[] answer = queryHandler.answer(message, in.data().length, pingBytes, in.from(), env);
             if (answer.length > 0) {
                 env.out(new DatagramOutput.Send<>(in.socket(), in.from(), answer));
             }
             return List.of();
         }
-        Question question = questions.get(message.bytes("t"));
-        if (question == null || !question.node().at().equals(in.from())) {
+        PendingQuery query = queries.get(message.bytes("t"));
+        if (query == null || !query.node().at().equals(in.from())) {
             return List.of();
         }
-        questions.remove(message.bytes("t"));
-        seen(in.from().ip(), message.bytes("ip"), env);
-        answered(question, message, in.from(), env);
-        return helping
+        queries.remove(message.bytes("t"));
+        observed(in.from().ip(), message.bytes("ip"), env);
+        answered(query, message, in.from(), env);
+        return wantsOtherFamily
                 ? DhtNode.unpack(message.get("r").orElse(message).bytes(v4 ? "nodes6" : "nodes"), !v4).stream()
                         .map(DhtNode::at)
-                        .filter(this::isUsual)
-                        .limit(DhtTable.BUCKET_NODES)
+                        .filter(this::isAcceptable)
+                        .limit(RoutingTable.BUCKET_NODES)
                         .toList()
                 : List.of();
     }
 
     /** Records an observed address. The node id is derived from the external address (BEP 42). */
-    private void seen(IpAddress by, Bytes packed, Env<? super DatagramOutput<DhtNews>> env) {
+    private void observed(IpAddress by, Bytes packed, Env<? super DatagramOutput<DhtEvent>> env) {
         for (Endpoint at : PackedPeers.unpack(packed, v4, 1)) {
-            ownId.seen(by, at.ip()).filter(ip -> !OwnId.fits(table.own(), ip)).ifPresent(ip -> {
-                table.rename(OwnId.of(ip, env.random()));
+            ownId.seen(by, at.ip()).filter(ip -> !SecureNodeId.fits(table.own(), ip)).ifPresent(ip -> {
+                table.rename(SecureNodeId.of(ip, env.random()));
                 begin(table.own(), false, env);
             });
         }
     }
 
     private void answered(
-            Question question, Bencoded message, Endpoint from, Env<? super DatagramOutput<DhtNews>> env) {
-        Bencoded said = message.get("r").orElse(message);
-        Bytes id = said.bytes("id");
-        Lookup lookup = question.lookup();
+            PendingQuery query, Bencoded message, Endpoint from, Env<? super DatagramOutput<DhtEvent>> env) {
+        Bencoded fields = message.get("r").orElse(message);
+        Bytes id = fields.bytes("id");
+        Lookup lookup = query.lookup();
         if (!message.text("y", "").equals("r") || id.length() != DhtNode.ID_BYTES) {
-            failed(question, env);
+            failed(query, env);
             return;
         }
         table.answered(new DhtNode(id, from), env.nowNs());
-        List<DhtNode> closer = DhtNode.unpack(said.bytes(v4 ? "nodes" : "nodes6"), v4).stream()
-                .filter(node -> isUsual(node.at()) && !node.id().equals(table.own()))
-                .limit(2L * DhtTable.BUCKET_NODES)
+        List<DhtNode> closer = DhtNode.unpack(fields.bytes(v4 ? "nodes" : "nodes6"), v4).stream()
+                .filter(node -> isAcceptable(node.at()) && !node.id().equals(table.own()))
+                .limit(2L * RoutingTable.BUCKET_NODES)
                 .toList();
         if (lookup == null) {
-            if (!closer.isEmpty() && table.size() <= DhtTable.BUCKET_NODES) {
+            if (!closer.isEmpty() && table.size() <= RoutingTable.BUCKET_NODES) {
                 begin(table.own(), false, env);
             }
             lookups.forEach(one -> one.add(closer));
-            List.copyOf(lookups).forEach(one -> further(one, env));
+            List.copyOf(lookups).forEach(one -> advance(one, env));
             List<Bytes> again = waiting.stream().filter(sought::containsKey).toList();
             waiting.clear();
             again.forEach(infoHash -> begin(infoHash, true, env));
             return;
         }
-        if (id.equals(question.node().id())) {
-            lookup.answered(question.node(), said.bytes("token"), closer);
+        if (id.equals(query.node().id())) {
+            lookup.answered(query.node(), fields.bytes("token"), closer);
         } else {
             // The node was advertised under a false id that is closer to the target.
             lookup.add(closer);
-            lookup.failed(question.node());
+            lookup.failed(query.node());
         }
         List<Endpoint> peers = new ArrayList<>();
-        for (Bencoded value : said.items("values")) {
+        for (Bencoded value : fields.items("values")) {
             // A value may be of either address family (BEP 32).
             value.bytes().ifPresent(packed -> peers.addAll(PackedPeers.unpack(packed, packed.length() < V6_BYTES, 1)));
         }
-        peers.removeIf(peer -> !isUsual(peer));
+        peers.removeIf(peer -> !isAcceptable(peer));
         if (!peers.isEmpty() && lookup.peers) {
             env.out(new DatagramOutput.Notify<>(
-                    new DhtNews.Found(lookup.target, peers.subList(0, Math.min(peers.size(), PEERS_MAX)))));
+                    new DhtEvent.Found(lookup.target, peers.subList(0, Math.min(peers.size(), PEERS_MAX)))));
         }
-        further(lookup, env);
+        advance(lookup, env);
     }
 
     /**
@@ -274,22 +274,22 @@ final class DhtNetwork {
      *
      * @return the number of bytes sent
      */
-    private int greet(Bytes id, DatagramInput.Received<DhtWish> in, Env<? super DatagramOutput<DhtNews>> env) {
+    private int pingCandidate(Bytes id, DatagramInput.Received<DhtCommand> in, Env<? super DatagramOutput<DhtEvent>> env) {
         boolean known = id.length() != DhtNode.ID_BYTES
-                || questions.size() >= QUESTIONS_MAX / 10
+                || queries.size() >= QUERIES_MAX / 10
                 || !table.hasRoom(new DhtNode(id, in.from()))
                 || in.data().length < PING_BYTES
-                || questions.values().stream().anyMatch(one -> one.node().at().equals(in.from()));
+                || queries.values().stream().anyMatch(one -> one.node().at().equals(in.from()));
         if (known) {
             return 0;
         }
-        questions.put(
+        queries.put(
                 send(in.from(), "ping", Map.of(), env),
-                new Question(null, new DhtNode(id, in.from()), env.nowNs() + PATIENCE_NS));
+                new PendingQuery(null, new DhtNode(id, in.from()), env.nowNs() + QUERY_TIMEOUT_NS));
         return PING_BYTES;
     }
 
-    private boolean isUsual(Endpoint at) {
+    private boolean isAcceptable(Endpoint at) {
         IpAddress ip = at.ip().leadsTo();
         return at.port() > 0
                 && !ip.isAny()
@@ -297,29 +297,29 @@ final class DhtNetwork {
                 && (privateAddresses || !(ip.isPrivate() || ip.isLoopback()));
     }
 
-    private void failed(Question question, Env<? super DatagramOutput<DhtNews>> env) {
-        table.failed(question.node());
-        Lookup lookup = question.lookup();
+    private void failed(PendingQuery query, Env<? super DatagramOutput<DhtEvent>> env) {
+        table.failed(query.node());
+        Lookup lookup = query.lookup();
         if (lookup != null) {
-            lookup.failed(question.node());
-            further(lookup, env);
+            lookup.failed(query.node());
+            advance(lookup, env);
         }
     }
 
-    void tick(Env<? super DatagramOutput<DhtNews>> env) {
-        for (Map.Entry<Bytes, Question> one : List.copyOf(questions.entrySet())) {
+    void tick(Env<? super DatagramOutput<DhtEvent>> env) {
+        for (Map.Entry<Bytes, PendingQuery> one : List.copyOf(queries.entrySet())) {
             if (one.getValue().untilNs() <= env.nowNs()) {
-                questions.remove(one.getKey());
+                queries.remove(one.getKey());
                 failed(one.getValue(), env);
             }
         }
-        if (env.nowNs() >= againNs) {
+        if (env.nowNs() >= refreshAtNs) {
             boolean alone = table.size() == 0;
-            againNs = env.nowNs() + (alone ? ALONE_NS : AGAIN_NS);
+            refreshAtNs = env.nowNs() + (alone ? BOOTSTRAP_INTERVAL_NS : REFRESH_INTERVAL_NS);
             if (alone) {
-                first.forEach(at -> ask(null, new DhtNode(table.own(), at), env));
+                bootstrapNodes.forEach(at -> query(null, new DhtNode(table.own(), at), env));
             }
-            table.doubtful(env.nowNs()).forEach(node -> ask(null, node, env));
+            table.questionable(env.nowNs()).forEach(node -> query(null, node, env));
             begin(table.own(), false, env);
             byte[] anywhere = new byte[DhtNode.ID_BYTES];
             env.random().nextBytes(anywhere);

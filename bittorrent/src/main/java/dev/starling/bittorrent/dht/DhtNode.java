@@ -21,7 +21,7 @@ record DhtNode(Bytes id, Endpoint at) {
     }
 
     /** Returns a comparator by XOR distance to a target. */
-    static Comparator<DhtNode> near(Bytes target) {
+    static Comparator<DhtNode> byDistanceTo(Bytes target) {
         return Comparator.comparing(node -> distance(node.id, target));
     }
 
@@ -34,7 +34,7 @@ record DhtNode(Bytes id, Endpoint at) {
     }
 
     /** Returns the length of the common prefix of two ids, in bits. */
-    static int common(Bytes one, Bytes other) {
+    static int commonPrefixBits(Bytes one, Bytes other) {
         for (int i = 0; i < ID_BYTES; i++) {
             int difference = (one.at(i) ^ other.at(i)) & 0xff;
             if (difference != 0) {

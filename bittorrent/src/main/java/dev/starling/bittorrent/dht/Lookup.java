@@ -16,7 +16,7 @@ import java.util.TreeSet;
  * nodes have been queried.
  */
 final class Lookup {
-    private static final int AT_ONCE = 4;
+    private static final int PARALLELISM = 4;
     private static final int KNOWN_MAX = 200;
 
     final Bytes target;
@@ -28,13 +28,13 @@ final class Lookup {
     private final Set<DhtNode> failed = new HashSet<>();
     private final Map<DhtNode, Bytes> tokens = new HashMap<>();
     private final Set<DhtNode> answered = new HashSet<>();
-    private int underWay;
+    private int inFlight;
 
     Lookup(Bytes target, boolean peers, List<DhtNode> first) {
         this.target = target;
         this.peers = peers;
         known = new TreeSet<>(
-                DhtNode.near(target).thenComparing(node -> node.at().toString()));
+                DhtNode.byDistanceTo(target).thenComparing(node -> node.at().toString()));
         known.addAll(first);
     }
 
@@ -62,16 +62,16 @@ final class Lookup {
 
     /** Returns the next node to query, or empty if the lookup must wait or is complete. */
     Optional<DhtNode> next() {
-        if (underWay >= AT_ONCE) {
+        if (inFlight >= PARALLELISM) {
             return Optional.empty();
         }
         int closer = 0;
         for (DhtNode node : known) {
-            if (closer >= DhtTable.BUCKET_NODES) {
+            if (closer >= RoutingTable.BUCKET_NODES) {
                 break;
             }
             if (asked.add(node)) {
-                underWay++;
+                inFlight++;
                 return Optional.of(node);
             }
             closer += failed.contains(node) ? 0 : 1;
@@ -80,7 +80,7 @@ final class Lookup {
     }
 
     void answered(DhtNode by, Bytes token, List<DhtNode> closer) {
-        underWay--;
+        inFlight--;
         answered.add(by);
         if (!token.isEmpty()) {
             tokens.put(by, token);
@@ -89,12 +89,12 @@ final class Lookup {
     }
 
     void failed(DhtNode node) {
-        underWay--;
+        inFlight--;
         failed.add(node);
     }
 
     boolean isOver() {
-        return underWay == 0;
+        return inFlight == 0;
     }
 
     int answers() {
@@ -106,7 +106,7 @@ final class Lookup {
         Map<DhtNode, Bytes> holders = new HashMap<>();
         List<DhtNode> closest = new ArrayList<>(known);
         closest.removeIf(node -> !tokens.containsKey(node));
-        closest.stream().limit(DhtTable.BUCKET_NODES).forEach(node -> holders.put(node, tokens.get(node)));
+        closest.stream().limit(RoutingTable.BUCKET_NODES).forEach(node -> holders.put(node, tokens.get(node)));
         return holders;
     }
 }

@@ -1,8 +1,8 @@
 package dev.starling.bittorrent.utp;
 
 import dev.starling.bittorrent.dht.DhtMachine;
-import dev.starling.bittorrent.dht.DhtNews;
-import dev.starling.bittorrent.dht.DhtWish;
+import dev.starling.bittorrent.dht.DhtEvent;
+import dev.starling.bittorrent.dht.DhtCommand;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Env;
@@ -12,14 +12,14 @@ import dev.starling.core.Machine;
 public final class TorrentPort implements Machine<DatagramInput<TorrentPort.Wish>, DatagramOutput<TorrentPort.News>> {
     /** A command for one of the two machines. */
     public sealed interface Wish {
-        record Table(DhtWish wish) implements Wish {}
+        record Table(DhtCommand wish) implements Wish {}
 
         record Stream(UtpWish wish) implements Wish {}
     }
 
     /** An event from one of the two machines. */
     public sealed interface News {
-        record Table(DhtNews news) implements News {}
+        record Table(DhtEvent news) implements News {}
 
         record Stream(UtpNews news) implements News {}
     }
@@ -45,12 +45,12 @@ public final class TorrentPort implements Machine<DatagramInput<TorrentPort.Wish
 
     @Override
     public void handle(DatagramInput<Wish> input, Env<? super DatagramOutput<News>> env) {
-        Env<DatagramOutput<DhtNews>> ofTable = env.as(out -> env.out(
+        Env<DatagramOutput<DhtEvent>> ofTable = env.as(out -> env.out(
                 switch (out) {
-                    case DatagramOutput.Send<DhtNews> o -> new DatagramOutput.Send<>(o.socket(), o.to(), o.data());
-                    case DatagramOutput.OpenSocket<DhtNews> o -> new DatagramOutput.OpenSocket<>(o.socket(), o.port());
-                    case DatagramOutput.CloseSocket<DhtNews> o -> new DatagramOutput.CloseSocket<>(o.socket());
-                    case DatagramOutput.Notify<DhtNews> o -> new DatagramOutput.Notify<>(new News.Table(o.event()));
+                    case DatagramOutput.Send<DhtEvent> o -> new DatagramOutput.Send<>(o.socket(), o.to(), o.data());
+                    case DatagramOutput.OpenSocket<DhtEvent> o -> new DatagramOutput.OpenSocket<>(o.socket(), o.port());
+                    case DatagramOutput.CloseSocket<DhtEvent> o -> new DatagramOutput.CloseSocket<>(o.socket());
+                    case DatagramOutput.Notify<DhtEvent> o -> new DatagramOutput.Notify<>(new News.Table(o.event()));
                 }));
         Env<DatagramOutput<UtpNews>> ofStreams = env.as(out -> env.out(
                 switch (out) {
@@ -60,7 +60,7 @@ public final class TorrentPort implements Machine<DatagramInput<TorrentPort.Wish
                     case DatagramOutput.Notify<UtpNews> o -> new DatagramOutput.Notify<>(new News.Stream(o.event()));
                 }));
         switch (input) {
-            case DatagramInput.Command<Wish>(Wish.Table(DhtWish wish)) ->
+            case DatagramInput.Command<Wish>(Wish.Table(DhtCommand wish)) ->
                 table.handle(new DatagramInput.Command<>(wish), ofTable);
             case DatagramInput.Command<Wish>(Wish.Stream(UtpWish wish)) ->
                 streams.handle(new DatagramInput.Command<>(wish), ofStreams);

@@ -42,7 +42,7 @@ class DhtMachineTest {
     /** What came to those who are no nodes. */
     private final List<Datagram> elsewhere = new ArrayList<>();
 
-    private final List<DhtNews> news = new ArrayList<>();
+    private final List<DhtEvent> news = new ArrayList<>();
     private long nowNs = SECOND;
 
     private static Bytes id(String name) {
@@ -55,19 +55,19 @@ class DhtMachineTest {
         return machine;
     }
 
-    private void give(DhtMachine machine, DatagramInput<DhtWish> input) {
+    private void give(DhtMachine machine, DatagramInput<DhtCommand> input) {
         Endpoint from = nodes.entrySet().stream()
                 .filter(one -> one.getValue() == machine)
                 .findFirst()
                 .orElseThrow()
                 .getKey();
-        machine.handle(input, new TestEnv<DatagramOutput<DhtNews>>(nowNs, out -> told(from, out), random));
+        machine.handle(input, new TestEnv<DatagramOutput<DhtEvent>>(nowNs, out -> told(from, out), random));
     }
 
-    private void told(Endpoint from, DatagramOutput<DhtNews> output) {
-        if (output instanceof DatagramOutput.Send<DhtNews> send) {
+    private void told(Endpoint from, DatagramOutput<DhtEvent> output) {
+        if (output instanceof DatagramOutput.Send<DhtEvent> send) {
             underWay.add(new Datagram(from, send.to(), send.data()));
-        } else if (output instanceof DatagramOutput.Notify<DhtNews> notify) {
+        } else if (output instanceof DatagramOutput.Notify<DhtEvent> notify) {
             news.add(notify.event());
         }
     }
@@ -115,8 +115,8 @@ class DhtMachineTest {
     @Test
     void who_only_reads_says_so_and_answers_nobody() {
         DhtMachine node = node("192.0.2.1:6881");
-        give(node, new DatagramInput.Command<>(new DhtWish.OnlyRead()));
-        give(node, new DatagramInput.Command<>(new DhtWish.Meet(List.of(STRANGER))));
+        give(node, new DatagramInput.Command<>(new DhtCommand.ReadOnly()));
+        give(node, new DatagramInput.Command<>(new DhtCommand.AddNodes(List.of(STRANGER))));
         run(0);
 
         assertThat(elsewhere.getFirst().said().number("ro", 0)).isEqualTo(1);
@@ -127,15 +127,15 @@ class DhtMachineTest {
     void a_search_ends_though_thousands_are_met_meanwhile() {
         DhtMachine node = node("192.0.2.1:6881");
         node("192.0.2.2:6881");
-        give(node, new DatagramInput.Command<>(new DhtWish.Meet(List.of(Endpoint.parse("192.0.2.2:6881")))));
+        give(node, new DatagramInput.Command<>(new DhtCommand.AddNodes(List.of(Endpoint.parse("192.0.2.2:6881")))));
         run(5);
-        give(node, new DatagramInput.Command<>(new DhtWish.Seek(SWARM, 0)));
+        give(node, new DatagramInput.Command<>(new DhtCommand.Seek(SWARM, 0)));
         for (int port = 2_000; port < 4_000; port++) {
-            give(node, new DatagramInput.Command<>(new DhtWish.Meet(List.of(new Endpoint(STRANGER.ip(), port)))));
+            give(node, new DatagramInput.Command<>(new DhtCommand.AddNodes(List.of(new Endpoint(STRANGER.ip(), port)))));
         }
         run(5);
 
-        assertThat(news).anyMatch(DhtNews.Over.class::isInstance);
+        assertThat(news).anyMatch(DhtEvent.LookupDone.class::isInstance);
     }
 
     @ParameterizedTest
@@ -147,11 +147,11 @@ class DhtMachineTest {
         "43.213.53.83, e56f6cbf5b7c4be0237986d5243b87aa6d51305a"
     })
     void an_id_follows_from_an_address(String ip, String id) {
-        assertThat(OwnId.fits(Bytes.fromHex(id), IpAddress.parse(ip))).isTrue();
-        assertThat(OwnId.fits(Bytes.fromHex(id), IpAddress.parse("124.31.75.22")))
+        assertThat(SecureNodeId.fits(Bytes.fromHex(id), IpAddress.parse(ip))).isTrue();
+        assertThat(SecureNodeId.fits(Bytes.fromHex(id), IpAddress.parse("124.31.75.22")))
                 .isFalse();
         for (String one : List.of(ip, "2001:db8:1:2::3")) {
-            assertThat(OwnId.fits(OwnId.of(IpAddress.parse(one), random), IpAddress.parse(one)))
+            assertThat(SecureNodeId.fits(SecureNodeId.of(IpAddress.parse(one), random), IpAddress.parse(one)))
                     .isTrue();
         }
     }
@@ -163,29 +163,29 @@ class DhtMachineTest {
         for (int i = 1; i <= 40; i++) {
             DhtMachine made = node(at.formatted(i));
             if (i > 1) {
-                give(made, new DatagramInput.Command<>(new DhtWish.Meet(List.of(first))));
+                give(made, new DatagramInput.Command<>(new DhtCommand.AddNodes(List.of(first))));
                 run(0);
             }
         }
         run(30);
-        give(nodes.get(Endpoint.parse(at.formatted(20))), new DatagramInput.Command<>(new DhtWish.Seek(SWARM, 7777)));
+        give(nodes.get(Endpoint.parse(at.formatted(20))), new DatagramInput.Command<>(new DhtCommand.Seek(SWARM, 7777)));
         run(5);
         news.clear();
-        give(nodes.get(Endpoint.parse(at.formatted(33))), new DatagramInput.Command<>(new DhtWish.Seek(SWARM, 0)));
+        give(nodes.get(Endpoint.parse(at.formatted(33))), new DatagramInput.Command<>(new DhtCommand.Seek(SWARM, 0)));
         run(5);
 
         Endpoint found = new Endpoint(Endpoint.parse(at.formatted(20)).ip(), 7777);
-        assertThat(news).contains(new DhtNews.Found(SWARM, List.of(found)));
-        assertThat(news).last().isInstanceOf(DhtNews.Over.class);
+        assertThat(news).contains(new DhtEvent.Found(SWARM, List.of(found)));
+        assertThat(news).last().isInstanceOf(DhtEvent.LookupDone.class);
 
         // All have learned from others where they are.
         elsewhere.clear();
         Endpoint nobody = Endpoint.parse(at.formatted(99));
-        nodes.values().forEach(one -> give(one, new DatagramInput.Command<>(new DhtWish.Meet(List.of(nobody)))));
+        nodes.values().forEach(one -> give(one, new DatagramInput.Command<>(new DhtCommand.AddNodes(List.of(nobody)))));
         run(0);
         assertThat(elsewhere)
                 .hasSize(40)
-                .allSatisfy(one -> assertThat(OwnId.fits(
+                .allSatisfy(one -> assertThat(SecureNodeId.fits(
                                 one.said().get("a").orElseThrow().bytes("id"),
                                 one.from().ip()))
                         .isTrue());
@@ -216,7 +216,7 @@ class DhtMachineTest {
         DhtMachine node = node("192.0.2.1:6881");
         for (String at : List.of("192.0.2.2:6881", "[2001:db8:2::1]:6881")) {
             node(at);
-            give(node, new DatagramInput.Command<>(new DhtWish.Meet(List.of(Endpoint.parse(at)))));
+            give(node, new DatagramInput.Command<>(new DhtCommand.AddNodes(List.of(Endpoint.parse(at)))));
         }
         // One machine with an address of each kind.
         nodes.put(Endpoint.parse("[2001:db8:1::1]:6881"), node);

@@ -1,8 +1,8 @@
 package dev.starling.programs.bittorrent;
 
 import dev.starling.bittorrent.dht.DhtMachine;
-import dev.starling.bittorrent.dht.DhtNews;
-import dev.starling.bittorrent.dht.DhtWish;
+import dev.starling.bittorrent.dht.DhtEvent;
+import dev.starling.bittorrent.dht.DhtCommand;
 import dev.starling.bittorrent.utp.TorrentPort;
 import dev.starling.bittorrent.utp.UtpNews;
 import dev.starling.bittorrent.utp.UtpWish;
@@ -68,27 +68,27 @@ final class DatagramPort implements AutoCloseable {
 
     private void told(TorrentPort.News news) {
         switch (news) {
-            case TorrentPort.News.Table(DhtNews.Found(Bytes infoHash, List<Endpoint> peers)) ->
+            case TorrentPort.News.Table(DhtEvent.Found(Bytes infoHash, List<Endpoint> peers)) ->
                 found.accept(infoHash, peers);
-            case TorrentPort.News.Table(DhtNews.Over over) -> answers.set(over.asked());
+            case TorrentPort.News.Table(DhtEvent.LookupDone over) -> answers.set(over.responded());
             case TorrentPort.News.Stream(UtpNews event) -> loop.execute(() -> stream(event));
         }
     }
 
     void meet(List<Endpoint> nodes) {
-        run.command(new TorrentPort.Wish.Table(new DhtWish.Meet(nodes)));
+        run.command(new TorrentPort.Wish.Table(new DhtCommand.AddNodes(nodes)));
     }
 
     void seek(Bytes infoHash, int port) {
-        run.command(new TorrentPort.Wish.Table(new DhtWish.Seek(infoHash, port)));
+        run.command(new TorrentPort.Wish.Table(new DhtCommand.Seek(infoHash, port)));
     }
 
     void onlyRead() {
-        run.command(new TorrentPort.Wish.Table(new DhtWish.OnlyRead()));
+        run.command(new TorrentPort.Wish.Table(new DhtCommand.ReadOnly()));
     }
 
     void forget(Bytes infoHash) {
-        run.command(new TorrentPort.Wish.Table(new DhtWish.Forget(infoHash)));
+        run.command(new TorrentPort.Wish.Table(new DhtCommand.Forget(infoHash)));
     }
 
     /** Returns the number of nodes that responded to the last lookup. */

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.bittorrent.Bencode;
 import dev.starling.bittorrent.Bencoded;
 import dev.starling.bittorrent.dht.DhtMachine;
-import dev.starling.bittorrent.dht.DhtNews;
-import dev.starling.bittorrent.dht.DhtWish;
+import dev.starling.bittorrent.dht.DhtEvent;
+import dev.starling.bittorrent.dht.DhtCommand;
 import dev.starling.core.Bytes;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
@@ -48,7 +48,7 @@ class DhtTest {
         return run;
     }
 
-    private DatagramRun<DhtWish> node(int number, List<DhtNews> news) {
+    private DatagramRun<DhtCommand> node(int number, List<DhtEvent> news) {
         Bytes id = Bytes.wrap(Hashes.sha1(Bytes.utf8("node " + number).shared()));
         return run(new DhtMachine(id, id, false), news::add);
     }
@@ -56,30 +56,30 @@ class DhtTest {
     @Test
     @Tag("slow")
     void who_takes_part_in_a_swarm_is_found_among_two_hundred() {
-        List<DhtNews> news = new ArrayList<>();
-        List<DatagramRun<DhtWish>> nodes = new ArrayList<>();
+        List<DhtEvent> news = new ArrayList<>();
+        List<DatagramRun<DhtCommand>> nodes = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
             nodes.add(node(i, i == 199 ? news : new ArrayList<>()));
             Endpoint first = nodes.getFirst().local(0);
             if (i > 0) {
-                nodes.get(i).command(new DhtWish.Meet(List.of(first)));
+                nodes.get(i).command(new DhtCommand.AddNodes(List.of(first)));
             }
         }
         world.run(Duration.ofSeconds(30));
-        nodes.get(50).command(new DhtWish.Seek(SWARM, 7777));
+        nodes.get(50).command(new DhtCommand.Seek(SWARM, 7777));
         world.run(Duration.ofSeconds(10));
-        nodes.get(199).command(new DhtWish.Seek(SWARM, 0));
+        nodes.get(199).command(new DhtCommand.Seek(SWARM, 0));
         world.run(Duration.ofSeconds(10));
 
         assertThat(news)
-                .filteredOn(DhtNews.Found.class::isInstance)
+                .filteredOn(DhtEvent.Found.class::isInstance)
                 .isNotEmpty()
-                .allSatisfy(one -> assertThat(((DhtNews.Found) one).peers())
+                .allSatisfy(one -> assertThat(((DhtEvent.Found) one).peers())
                         .containsExactly(new Endpoint(nodes.get(50).local(0).ip(), 7777)));
         assertThat(news)
                 .last()
                 .isInstanceOfSatisfying(
-                        DhtNews.Over.class, over -> assertThat(over.asked()).isBetween(8, 40));
+                        DhtEvent.LookupDone.class, over -> assertThat(over.responded()).isBetween(8, 40));
     }
 
     /** Sends one datagram and counts what comes back. */
@@ -102,10 +102,10 @@ class DhtTest {
 
     @Test
     void a_stranger_gets_three_times_what_he_sent_at_most() {
-        List<DatagramRun<DhtWish>> nodes = new ArrayList<>();
+        List<DatagramRun<DhtCommand>> nodes = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
             nodes.add(node(i, new ArrayList<>()));
-            nodes.get(i).command(new DhtWish.Meet(List.of(nodes.getFirst().local(0))));
+            nodes.get(i).command(new DhtCommand.AddNodes(List.of(nodes.getFirst().local(0))));
         }
         world.run(Duration.ofSeconds(10));
         List<byte[]> answers = new ArrayList<>();

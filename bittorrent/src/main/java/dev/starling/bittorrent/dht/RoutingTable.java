@@ -7,27 +7,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The routing table. It has a bucket of 8 nodes for each length of the prefix shared with the local id. */
-final class DhtTable {
+final class RoutingTable {
     static final int BUCKET_NODES = 8;
     private static final long GOOD_NS = 15L * 60 * 1_000_000_000L;
     private static final int FAILURES_MAX = 2;
 
     /** A node with its liveness state. */
-    static final class Known {
+    static final class Entry {
         final DhtNode node;
         long heardNs;
         int failures;
 
-        Known(DhtNode node, long nowNs) {
+        Entry(DhtNode node, long nowNs) {
             this.node = node;
             heardNs = nowNs;
         }
     }
 
     private Bytes own;
-    private final List<List<Known>> buckets = new ArrayList<>();
+    private final List<List<Entry>> buckets = new ArrayList<>();
 
-    DhtTable(Bytes own) {
+    RoutingTable(Bytes own) {
         this.own = own;
         for (int i = 0; i <= 8 * DhtNode.ID_BYTES; i++) {
             buckets.add(new ArrayList<>());
@@ -41,11 +41,11 @@ final class DhtTable {
 
     /** Changes the local id and redistributes the nodes. */
     void rename(Bytes id) {
-        List<Known> all = buckets.stream().flatMap(List::stream).toList();
+        List<Entry> all = buckets.stream().flatMap(List::stream).toList();
         own = id;
         buckets.forEach(List::clear);
-        for (Known one : all) {
-            List<Known> bucket = buckets.get(DhtNode.common(own, one.node.id()));
+        for (Entry one : all) {
+            List<Entry> bucket = buckets.get(DhtNode.commonPrefixBits(own, one.node.id()));
             if (bucket.size() < BUCKET_NODES && !one.node.id().equals(own)) {
                 bucket.add(one);
             }
@@ -57,8 +57,8 @@ final class DhtTable {
         if (node.id().equals(own)) {
             return;
         }
-        List<Known> bucket = buckets.get(DhtNode.common(own, node.id()));
-        for (Known one : bucket) {
+        List<Entry> bucket = buckets.get(DhtNode.commonPrefixBits(own, node.id()));
+        for (Entry one : bucket) {
             if (one.node.equals(node)) {
                 one.heardNs = nowNs;
                 one.failures = 0;
@@ -77,12 +77,12 @@ final class DhtTable {
             bucket.stream().filter(one -> !isBound(one.node)).findFirst().ifPresent(bucket::remove);
         }
         if (bucket.size() < BUCKET_NODES) {
-            bucket.add(new Known(node, nowNs));
+            bucket.add(new Entry(node, nowNs));
         }
     }
 
     private static boolean isBound(DhtNode node) {
-        return OwnId.fits(node.id(), node.at().ip());
+        return SecureNodeId.fits(node.id(), node.at().ip());
     }
 
     private static boolean isSame(IpAddress one, IpAddress other) {
@@ -91,7 +91,7 @@ final class DhtTable {
 
     /** Tests whether a node would be added. */
     boolean hasRoom(DhtNode node) {
-        List<Known> bucket = buckets.get(DhtNode.common(own, node.id()));
+        List<Entry> bucket = buckets.get(DhtNode.commonPrefixBits(own, node.id()));
         return !node.id().equals(own)
                 && bucket.stream().noneMatch(one -> one.node.id().equals(node.id()))
                 && (bucket.size() < BUCKET_NODES
@@ -99,8 +99,8 @@ final class DhtTable {
     }
 
     void failed(DhtNode node) {
-        List<Known> bucket = buckets.get(DhtNode.common(own, node.id()));
-        for (Known one : List.copyOf(bucket)) {
+        List<Entry> bucket = buckets.get(DhtNode.commonPrefixBits(own, node.id()));
+        for (Entry one : List.copyOf(bucket)) {
             if (one.node.equals(node) && ++one.failures >= FAILURES_MAX) {
                 bucket.remove(one);
             }
@@ -108,9 +108,9 @@ final class DhtTable {
     }
 
     /** Tests whether a node has responded from this address. */
-    boolean isProven(Bytes id, Endpoint at) {
+    boolean isValidated(Bytes id, Endpoint at) {
         return id.length() == DhtNode.ID_BYTES
-                && buckets.get(DhtNode.common(own, id)).stream()
+                && buckets.get(DhtNode.commonPrefixBits(own, id)).stream()
                         .anyMatch(
                                 one -> one.node.at().equals(at) && one.node.id().equals(id));
     }
@@ -120,13 +120,13 @@ final class DhtTable {
                 .flatMap(List::stream)
                 .filter(one -> one.failures == 0)
                 .map(one -> one.node)
-                .sorted(DhtNode.near(target))
+                .sorted(DhtNode.byDistanceTo(target))
                 .limit(count)
                 .toList();
     }
 
     /** Returns the questionable nodes, which have not responded recently. */
-    List<DhtNode> doubtful(long nowNs) {
+    List<DhtNode> questionable(long nowNs) {
         return buckets.stream()
                 .flatMap(List::stream)
                 .filter(one -> nowNs - one.heardNs > GOOD_NS)

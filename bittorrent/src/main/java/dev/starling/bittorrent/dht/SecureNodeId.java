@@ -12,8 +12,8 @@ import java.util.zip.CRC32C;
  * Derives node ids from IP addresses, so that a node cannot choose an id next to an info-hash (BEP 42). An instance
  * also determines the local external address by vote.
  */
-final class OwnId {
-    private static final int ASKED_MAX = 20;
+final class SecureNodeId {
+    private static final int VOTES_MAX = 20;
     /** The minimum number of agreeing votes, which must also be a majority of the recent ones. */
     private static final int AGREEING = 5;
 
@@ -55,7 +55,7 @@ final class OwnId {
     Optional<IpAddress> seen(IpAddress by, IpAddress at) {
         seen.remove(by);
         seen.put(by, at);
-        if (seen.size() > ASKED_MAX) {
+        if (seen.size() > VOTES_MAX) {
             seen.remove(seen.keySet().iterator().next());
         }
         long agreeing = seen.values().stream().filter(at::equals).count();
