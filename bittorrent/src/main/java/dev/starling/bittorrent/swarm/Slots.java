@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
  * The choking algorithm: tit for tat with an optimistic unchoke (Cohen 2003). A seeder unchokes its peers round robin.
  */
 public final class Slots {
-    private static final int NOBODY = -1;
+    private static final int NONE = -1;
 
     /** A peer that is interested. */
     public interface Candidate {
@@ -25,21 +25,21 @@ public final class Slots {
     }
 
     private final int count;
-    private final int luckyRounds;
+    private final int optimisticRounds;
     private final boolean reciprocal;
     private int round;
-    private int lucky = NOBODY;
+    private int optimistic = NONE;
 
     /**
      * Creates the algorithm.
      *
      * @param count the number of regular upload slots; the optimistic unchoke is additional
-     * @param luckyRounds the number of rounds after which the optimistic unchoke moves on
+     * @param optimisticRounds the number of rounds after which the optimistic unchoke moves on
      * @param reciprocal whether peers are ranked by what they upload
      */
-    public Slots(int count, int luckyRounds, boolean reciprocal) {
+    public Slots(int count, int optimisticRounds, boolean reciprocal) {
         this.count = count;
-        this.luckyRounds = luckyRounds;
+        this.optimisticRounds = optimisticRounds;
         this.reciprocal = reciprocal;
     }
 
@@ -63,15 +63,15 @@ public final class Slots {
         for (int i = 0; i < Math.min(count, interested.size()); i++) {
             open.add(interested.get(i).peer());
         }
-        addLucky(interested, open, random);
+        addOptimistic(interested, open, random);
         return open;
     }
 
     /** Adds the optimistic unchoke, which discovers better peers and gives newcomers their first piece. */
-    private void addLucky(List<Candidate> interested, Set<Integer> open, RandomGenerator random) {
-        boolean stays = round % luckyRounds != 0
-                && interested.stream().anyMatch(one -> one.peer() == lucky)
-                && !open.contains(lucky);
+    private void addOptimistic(List<Candidate> interested, Set<Integer> open, RandomGenerator random) {
+        boolean stays = round % optimisticRounds != 0
+                && interested.stream().anyMatch(one -> one.peer() == optimistic)
+                && !open.contains(optimistic);
         if (!stays) {
             List<Integer> others = new ArrayList<>();
             for (Candidate one : interested) {
@@ -79,10 +79,10 @@ public final class Slots {
                     others.add(one.peer());
                 }
             }
-            lucky = others.isEmpty() ? NOBODY : others.get(random.nextInt(others.size()));
+            optimistic = others.isEmpty() ? NONE : others.get(random.nextInt(others.size()));
         }
-        if (lucky != NOBODY) {
-            open.add(lucky);
+        if (optimistic != NONE) {
+            open.add(optimistic);
         }
     }
 

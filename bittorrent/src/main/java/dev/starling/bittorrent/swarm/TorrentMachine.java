@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput> {
     private static final long SECOND = 1_000_000_000L;
     private static final long ROUND_NS = 10 * SECOND;
-    private static final int LUCKY_ROUNDS = 3;
-    private static final int PER_HOME_MAX = 4;
-    private static final long CONTACTS_NS = 60 * SECOND;
+    private static final int OPTIMISTIC_ROUNDS = 3;
+    private static final int PER_ADDRESS_MAX = 4;
+    private static final long PEX_INTERVAL_NS = 60 * SECOND;
     private static final long NUDGE_NS = SECOND;
-    private static final long ALIVE_NS = 100 * SECOND;
+    private static final long KEEP_ALIVE_NS = 100 * SECOND;
     private static final long SILENT_NS = 180 * SECOND;
     private static final long IDLE_NS = 300 * SECOND;
     private static final long LASTED_NS = 60 * SECOND;
@@ -32,15 +32,15 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     private final TorrentConfig config;
     private final Bytes peerId;
     private final Function<Metainfo, BitSet> unwanted;
-    private final Metadata metadata;
-    private final Contacts contacts;
+    private final MetadataExchange metadata;
+    private final PeerAddresses addresses;
     private final Slots slots;
-    private final Uploads uploads;
-    private final Map<Integer, Partner> partners = new LinkedHashMap<>();
-    private final Blame blame = new Blame();
-    private final Downloads downloads = new Downloads(partners.values(), blame);
-    private @Nullable Picker picker;
-    private boolean secret;
+    private final BlockUploader uploads;
+    private final Map<Integer, SwarmPeer> peers = new LinkedHashMap<>();
+    private final CorruptionTracker corruption = new CorruptionTracker();
+    private final BlockDownloader downloads = new BlockDownloader(peers.values(), corruption);
+    private @Nullable PiecePicker picker;
+    private boolean isPrivate;
     private int dialing;
     private long secondNs = Env.NEVER;
     private long roundNs;
@@ -60,10 +60,10 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         this.unwanted = unwanted;
         this.config = config;
         this.peerId = peerId;
-        metadata = new Metadata(infoHash);
-        contacts = new Contacts(config.privateAddresses());
-        slots = new Slots(config.slots(), LUCKY_ROUNDS, true);
-        uploads = new Uploads(config.uploadPerSecond());
+        metadata = new MetadataExchange(infoHash);
+        addresses = new PeerAddresses(config.privateAddresses());
+        slots = new Slots(config.slots(), OPTIMISTIC_ROUNDS, true);
+        uploads = new BlockUploader(config.uploadPerSecond());
     }
 
     @Override
@@ -76,29 +76,29 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         if (secondNs == Env.NEVER) {
             secondNs = env.nowNs() + SECOND;
             roundNs = env.nowNs() + ROUND_NS;
-            contactsNs = env.nowNs() + CONTACTS_NS;
+            contactsNs = env.nowNs() + PEX_INTERVAL_NS;
         }
         switch (input) {
             case TorrentInput.Linked in -> linked(in, env);
             case TorrentInput.Unlinked in -> {
-                Partner gone = partners.get(in.peer());
+                SwarmPeer gone = peers.get(in.peer());
                 if (gone != null) {
                     forget(gone, env);
                 }
             }
             case TorrentInput.NotReached in -> {
                 dialing--;
-                contacts.left(in.at(), false, env.nowNs());
+                addresses.left(in.at(), false, env.nowNs());
                 dial(env);
             }
             case TorrentInput.Received in -> {
-                Partner from = partners.get(in.peer());
+                SwarmPeer from = peers.get(in.peer());
                 if (from != null) {
-                    from.heardAtNs = env.nowNs();
+                    from.lastReceivedNs = env.nowNs();
                     try {
                         received(from, in.message(), env);
-                    } catch (IllegalArgumentException nonsense) {
-                        drop(from, "sent a malformed message: " + nonsense.getMessage(), env);
+                    } catch (IllegalArgumentException malformed) {
+                        drop(from, "sent a malformed message: " + malformed.getMessage(), env);
                     }
                 }
             }
@@ -106,13 +106,13 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
             case TorrentInput.Opened in -> opened(in, env);
             case TorrentInput.Checked in -> checked(in, env);
             case TorrentInput.Served in -> {
-                Partner to = partners.get(in.peer());
+                SwarmPeer to = peers.get(in.peer());
                 if (to != null) {
                     uploads.served(to, in.bytes(), env);
                 }
             }
             case TorrentInput.Found in -> {
-                in.peers().forEach(at -> contacts.found(at, in.own()));
+                in.peers().forEach(at -> addresses.found(at, in.own()));
                 dial(env);
             }
             case TorrentInput.Tick in -> tick(env);
@@ -125,63 +125,63 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         if (in.dialed()) {
             dialing--;
         }
-        Partner partner = new Partner(in.peer(), in.at(), in.dialed(), in.theirs(), env.nowNs());
+        SwarmPeer partner = new SwarmPeer(in.peer(), in.at(), in.dialed(), in.theirs(), env.nowNs());
         if (in.theirs().peerId().equals(peerId)) {
-            contacts.forget(in.at());
+            addresses.forget(in.at());
             env.out(new TorrentOutput.Drop(in.peer(), "that is ourselves"));
             return;
         }
-        Partner same = partners.values().stream()
-                .filter(one -> one.theirs.peerId().equals(in.theirs().peerId())
+        SwarmPeer same = peers.values().stream()
+                .filter(one -> one.handshake.peerId().equals(in.theirs().peerId())
                         && one.at.ip().equals(in.at().ip()))
                 .findFirst()
                 .orElse(null);
         if (same != null && !isKept(partner, same)) {
             if (in.dialed() && !same.dialed) {
-                isReachedAt(same, in.at().port(), env.nowNs());
+                setListenPort(same, in.at().port(), env.nowNs());
             } else {
-                contacts.left(in.at(), true, env.nowNs());
+                addresses.left(in.at(), true, env.nowNs());
             }
             env.out(new TorrentOutput.Drop(in.peer(), "connected already"));
             return;
         }
         if (same != null) {
-            partner.reachedAt = same.address().port();
+            partner.listenPort = same.address().port();
             drop(same, "connected already", env);
         }
-        long housemates = partners.values().stream()
-                .filter(one -> one.home.equals(partner.home))
+        long fromSameAddress = peers.values().stream()
+                .filter(one -> one.addressKey.equals(partner.addressKey))
                 .count();
         // More dials may succeed than there are slots, so some slots stay reserved for inbound connections.
-        int places = config.peersMax() - (in.dialed() ? config.peersMax() / 4 : 0);
-        if (blame.isBanned(partner) || (partners.size() >= places && !partner.webSeed) || housemates >= PER_HOME_MAX) {
-            contacts.left(in.at(), true, env.nowNs());
+        int slotsMax = config.peersMax() - (in.dialed() ? config.peersMax() / 4 : 0);
+        if (corruption.isBanned(partner) || (peers.size() >= slotsMax && !partner.webSeed) || fromSameAddress >= PER_ADDRESS_MAX) {
+            addresses.left(in.at(), true, env.nowNs());
             env.out(new TorrentOutput.Drop(in.peer(), "no place"));
             return;
         }
-        partners.put(partner.peer, partner);
+        peers.put(partner.peer, partner);
         partner.round(slots.round());
-        contacts.use(partner.address());
-        Picker here = picker;
+        addresses.use(partner.address());
+        PiecePicker here = picker;
         if (here != null) {
-            sayWhatIsHere(partner, here, env);
-        } else if (partner.theirs.fast()) {
-            partner.say(new WireMessage.AllOrNone(false), env);
+            sendBitfield(partner, here, env);
+        } else if (partner.handshake.fast()) {
+            partner.send(new WireMessage.AllOrNone(false), env);
         }
-        if (partner.theirs.extended()) {
-            partner.say(extended(), env);
+        if (partner.handshake.extended()) {
+            partner.send(extended(), env);
         }
-        if (partner.theirs.dht() && config.dht() && !secret) {
-            partner.say(new WireMessage.DhtPort(config.port()), env);
+        if (partner.handshake.dht() && config.dht() && !isPrivate) {
+            partner.send(new WireMessage.DhtPort(config.port()), env);
         }
     }
 
     /** Records a peer's listening port, so that it is not dialed while it is connected. */
-    private void isReachedAt(Partner partner, int port, long nowNs) {
-        if (partner.reachedAt != port) {
-            contacts.left(partner.address(), true, nowNs);
-            partner.reachedAt = port;
-            contacts.use(partner.address());
+    private void setListenPort(SwarmPeer partner, int port, long nowNs) {
+        if (partner.listenPort != port) {
+            addresses.left(partner.address(), true, nowNs);
+            partner.listenPort = port;
+            addresses.use(partner.address());
         }
     }
 
@@ -189,59 +189,59 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
      * Resolves a duplicate connection after both sides have dialed. As in libtorrent, both keep the one that the side
      * with the lower port initiated.
      */
-    private boolean isKept(Partner now, Partner before) {
+    private boolean isKept(SwarmPeer now, SwarmPeer before) {
         if (now.dialed == before.dialed) {
             return false;
         }
         int theirPort = (now.dialed ? now : before).at.port();
         boolean ours =
-                theirPort == config.port() ? peerId.compareTo(now.theirs.peerId()) < 0 : config.port() < theirPort;
+                theirPort == config.port() ? peerId.compareTo(now.handshake.peerId()) < 0 : config.port() < theirPort;
         return ours == now.dialed;
     }
 
     private WireMessage extended() {
-        return new WireMessage.Extended(0, Extensions.handshake(metadata.bytes(), config.port(), !secret));
+        return new WireMessage.Extended(0, ExtensionMessages.handshake(metadata.bytes(), config.port(), !isPrivate));
     }
 
-    private void sayWhatIsHere(Partner partner, Picker known, Env<? super TorrentOutput> env) {
+    private void sendBitfield(SwarmPeer partner, PiecePicker known, Env<? super TorrentOutput> env) {
         BitSet have = known.have();
-        if (partner.theirs.fast() && (have.isEmpty() || known.complete())) {
-            partner.say(new WireMessage.AllOrNone(known.complete()), env);
+        if (partner.handshake.fast() && (have.isEmpty() || known.complete())) {
+            partner.send(new WireMessage.AllOrNone(known.complete()), env);
         } else if (!have.isEmpty()) {
             byte[] bits = new byte[Math.ceilDiv(known.pieces(), 8)];
             have.stream().forEach(piece -> bits[piece / 8] |= (byte) (0x80 >> piece % 8));
-            partner.say(new WireMessage.Pieces(Bytes.wrap(bits)), env);
+            partner.send(new WireMessage.Pieces(Bytes.wrap(bits)), env);
         }
     }
 
-    private void drop(Partner partner, String reason, Env<? super TorrentOutput> env) {
+    private void drop(SwarmPeer partner, String reason, Env<? super TorrentOutput> env) {
         env.out(new TorrentOutput.Drop(partner.peer, reason));
         forget(partner, env);
     }
 
-    private void forget(Partner gone, Env<? super TorrentOutput> env) {
-        partners.remove(gone.peer);
+    private void forget(SwarmPeer gone, Env<? super TorrentOutput> env) {
+        peers.remove(gone.peer);
         metadata.leave(gone);
-        contacts.left(gone.address(), env.nowNs() - gone.sinceNs > LASTED_NS, env.nowNs());
-        Picker known = picker;
+        addresses.left(gone.address(), env.nowNs() - gone.sinceNs > LASTED_NS, env.nowNs());
+        PiecePicker known = picker;
         if (known != null) {
             downloads.release(gone, known);
             gone.has.stream().forEach(piece -> known.count(piece, -1));
-            downloads.askAll(known, env);
+            downloads.requestFromAll(known, env);
         }
-        describe(env);
+        requestMetadata(env);
         dial(env);
     }
 
     private void dial(Env<? super TorrentOutput> env) {
         int room = config.dialingMax() - dialing;
         // Dialing stops when half of the connection slots are in use.
-        if (room <= 0 || 2 * partners.size() >= config.peersMax()) {
+        if (room <= 0 || 2 * peers.size() >= config.peersMax()) {
             return;
         }
-        partners.values().forEach(partner -> contacts.use(partner.address()));
+        peers.values().forEach(partner -> addresses.use(partner.address()));
         boolean complete = picker != null && picker.complete();
-        for (Endpoint at : contacts.take(room, complete, env.nowNs())) {
+        for (Endpoint at : addresses.take(room, complete, env.nowNs())) {
             dialing++;
             env.out(new TorrentOutput.Dial(at));
         }
@@ -249,12 +249,12 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
 
     // ---- messages
 
-    private void received(Partner from, WireMessage message, Env<? super TorrentOutput> env) {
+    private void received(SwarmPeer from, WireMessage message, Env<? super TorrentOutput> env) {
         switch (message) {
             case WireMessage.KeepAlive m -> {}
             case WireMessage.Choke m -> {
                 from.choked = m.choked();
-                if (m.choked() && !from.theirs.fast() && picker != null) {
+                if (m.choked() && !from.handshake.fast() && picker != null) {
                     downloads.release(from, picker);
                 }
                 interest(from, env);
@@ -274,26 +274,26 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
             }
             case WireMessage.Request m -> {
                 if (picker == null) {
-                    Uploads.reject(from, m.block(), env);
+                    BlockUploader.reject(from, m.block(), env);
                 } else {
-                    uploads.asked(from, m.block(), picker, env);
+                    uploads.onRequest(from, m.block(), picker, env);
                 }
             }
             case WireMessage.Cancel m -> uploads.cancelled(from, m.block(), env);
             case WireMessage.Reject m -> {
                 if (picker != null) {
-                    Downloads.refused(from, m.block(), picker);
+                    BlockDownloader.refused(from, m.block(), picker);
                 }
             }
             case WireMessage.Data m -> {
-                if (picker == null || !downloads.came(from, m, picker, env)) {
+                if (picker == null || !downloads.onBlock(from, m, picker, env)) {
                     drop(from, "sent unrequested data", env);
                 }
             }
             case WireMessage.Extended m -> extended(from, m, env);
             case WireMessage.DhtPort m -> {
-                if (m.port() > 0 && !secret && !from.dhtTold) {
-                    from.dhtTold = true;
+                if (m.port() > 0 && !isPrivate && !from.dhtPortReceived) {
+                    from.dhtPortReceived = true;
                     env.out(new TorrentOutput.Notify(new TorrentEvent.DhtNode(new Endpoint(from.at.ip(), m.port()))));
                 }
             }
@@ -302,32 +302,32 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         }
     }
 
-    private void extended(Partner from, WireMessage.Extended message, Env<? super TorrentOutput> env) {
+    private void extended(SwarmPeer from, WireMessage.Extended message, Env<? super TorrentOutput> env) {
         switch (message.kind()) {
             case 0 -> {
-                isReachedAt(from, Extensions.greeted(from, message.body()), env.nowNs());
-                describe(env);
+                setListenPort(from, ExtensionMessages.applyHandshake(from, message.body()), env.nowNs());
+                requestMetadata(env);
             }
-            case Extensions.METADATA -> {
+            case ExtensionMessages.METADATA -> {
                 switch (metadata.received(from, message.body(), env.nowNs())) {
-                    case Metadata.Outcome.Nothing unused -> describe(env);
-                    case Metadata.Outcome.Answer answer ->
-                        answer.messages().forEach(one -> tell(from, from.metadataKind, one, env));
-                    case Metadata.Outcome.Wrong unused -> {
-                        contacts.forget(from.address());
+                    case MetadataExchange.Outcome.Nothing unused -> requestMetadata(env);
+                    case MetadataExchange.Outcome.Answer answer ->
+                        answer.messages().forEach(one -> sendExtended(from, from.metadataId, one, env));
+                    case MetadataExchange.Outcome.Wrong unused -> {
+                        addresses.forget(from.address());
                         drop(from, "gave another torrent", env);
                     }
-                    case Metadata.Outcome.Whole whole -> {
+                    case MetadataExchange.Outcome.Whole whole -> {
                         metadata.known(whole.info());
                         env.out(new TorrentOutput.Notify(described(whole.info())));
                     }
                 }
             }
-            case Extensions.CONTACTS -> {
+            case ExtensionMessages.PEX -> {
                 // BEP 11 allows one message per minute. More would evict the addresses from other sources.
-                if (!secret && env.nowNs() >= from.contactsAgainNs) {
-                    from.contactsAgainNs = env.nowNs() + CONTACTS_NS / 2;
-                    Extensions.told(message.body()).forEach(at -> contacts.found(at, false));
+                if (!isPrivate && env.nowNs() >= from.nextPexNs) {
+                    from.nextPexNs = env.nowNs() + PEX_INTERVAL_NS / 2;
+                    ExtensionMessages.addedPeers(message.body()).forEach(at -> addresses.found(at, false));
                     dial(env);
                 }
             }
@@ -341,45 +341,45 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     private static TorrentEvent described(Bytes info) {
         try {
             return new TorrentEvent.Described(Metainfo.ofInfo(info, List.of()));
-        } catch (IllegalArgumentException hostile) {
-            return new TorrentEvent.Useless(String.valueOf(hostile.getMessage()));
+        } catch (IllegalArgumentException invalid) {
+            return new TorrentEvent.Useless(String.valueOf(invalid.getMessage()));
         }
     }
 
-    private void tell(Partner to, int kind, Bytes body, Env<? super TorrentOutput> env) {
+    private void sendExtended(SwarmPeer to, int kind, Bytes body, Env<? super TorrentOutput> env) {
         if (kind != 0) {
-            to.say(new WireMessage.Extended(kind, body), env);
+            to.send(new WireMessage.Extended(kind, body), env);
         }
     }
 
     /** Requests the metadata if it is still unknown. */
-    private void describe(Env<? super TorrentOutput> env) {
-        for (Partner partner : partners.values()) {
+    private void requestMetadata(Env<? super TorrentOutput> env) {
+        for (SwarmPeer partner : peers.values()) {
             metadata.begin(partner, env.nowNs())
-                    .forEach(question -> tell(partner, partner.metadataKind, question, env));
+                    .forEach(request -> sendExtended(partner, partner.metadataId, request, env));
         }
     }
 
     private void known(Metainfo torrent) {
-        secret = torrent.secret();
+        isPrivate = torrent.secret();
         metadata.known(torrent.info());
     }
 
     // ---- availability
 
     private void opened(TorrentInput.Opened in, Env<? super TorrentOutput> env) {
-        Picker opened = new Picker(in.torrent(), in.have(), unwanted.apply(in.torrent()));
+        PiecePicker opened = new PiecePicker(in.torrent(), in.have(), unwanted.apply(in.torrent()));
         picker = opened;
         known(in.torrent());
-        for (Partner partner : List.copyOf(partners.values())) {
-            if (partner.theirs.extended()) {
-                partner.say(extended(), env);
+        for (SwarmPeer partner : List.copyOf(peers.values())) {
+            if (partner.handshake.extended()) {
+                partner.send(extended(), env);
             }
-            opened.have().stream().forEach(piece -> partner.say(new WireMessage.Have(piece), env));
+            opened.have().stream().forEach(piece -> partner.send(new WireMessage.Have(piece), env));
             BitSet early = (BitSet) partner.has.clone();
             partner.has.clear();
             has(partner, env);
-            if (partners.containsKey(partner.peer)) {
+            if (peers.containsKey(partner.peer)) {
                 early.stream().filter(piece -> piece < opened.pieces()).forEach(piece -> gains(partner, piece, env));
                 interest(partner, env);
             }
@@ -390,8 +390,8 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     }
 
     /** Applies the peer's initial bitfield. */
-    private void has(Partner partner, Env<? super TorrentOutput> env) {
-        Picker known = picker;
+    private void has(SwarmPeer partner, Env<? super TorrentOutput> env) {
+        PiecePicker known = picker;
         if (known == null || partner.has.cardinality() == known.pieces()) {
             return;
         }
@@ -409,8 +409,8 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         interest(partner, env);
     }
 
-    private void gains(Partner partner, int piece, Env<? super TorrentOutput> env) {
-        Picker known = picker;
+    private void gains(SwarmPeer partner, int piece, Env<? super TorrentOutput> env) {
+        PiecePicker known = picker;
         if (piece < 0 || piece >= (known == null ? 1 << 23 : known.pieces())) {
             drop(partner, "has a piece " + piece + ", which there is not", env);
             return;
@@ -425,50 +425,50 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     }
 
     /** Updates the interest in a peer, and sends requests if it has unchoked this side. */
-    private void interest(Partner partner, Env<? super TorrentOutput> env) {
-        Picker known = picker;
-        if (known == null || !partners.containsKey(partner.peer)) {
+    private void interest(SwarmPeer partner, Env<? super TorrentOutput> env) {
+        PiecePicker known = picker;
+        if (known == null || !peers.containsKey(partner.peer)) {
             return;
         }
         if (known.complete() && partner.isSeed(known.pieces())) {
-            contacts.isSeed(partner.address());
+            addresses.markSeeder(partner.address());
             drop(partner, "both have everything", env);
             return;
         }
         if (partner.interested != partner.useful > 0) {
             partner.interested = partner.useful > 0;
-            partner.say(new WireMessage.Interest(partner.interested), env);
+            partner.send(new WireMessage.Interest(partner.interested), env);
         }
-        downloads.ask(partner, known, env);
+        downloads.request(partner, known, env);
     }
 
     // ---- verification
 
     private void checked(TorrentInput.Checked in, Env<? super TorrentOutput> env) {
-        Picker known = picker;
+        PiecePicker known = picker;
         if (known == null || known.has(in.piece())) {
             return;
         }
-        if (blame.checked(in.piece(), in.right())) {
-            partners.values().stream().filter(blame::isBanned).toList().forEach(one -> ban(one, env));
+        if (corruption.checked(in.piece(), in.right())) {
+            peers.values().stream().filter(corruption::isBanned).toList().forEach(one -> ban(one, env));
         }
         if (!in.right()) {
-            downloads.waste(known.wrong(in.piece()) ? known.bytesOf(in.piece()) : 0);
+            downloads.waste(known.markCorrupt(in.piece()) ? known.bytesOf(in.piece()) : 0);
             env.out(new TorrentOutput.Notify(new TorrentEvent.Wrong(in.piece())));
-            downloads.askAll(known, env);
+            downloads.requestFromAll(known, env);
             return;
         }
-        known.right(in.piece());
+        known.markVerified(in.piece());
         env.out(new TorrentOutput.Notify(new TorrentEvent.Got(in.piece())));
         if (known.finished()) {
-            tellState(env);
+            emitState(env);
             env.out(new TorrentOutput.Notify(new TorrentEvent.Complete()));
         }
-        for (Partner partner : List.copyOf(partners.values())) {
+        for (SwarmPeer partner : List.copyOf(peers.values())) {
             if (partner.has.get(in.piece())) {
                 partner.useful--;
             } else {
-                partner.say(new WireMessage.Have(in.piece()), env);
+                partner.send(new WireMessage.Have(in.piece()), env);
             }
             if (partner.useful == 0) {
                 interest(partner, env);
@@ -476,31 +476,31 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
         }
     }
 
-    private void ban(Partner partner, Env<? super TorrentOutput> env) {
+    private void ban(SwarmPeer partner, Env<? super TorrentOutput> env) {
         env.out(new TorrentOutput.Notify(new TorrentEvent.Banned(partner.at)));
-        contacts.forget(partner.address());
+        addresses.forget(partner.address());
         drop(partner, "has given wrong pieces", env);
     }
 
     // ---- choking
 
-    private void wants(Partner partner, boolean wanted, Env<? super TorrentOutput> env) {
-        partner.wanting = wanted;
+    private void wants(SwarmPeer partner, boolean wanted, Env<? super TorrentOutput> env) {
+        partner.peerInterested = wanted;
         if (!wanted) {
-            letIn(partner, false, env);
-        } else if (partners.values().stream().filter(one -> one.letIn).count() < config.slots()) {
+            setUnchoked(partner, false, env);
+        } else if (peers.values().stream().filter(one -> one.unchoked).count() < config.slots()) {
             // A free slot is granted without waiting for the next round.
-            letIn(partner, true, env);
+            setUnchoked(partner, true, env);
         }
     }
 
-    private void letIn(Partner partner, boolean open, Env<? super TorrentOutput> env) {
+    private void setUnchoked(SwarmPeer partner, boolean open, Env<? super TorrentOutput> env) {
         if (open) {
             partner.hasTurn();
         }
-        if (partner.letIn != open) {
-            partner.letIn = open;
-            partner.say(new WireMessage.Choke(!open), env);
+        if (partner.unchoked != open) {
+            partner.unchoked = open;
+            partner.send(new WireMessage.Choke(!open), env);
             if (!open) {
                 uploads.refuse(partner, env);
             }
@@ -510,87 +510,87 @@ public final class TorrentMachine implements Machine<TorrentInput, TorrentOutput
     // ---- timers
 
     private void tick(Env<? super TorrentOutput> env) {
-        uploads.tick(partners.values(), env);
+        uploads.tick(peers.values(), env);
         if (env.nowNs() < secondNs) {
             return;
         }
         secondNs = env.nowNs() + SECOND;
         metadata.tick(env.nowNs());
-        for (Partner partner : List.copyOf(partners.values())) {
-            lookAt(partner, env);
+        for (SwarmPeer partner : List.copyOf(peers.values())) {
+            tickPeer(partner, env);
         }
-        describe(env);
+        requestMetadata(env);
         if (env.nowNs() >= roundNs) {
             roundNs = env.nowNs() + ROUND_NS;
             makeRoom(env);
             round(env);
         }
         if (env.nowNs() >= contactsNs) {
-            contactsNs = env.nowNs() + CONTACTS_NS;
-            if (!secret) {
+            contactsNs = env.nowNs() + PEX_INTERVAL_NS;
+            if (!isPrivate) {
                 int pieces = picker == null ? 0 : picker.pieces();
-                partners.values().stream()
-                        .filter(partner -> partner.contactsKind != 0)
-                        .forEach(partner -> Extensions.contacts(partner, partners.values(), pieces)
-                                .ifPresent(told -> tell(partner, partner.contactsKind, told, env)));
+                peers.values().stream()
+                        .filter(partner -> partner.pexId != 0)
+                        .forEach(partner -> ExtensionMessages.pex(partner, peers.values(), pieces)
+                                .ifPresent(message -> sendExtended(partner, partner.pexId, message, env)));
             }
         }
         dial(env);
-        tellState(env);
+        emitState(env);
     }
 
-    private void tellState(Env<? super TorrentOutput> env) {
-        Picker known = picker;
-        long seeds = partners.values().stream()
+    private void emitState(Env<? super TorrentOutput> env) {
+        PiecePicker known = picker;
+        long seeds = peers.values().stream()
                 .filter(one -> one.isSeed(known == null ? 0 : known.pieces()))
                 .count();
         env.out(new TorrentOutput.Notify(new TorrentEvent.State(
-                partners.size(), (int) seeds, downloads.received(), uploads.sent(), downloads.wasted())));
+                peers.size(), (int) seeds, downloads.received(), uploads.sent(), downloads.wasted())));
     }
 
-    private void lookAt(Partner partner, Env<? super TorrentOutput> env) {
-        if (env.nowNs() - partner.heardAtNs > SILENT_NS) {
+    private void tickPeer(SwarmPeer partner, Env<? super TorrentOutput> env) {
+        if (env.nowNs() - partner.lastReceivedNs > SILENT_NS) {
             drop(partner, "silent", env);
             return;
         }
         // Transmission reads data that arrived with the handshake only when more data follows.
         boolean nudge = !partner.nudged && env.nowNs() - partner.sinceNs >= NUDGE_NS;
         partner.nudged |= nudge;
-        if (nudge || env.nowNs() - partner.saidAtNs > ALIVE_NS) {
-            partner.say(new WireMessage.KeepAlive(), env);
+        if (nudge || env.nowNs() - partner.lastSentNs > KEEP_ALIVE_NS) {
+            partner.send(new WireMessage.KeepAlive(), env);
         }
-        Picker known = picker;
+        PiecePicker known = picker;
         if (known != null) {
-            downloads.lookAt(partner, known, env);
+            downloads.tick(partner, known, env);
         }
     }
 
     /** Drops the longest-idle peer when slots are scarce, because idle peers would otherwise occupy them all. */
     private void makeRoom(Env<? super TorrentOutput> env) {
         boolean complete = picker != null && picker.complete();
-        boolean crowded = partners.size() >= config.peersMax()
-                || (2 * partners.size() >= config.peersMax() && contacts.hasDue(complete, env.nowNs()));
+        boolean crowded = peers.size() >= config.peersMax()
+                || (2 * peers.size() >= config.peersMax() && addresses.hasDue(complete, env.nowNs()));
         if (crowded) {
-            partners.values().stream()
-                    .filter(one -> !one.interested && !one.wanting && env.nowNs() - one.tradedAtNs > IDLE_NS)
+            peers.values().stream()
+                    .filter(one -> !one.interested && !one.peerInterested && env.nowNs() - one.tradedAtNs > IDLE_NS)
                     .min(Comparator.comparingLong(one -> one.tradedAtNs))
                     .ifPresent(one -> drop(one, "neither wants anything, and places are short", env));
         }
     }
 
     private void round(Env<? super TorrentOutput> env) {
-        List<Partner> wanting = new ArrayList<>();
-        for (Partner partner : partners.values()) {
+        List<SwarmPeer> wanting = new ArrayList<>();
+        for (SwarmPeer partner : peers.values()) {
             partner.round(slots.round() + 1);
-            if (partner.wanting) {
+            if (partner.peerInterested) {
                 wanting.add(partner);
             }
         }
         Set<Integer> open = slots.next(wanting, picker != null && picker.complete(), env.random());
-        for (Partner partner : partners.values()) {
-            letIn(partner, open.contains(partner.peer), env);
-            partner.gaveBefore = partner.gaveNow;
-            partner.gaveNow = 0;
+        for (SwarmPeer partner : peers.values()) {
+            setUnchoked(partner, open.contains(partner.peer), env);
+            partner.receivedLastRound = partner.receivedThisRound;
+            partner.receivedThisRound = 0;
         }
     }
 }

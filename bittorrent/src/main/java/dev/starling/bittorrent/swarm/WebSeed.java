@@ -22,8 +22,8 @@ import java.util.Set;
  */
 public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
     private static final long SECOND = 1_000_000_000L;
-    private static final int STRETCH_MAX = 4 << 20;
-    private static final long AGAIN_NS = 10 * SECOND;
+    private static final int RANGE_BYTES_MAX = 4 << 20;
+    private static final long BACKOFF_NS = 10 * SECOND;
     private static final int FAILURES_MAX = 5;
 
     /** An input of the machine. */
@@ -64,7 +64,7 @@ public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
     /** The position of the range in the torrent. */
     private long from;
 
-    private byte[] stretch = {};
+    private byte[] range = {};
     private boolean fetching;
     private int failures;
     private long againNs = Env.NEVER;
@@ -104,39 +104,39 @@ public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
         }
         switch (input) {
             case Input.Start unused -> {
-                say(new WireMessage.AllOrNone(true), env);
-                say(new WireMessage.Choke(false), env);
+                send(new WireMessage.AllOrNone(true), env);
+                send(new WireMessage.Choke(false), env);
             }
-            case Input.Said(WireMessage message) -> said(message, env);
+            case Input.Said(WireMessage message) -> onMessage(message, env);
             case Input.Fetched(byte[] bytes) -> fetched(bytes, env);
             case Input.Failed unused -> failed(env);
             case Input.Tick unused -> {
                 if (env.nowNs() >= againNs) {
                     againNs = Env.NEVER;
-                    say(new WireMessage.Choke(false), env);
+                    send(new WireMessage.Choke(false), env);
                 }
             }
         }
     }
 
-    private static void say(WireMessage message, Env<? super Output> env) {
+    private static void send(WireMessage message, Env<? super Output> env) {
         env.out(new Output.Say(message));
     }
 
-    private void said(WireMessage message, Env<? super Output> env) {
+    private void onMessage(WireMessage message, Env<? super Output> env) {
         switch (message) {
-            case WireMessage.KeepAlive m -> say(m, env);
+            case WireMessage.KeepAlive m -> send(m, env);
             case WireMessage.Request m -> {
                 if (againNs == Env.NEVER) {
                     wanted.add(m.block());
-                    further(env);
+                    advance(env);
                 } else {
-                    say(new WireMessage.Reject(m.block()), env);
+                    send(new WireMessage.Reject(m.block()), env);
                 }
             }
             case WireMessage.Cancel m -> {
                 if (wanted.remove(m.block())) {
-                    say(new WireMessage.Reject(m.block()), env);
+                    send(new WireMessage.Reject(m.block()), env);
                 }
             }
             // A web seed has all pieces, wants none and supports no extensions.
@@ -155,22 +155,22 @@ public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
     }
 
     /** Serves the blocks that the current range contains, and fetches the next range. */
-    private void further(Env<? super Output> env) {
+    private void advance(Env<? super Output> env) {
         if (fetching) {
             return;
         }
         for (Iterator<Block> all = wanted.iterator(); all.hasNext(); ) {
             Block block = all.next();
             long offset = position(block) - from;
-            if (offset >= 0 && offset + block.length() <= stretch.length) {
+            if (offset >= 0 && offset + block.length() <= range.length) {
                 all.remove();
-                byte[] data = Bytes.of(stretch, (int) offset, block.length()).shared();
-                say(new WireMessage.Data(block.piece(), block.begin(), data, 0), env);
+                byte[] data = Bytes.of(range, (int) offset, block.length()).shared();
+                send(new WireMessage.Data(block.piece(), block.begin(), data, 0), env);
             }
         }
         if (!wanted.isEmpty()) {
             begin(wanted.iterator().next());
-            ask(env);
+            fetchNext(env);
         }
     }
 
@@ -187,8 +187,8 @@ public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
         }
         from = position(first);
         long end = (long) last * torrent.pieceBytes() + torrent.bytesOf(last);
-        stretch = new byte[(int) Math.min(end - from, Math.max(STRETCH_MAX, first.length()))];
-        long to = from + stretch.length;
+        range = new byte[(int) Math.min(end - from, Math.max(RANGE_BYTES_MAX, first.length()))];
+        long to = from + range.length;
         long at = 0;
         for (Metainfo.File file : torrent.files()) {
             long begins = Math.max(from, at);
@@ -200,11 +200,11 @@ public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
         }
     }
 
-    private void ask(Env<? super Output> env) {
+    private void fetchNext(Env<? super Output> env) {
         Part next = missing.peek();
         fetching = next != null;
         if (next == null) {
-            further(env);
+            advance(env);
         } else {
             env.out(new Output.Fetch(address(next.file()), next.begin(), next.bytes()));
         }
@@ -235,24 +235,24 @@ public final class WebSeed implements Machine<WebSeed.Input, WebSeed.Output> {
         }
         missing.remove();
         failures = 0;
-        System.arraycopy(bytes, 0, stretch, part.at(), bytes.length);
-        ask(env);
+        System.arraycopy(bytes, 0, range, part.at(), bytes.length);
+        fetchNext(env);
     }
 
     /** Rejects the outstanding requests and backs off, so that other peers are asked. */
     private void failed(Env<? super Output> env) {
         fetching = false;
         missing.clear();
-        stretch = new byte[0];
+        range = new byte[0];
         failures++;
         if (failures > FAILURES_MAX) {
             env.out(new Output.GiveUp());
             return;
         }
-        againNs = env.nowNs() + (AGAIN_NS << failures);
-        say(new WireMessage.Choke(true), env);
+        againNs = env.nowNs() + (BACKOFF_NS << failures);
+        send(new WireMessage.Choke(true), env);
         for (Block block : wanted) {
-            say(new WireMessage.Reject(block), env);
+            send(new WireMessage.Reject(block), env);
         }
         wanted.clear();
     }

@@ -67,7 +67,7 @@ class LongBlocksTest {
         } else if (output instanceof TorrentOutput.Write(WireMessage.Data data)) {
             int at = data.piece() * torrent.pieceBytes() + data.begin();
             assertThat(written.get(at, at + data.length()).isEmpty()).as("new").isTrue();
-            assertThat(data.bytes()[data.offset()]).isEqualTo((byte) (data.begin() / Picker.BLOCK_BYTES));
+            assertThat(data.bytes()[data.offset()]).isEqualTo((byte) (data.begin() / PiecePicker.BLOCK_BYTES));
             written.set(at, at + data.length());
         } else if (output instanceof TorrentOutput.Check(int piece)) {
             assertThat(written.get(piece * torrent.pieceBytes(), (piece + 1) * torrent.pieceBytes())
@@ -87,7 +87,7 @@ class LongBlocksTest {
         say(
                 peer,
                 new WireMessage.Extended(
-                        0, peer == STARLING ? Extensions.handshake(0, 0, false) : Bytes.utf8("d4:reqqi500ee")));
+                        0, peer == STARLING ? ExtensionMessages.handshake(0, 0, false) : Bytes.utf8("d4:reqqi500ee")));
         say(peer, new WireMessage.AllOrNone(true));
         say(peer, new WireMessage.Choke(false));
     }
@@ -96,8 +96,8 @@ class LongBlocksTest {
     private void answer(Asked asked) {
         Block block = asked.block();
         byte[] bytes = new byte[1 + block.length()];
-        for (int at = 0; at < block.length(); at += Picker.BLOCK_BYTES) {
-            bytes[1 + at] = (byte) ((block.begin() + at) / Picker.BLOCK_BYTES);
+        for (int at = 0; at < block.length(); at += PiecePicker.BLOCK_BYTES) {
+            bytes[1 + at] = (byte) ((block.begin() + at) / PiecePicker.BLOCK_BYTES);
         }
         int before = all.size();
         say(asked.peer(), new WireMessage.Data(block.piece(), block.begin(), bytes, 1));

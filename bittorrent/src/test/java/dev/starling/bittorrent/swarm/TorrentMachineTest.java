@@ -152,15 +152,15 @@ class TorrentMachineTest {
 
     @Test
     void pieces_that_were_wrong_are_all_gone_on_with_when_their_giver_leaves() {
-        Picker picker = new Picker(torrent(2, false), new BitSet());
-        picker.wrong(0);
-        picker.wrong(1);
-        Partner first = partnerWithTwoPieces(1, picker);
+        PiecePicker picker = new PiecePicker(torrent(2, false), new BitSet());
+        picker.markCorrupt(0);
+        picker.markCorrupt(1);
+        SwarmPeer first = partnerWithTwoPieces(1, picker);
         for (int i = 0; i < 8; i++) {
-            first.asked.add(picker.next(first, random).orElseThrow());
+            first.requested.add(picker.next(first, random).orElseThrow());
         }
-        new Downloads(List.of(first), new Blame()).release(first, picker);
-        Partner second = partnerWithTwoPieces(2, picker);
+        new BlockDownloader(List.of(first), new CorruptionTracker()).release(first, picker);
+        SwarmPeer second = partnerWithTwoPieces(2, picker);
 
         for (int i = 0; i < 8; i++) {
             assertThat(picker.next(second, random)).isPresent();
@@ -171,8 +171,8 @@ class TorrentMachineTest {
     void no_piece_is_begun_while_its_giver_has_a_rarer_one() {
         BitSet begun = new BitSet();
         begun.set(0, 4);
-        Picker picker = new Picker(torrent(200, false), begun);
-        Partner giver = partnerWithTwoPieces(1, picker);
+        PiecePicker picker = new PiecePicker(torrent(200, false), begun);
+        SwarmPeer giver = partnerWithTwoPieces(1, picker);
         int[] copies = new int[200];
         for (int piece = 4; piece < copies.length; piece++) {
             copies[piece] = random.nextInt(1, 6);
@@ -182,7 +182,7 @@ class TorrentMachineTest {
         List<Integer> rarities = new ArrayList<>();
         for (int left = 4 * (giver.has.cardinality() - 2); left > 0; left--) {
             Block next = picker.next(giver, random).orElseThrow();
-            giver.asked.add(next);
+            giver.requested.add(next);
             assertThat(giver.has.get(next.piece())).isTrue();
             rarities.add(copies[next.piece()]);
         }
@@ -191,14 +191,14 @@ class TorrentMachineTest {
         assertThat(picker.next(giver, random)).isEmpty();
     }
 
-    private Partner partnerWithTwoPieces(int peer, Picker picker) {
+    private SwarmPeer partnerWithTwoPieces(int peer, PiecePicker picker) {
         picker.count(0, 1);
         picker.count(1, 1);
         return partnerWithTwoPieces(peer);
     }
 
-    private Partner partnerWithTwoPieces(int peer) {
-        Partner partner = new Partner(peer, at(peer), true, new WireHandshake(OURS, id(peer), true, true, true), nowNs);
+    private SwarmPeer partnerWithTwoPieces(int peer) {
+        SwarmPeer partner = new SwarmPeer(peer, at(peer), true, new WireHandshake(OURS, id(peer), true, true, true), nowNs);
         partner.has.set(0, 2);
         return partner;
     }
@@ -217,18 +217,18 @@ class TorrentMachineTest {
 
     @Test
     void who_spoils_one_block_of_what_others_give_is_found_out_and_they_are_not() {
-        Blame blame = new Blame();
-        Partner liar = partnerWithTwoPieces(1);
-        Partner honest = partnerWithTwoPieces(2);
+        CorruptionTracker blame = new CorruptionTracker();
+        SwarmPeer liar = partnerWithTwoPieces(1);
+        SwarmPeer honest = partnerWithTwoPieces(2);
         // Of the first, no hashes are kept yet.
         for (int piece = 0; piece < 3; piece++) {
             assertThat(blame.isBanned(liar)).isFalse();
-            blame.came(liar, new WireMessage.Data(piece, 0, new byte[] {9}, 0));
-            blame.came(honest, new WireMessage.Data(piece, 1, new byte[] {2}, 0));
+            blame.recordBlock(liar, new WireMessage.Data(piece, 0, new byte[] {9}, 0));
+            blame.recordBlock(honest, new WireMessage.Data(piece, 1, new byte[] {2}, 0));
             blame.checked(piece, false);
             // Giving it rightly himself does not put it on the other.
-            blame.came(liar, new WireMessage.Data(piece, 0, new byte[] {1}, 0));
-            blame.came(liar, new WireMessage.Data(piece, 1, new byte[] {2}, 0));
+            blame.recordBlock(liar, new WireMessage.Data(piece, 0, new byte[] {1}, 0));
+            blame.recordBlock(liar, new WireMessage.Data(piece, 1, new byte[] {2}, 0));
             blame.checked(piece, true);
         }
 
@@ -358,7 +358,7 @@ class TorrentMachineTest {
 
     @Test
     void a_peer_that_the_user_has_named_is_never_given_up() {
-        Contacts contacts = new Contacts(false);
+        PeerAddresses contacts = new PeerAddresses(false);
         contacts.found(at(1), true);
         for (int i = 0; i < 100; i++) {
             assertThat(contacts.take(1, false, nowNs)).containsExactly(at(1));
@@ -369,7 +369,7 @@ class TorrentMachineTest {
 
     @Test
     void an_untried_address_comes_before_one_that_has_failed() {
-        Contacts contacts = new Contacts(false);
+        PeerAddresses contacts = new PeerAddresses(false);
         contacts.found(at(1), false);
         contacts.found(at(2), false);
         contacts.left(at(1), false, nowNs);
@@ -506,7 +506,7 @@ class TorrentMachineTest {
 
     private static WireMessage answer(int type, byte[] data) {
         return new WireMessage.Extended(
-                Extensions.METADATA,
+                ExtensionMessages.METADATA,
                 Bytes.concat(
                         Bytes.wrap(Bencode.table(Map.of("msg_type", Bencode.number(type), "piece", Bencode.number(0)))),
                         Bytes.wrap(data)));

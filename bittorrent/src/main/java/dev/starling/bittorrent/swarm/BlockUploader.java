@@ -12,18 +12,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the peers' block requests, with a limit on the bytes in flight per peer and an optional total rate limit. */
-final class Uploads {
-    private static final int ASKS_MAX = 500;
+final class BlockUploader {
+    private static final int REQUESTS_MAX = 500;
     private static final int BLOCK_BYTES_MAX = WireCodec.LONG_BLOCK_BYTES;
     /** The limit on bytes in flight to one peer. */
-    private static final int LEAVING_MAX = 1 << 20;
+    private static final int IN_FLIGHT_BYTES_MAX = 1 << 20;
 
     private final @Nullable TokenBucket bucket;
     private long sent;
     private long blocks;
     private long againNs = Env.NEVER;
 
-    Uploads(long bytesPerSecond) {
+    BlockUploader(long bytesPerSecond) {
         bucket = bytesPerSecond == 0
                 ? null
                 : TokenBucket.perSecond(bytesPerSecond, Math.max(bytesPerSecond, BLOCK_BYTES_MAX));
@@ -37,66 +37,66 @@ final class Uploads {
         return againNs;
     }
 
-    void asked(Partner by, Block block, Picker picker, Env<? super TorrentOutput> env) {
+    void onRequest(SwarmPeer by, Block block, PiecePicker picker, Env<? super TorrentOutput> env) {
         boolean there = block.piece() >= 0
                 && block.piece() < picker.pieces()
                 && block.begin() >= 0
                 && block.length() > 0
                 && block.length() <= BLOCK_BYTES_MAX
-                && (long) block.begin() + block.length() <= picker.givenOf(block.piece())
+                && (long) block.begin() + block.length() <= picker.requestableBytesOf(block.piece())
                 && picker.has(block.piece());
-        if (!there || !by.letIn || by.asks.size() >= ASKS_MAX) {
+        if (!there || !by.unchoked || by.peerRequests.size() >= REQUESTS_MAX) {
             reject(by, block, env);
             return;
         }
-        by.asks.add(block);
+        by.peerRequests.add(block);
         serve(by, env);
     }
 
     /** Sends Reject if the peer supports the Fast Extension. */
-    static void reject(Partner by, Block block, Env<? super TorrentOutput> env) {
-        if (by.theirs.fast()) {
+    static void reject(SwarmPeer by, Block block, Env<? super TorrentOutput> env) {
+        if (by.handshake.fast()) {
             env.out(new TorrentOutput.Send(by.peer, new WireMessage.Reject(block)));
         }
     }
 
-    void cancelled(Partner by, Block block, Env<? super TorrentOutput> env) {
-        if (by.asks.remove(block)) {
+    void cancelled(SwarmPeer by, Block block, Env<? super TorrentOutput> env) {
+        if (by.peerRequests.remove(block)) {
             reject(by, block, env);
         }
     }
 
     /** Rejects the queued requests of a peer that was choked. */
-    void refuse(Partner partner, Env<? super TorrentOutput> env) {
-        partner.asks.forEach(block -> reject(partner, block, env));
-        partner.asks.clear();
+    void refuse(SwarmPeer partner, Env<? super TorrentOutput> env) {
+        partner.peerRequests.forEach(block -> reject(partner, block, env));
+        partner.peerRequests.clear();
     }
 
-    void served(Partner to, int bytes, Env<? super TorrentOutput> env) {
-        to.leaving -= bytes;
+    void served(SwarmPeer to, int bytes, Env<? super TorrentOutput> env) {
+        to.uploadBytesInFlight -= bytes;
         serve(to, env);
     }
 
-    private static boolean isWaiting(Partner to) {
-        return !to.asks.isEmpty() && to.leaving < LEAVING_MAX;
+    private static boolean isWaiting(SwarmPeer to) {
+        return !to.peerRequests.isEmpty() && to.uploadBytesInFlight < IN_FLIGHT_BYTES_MAX;
     }
 
-    private void serve(Partner to, Env<? super TorrentOutput> env) {
+    private void serve(SwarmPeer to, Env<? super TorrentOutput> env) {
         // While peers are waiting for the rate limit, no other request overtakes them.
         while (againNs == Env.NEVER && isWaiting(to)) {
             serveOne(to, env);
         }
     }
 
-    private void serveOne(Partner to, Env<? super TorrentOutput> env) {
-        Block block = to.asks.getFirst();
+    private void serveOne(SwarmPeer to, Env<? super TorrentOutput> env) {
+        Block block = to.peerRequests.getFirst();
         if (bucket != null && !bucket.take(block.length(), env.nowNs())) {
             againNs = bucket.nextNs(block.length());
             return;
         }
-        to.asks.removeFirst();
-        to.leaving += block.length();
-        to.saidAtNs = env.nowNs();
+        to.peerRequests.removeFirst();
+        to.uploadBytesInFlight += block.length();
+        to.lastSentNs = env.nowNs();
         to.tradedAtNs = env.nowNs();
         to.served = ++blocks;
         sent += block.length();
@@ -104,16 +104,16 @@ final class Uploads {
     }
 
     /** Serves one block per peer while the rate limit allows it, starting with the peer that has waited longest. */
-    void tick(Collection<Partner> partners, Env<? super TorrentOutput> env) {
+    void tick(Collection<SwarmPeer> partners, Env<? super TorrentOutput> env) {
         if (env.nowNs() < againNs) {
             return;
         }
         againNs = Env.NEVER;
-        List<Partner> waiting = new ArrayList<>(partners);
+        List<SwarmPeer> waiting = new ArrayList<>(partners);
         waiting.sort(Comparator.comparingLong(one -> one.served));
         waiting.removeIf(one -> !isWaiting(one));
         while (againNs == Env.NEVER && !waiting.isEmpty()) {
-            for (Partner one : waiting) {
+            for (SwarmPeer one : waiting) {
                 if (againNs == Env.NEVER) {
                     serveOne(one, env);
                 }

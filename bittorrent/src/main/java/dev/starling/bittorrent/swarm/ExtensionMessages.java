@@ -17,35 +17,35 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Encodes and decodes the extension handshake (BEP 10) and peer exchange (BEP 11). */
-final class Extensions {
+final class ExtensionMessages {
     /** The local extension message ids. */
     static final int METADATA = 1;
 
-    static final int CONTACTS = 2;
+    static final int PEX = 2;
 
     private static final int SEED = 0x02;
     private static final int REACHED = 0x10;
 
     private static final int VALUES_MAX = 1_000;
-    private static final int TOLD_MAX = 50;
-    private static final int ASKS_MAX = 500;
+    private static final int PEX_PEERS_MAX = 50;
+    private static final int REQUESTS_MAX = 500;
 
     /** Starling's own handshake key, which gives the longest block that it serves, in bytes. */
     private static final String BLOCK_MAX = "starling_block";
 
-    private Extensions() {}
+    private ExtensionMessages() {}
 
     /** Encodes the local extension handshake. */
     static Bytes handshake(int metadataBytes, int port, boolean contacts) {
         Map<String, byte[]> kinds = new LinkedHashMap<>();
         kinds.put("ut_metadata", Bencode.number(METADATA));
         if (contacts) {
-            kinds.put("ut_pex", Bencode.number(CONTACTS));
+            kinds.put("ut_pex", Bencode.number(PEX));
         }
         Map<String, byte[]> all = new LinkedHashMap<>();
         all.put("m", Bencode.table(kinds));
         all.put("v", Bencode.text("Starling"));
-        all.put("reqq", Bencode.number(ASKS_MAX));
+        all.put("reqq", Bencode.number(REQUESTS_MAX));
         all.put(BLOCK_MAX, Bencode.number(WireCodec.LONG_BLOCK_BYTES));
         if (metadataBytes > 0) {
             all.put("metadata_size", Bencode.number(metadataBytes));
@@ -61,41 +61,41 @@ final class Extensions {
      *
      * @return the peer's listening port, or 0 if it is unknown
      */
-    static int greeted(Partner partner, Bytes body) {
-        Bencoded said = Bencoded.first(body.shared(), VALUES_MAX);
-        Bencoded kinds = said.get("m").orElse(said);
-        partner.metadataKind = (int) kinds.number("ut_metadata", partner.metadataKind) & 0xff;
-        partner.contactsKind = (int) kinds.number("ut_pex", partner.contactsKind) & 0xff;
-        partner.metadataBytes = Math.clamp(said.number("metadata_size", partner.metadataBytes), 0, Integer.MAX_VALUE);
-        partner.asksMax = Math.clamp(said.number("reqq", partner.asksMax), 1, ASKS_MAX);
-        partner.blockBytesMax = said.number(BLOCK_MAX, partner.blockBytesMax);
-        return Math.clamp(said.number("p", partner.reachedAt), 0, 65_535);
+    static int applyHandshake(SwarmPeer partner, Bytes body) {
+        Bencoded fields = Bencoded.first(body.shared(), VALUES_MAX);
+        Bencoded kinds = fields.get("m").orElse(fields);
+        partner.metadataId = (int) kinds.number("ut_metadata", partner.metadataId) & 0xff;
+        partner.pexId = (int) kinds.number("ut_pex", partner.pexId) & 0xff;
+        partner.metadataBytes = Math.clamp(fields.number("metadata_size", partner.metadataBytes), 0, Integer.MAX_VALUE);
+        partner.requestsMax = Math.clamp(fields.number("reqq", partner.requestsMax), 1, REQUESTS_MAX);
+        partner.blockBytesMax = fields.number(BLOCK_MAX, partner.blockBytesMax);
+        return Math.clamp(fields.number("p", partner.listenPort), 0, 65_535);
     }
 
     /**
      * Encodes a PEX message with the peers that were added and dropped since the last one. Returns empty if nothing has
      * changed.
      */
-    static Optional<Bytes> contacts(Partner to, Collection<Partner> partners, int pieces) {
+    static Optional<Bytes> pex(SwarmPeer to, Collection<SwarmPeer> partners, int pieces) {
         List<Endpoint> added = new ArrayList<>();
         ByteArrayOutputStream flags = new ByteArrayOutputStream();
         ByteArrayOutputStream flagsV6 = new ByteArrayOutputStream();
         Set<Endpoint> now = new HashSet<>();
-        for (Partner other : partners) {
-            if (other != to && (other.dialed || other.reachedAt != 0)) {
+        for (SwarmPeer other : partners) {
+            if (other != to && (other.dialed || other.listenPort != 0)) {
                 now.add(other.address());
-                if (added.size() < TOLD_MAX && to.toldOf.add(other.address())) {
+                if (added.size() < PEX_PEERS_MAX && to.pexAdvertised.add(other.address())) {
                     added.add(other.address());
                     (other.at.ip().v4() ? flags : flagsV6)
                             .write((other.isSeed(pieces) ? SEED : 0) | (other.dialed ? REACHED : 0));
                 }
             }
         }
-        List<Endpoint> dropped = to.toldOf.stream()
+        List<Endpoint> dropped = to.pexAdvertised.stream()
                 .filter(one -> !now.contains(one))
-                .limit(TOLD_MAX)
+                .limit(PEX_PEERS_MAX)
                 .toList();
-        dropped.forEach(to.toldOf::remove);
+        dropped.forEach(to.pexAdvertised::remove);
         if (added.isEmpty() && dropped.isEmpty()) {
             return Optional.empty();
         }
@@ -110,10 +110,10 @@ final class Extensions {
     }
 
     /** Returns the added peers of a PEX message. */
-    static List<Endpoint> told(Bytes body) {
-        Bencoded said = Bencoded.first(body.shared(), VALUES_MAX);
-        List<Endpoint> all = new ArrayList<>(PackedPeers.unpack(said.bytes("added"), true, 2 * TOLD_MAX));
-        all.addAll(PackedPeers.unpack(said.bytes("added6"), false, 2 * TOLD_MAX));
+    static List<Endpoint> addedPeers(Bytes body) {
+        Bencoded fields = Bencoded.first(body.shared(), VALUES_MAX);
+        List<Endpoint> all = new ArrayList<>(PackedPeers.unpack(fields.bytes("added"), true, 2 * PEX_PEERS_MAX));
+        all.addAll(PackedPeers.unpack(fields.bytes("added6"), false, 2 * PEX_PEERS_MAX));
         return all;
     }
 }

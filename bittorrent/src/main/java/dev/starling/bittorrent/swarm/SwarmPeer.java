@@ -13,10 +13,10 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /** The state of one connected peer. */
-final class Partner implements Slots.Candidate {
+final class SwarmPeer implements Slots.Candidate {
     static final int WINDOW_MIN = 4;
     /** Enough blocks for one HTTP request of 4 MiB in flight and one in preparation. */
-    private static final int WEB_SEED_ASKS_MAX = 512;
+    private static final int WEB_SEED_REQUESTS_MAX = 512;
 
     private static final int LATE_MAX = 1_000;
     /**
@@ -27,10 +27,10 @@ final class Partner implements Slots.Candidate {
     final int peer;
     final Endpoint at;
     final boolean dialed;
-    final WireHandshake theirs;
+    final WireHandshake handshake;
     final long sinceNs;
     /** The key for connection limits and bans: the peer's IPv4 address or IPv6 /64. */
-    final String home;
+    final String addressKey;
     /** Whether this is a {@link WebSeed}, which has no endpoint. */
     final boolean webSeed;
 
@@ -44,80 +44,80 @@ final class Partner implements Slots.Candidate {
     // The download direction.
     boolean interested;
     boolean choked = true;
-    final Set<Block> asked = new LinkedHashSet<>();
+    final Set<Block> requested = new LinkedHashSet<>();
     /** The cancelled or timed-out requests, whose blocks may still arrive. */
     final Set<Block> late = new LinkedHashSet<>();
     /** The number of outstanding requests. In slow start it grows by one for each received block. */
     int window = WINDOW_MIN;
 
-    boolean growing = true;
-    int came;
-    long cameAtNs;
-    boolean slow;
+    boolean slowStart = true;
+    int blocksThisSecond;
+    long lastBlockNs;
+    boolean snubbed;
     /** The piece that is being downloaded from this peer. */
-    int giving = Picker.NONE;
+    int currentPiece = PiecePicker.NONE;
 
     // The upload direction.
-    boolean wanting;
-    boolean letIn;
+    boolean peerInterested;
+    boolean unchoked;
     private int lastTurn = -1;
     private int turnBegan;
     private int round;
-    final ArrayDeque<Block> asks = new ArrayDeque<>();
-    int leaving;
+    final ArrayDeque<Block> peerRequests = new ArrayDeque<>();
+    int uploadBytesInFlight;
     /** The sequence number of the last block that was uploaded to this peer. */
     long served;
 
     // The bytes received in this choking round and the previous one.
-    long gaveNow;
-    long gaveBefore;
-    long unasked;
+    long receivedThisRound;
+    long receivedLastRound;
+    long unrequestedBytes;
 
     // The peer's extension message ids (BEP 10), or 0 for an unsupported extension.
-    int metadataKind;
+    int metadataId;
     int metadataBytes;
-    long metadataGiven;
+    long metadataBytesSent;
     /** The time from which the peer may be asked for the metadata again. */
     long metadataAgainNs = Long.MIN_VALUE;
 
-    int contactsKind;
-    long contactsAgainNs = Long.MIN_VALUE;
-    boolean dhtTold;
-    int reachedAt;
-    int asksMax = 250;
-    long blockBytesMax = Picker.BLOCK_BYTES;
-    final Set<Endpoint> toldOf = new LinkedHashSet<>();
+    int pexId;
+    long nextPexNs = Long.MIN_VALUE;
+    boolean dhtPortReceived;
+    int listenPort;
+    int requestsMax = 250;
+    long blockBytesMax = PiecePicker.BLOCK_BYTES;
+    final Set<Endpoint> pexAdvertised = new LinkedHashSet<>();
 
-    long heardAtNs;
-    long saidAtNs;
+    long lastReceivedNs;
+    long lastSentNs;
     /** Whether the keep-alive after the handshake has been sent. */
     boolean nudged;
     /** The time of the last block in either direction. */
     long tradedAtNs;
 
-    Partner(int peer, Endpoint at, boolean dialed, WireHandshake theirs, long nowNs) {
+    SwarmPeer(int peer, Endpoint at, boolean dialed, WireHandshake handshake, long nowNs) {
         this.peer = peer;
         this.at = at;
         this.dialed = dialed;
-        this.theirs = theirs;
+        this.handshake = handshake;
         // Peers on loopback share an address, and a web seed has none, so they are identified by peer id.
         IpAddress ip = at.ip().leadsTo();
         webSeed = at.port() == 0 && at.ip().isAny();
-        home = webSeed
-                ? "web seed " + theirs.peerId().hex()
-                : ip.isLoopback() || ip.isAny() ? theirs.peerId().hex() : (ip.v4() ? ip : ip.prefix()).toString();
+        addressKey = webSeed
+                ? "web seed " + handshake.peerId().hex()
+                : ip.isLoopback() || ip.isAny() ? handshake.peerId().hex() : (ip.v4() ? ip : ip.prefix()).toString();
         if (webSeed) {
-            asksMax = WEB_SEED_ASKS_MAX;
+            requestsMax = WEB_SEED_REQUESTS_MAX;
         }
         sinceNs = nowNs;
-        heardAtNs = nowNs;
-        saidAtNs = nowNs;
-        cameAtNs = nowNs;
+        lastReceivedNs = nowNs;
+        lastSentNs = nowNs;
+        lastBlockNs = nowNs;
         tradedAtNs = nowNs;
     }
 
-    void say(WireMessage message, Env<? super TorrentOutput> env) {
-        saidAtNs = env.nowNs();
+    void send(WireMessage message, Env<? super TorrentOutput> env) {
+        lastSentNs = env.nowNs();
         env.out(new TorrentOutput.Send(peer, message));
     }
 
@@ -135,7 +135,7 @@ final class Partner implements Slots.Candidate {
 
     /** Records that the peer is unchoked in this round. */
     void hasTurn() {
-        turnBegan = letIn ? turnBegan : round;
+        turnBegan = unchoked ? turnBegan : round;
         lastTurn = round;
     }
 
@@ -146,7 +146,7 @@ final class Partner implements Slots.Candidate {
 
     /** Returns the address at which the peer accepts connections. */
     Endpoint address() {
-        return dialed || reachedAt == 0 ? at : new Endpoint(at.ip(), reachedAt);
+        return dialed || listenPort == 0 ? at : new Endpoint(at.ip(), listenPort);
     }
 
     @Override
@@ -156,12 +156,12 @@ final class Partner implements Slots.Candidate {
 
     @Override
     public long gave() {
-        return gaveNow + gaveBefore;
+        return receivedThisRound + receivedLastRound;
     }
 
     @Override
     public int lastTurn() {
-        boolean stays = letIn && round - turnBegan < TURN_ROUNDS;
+        boolean stays = unchoked && round - turnBegan < TURN_ROUNDS;
         return stays ? Integer.MIN_VALUE : lastTurn;
     }
 }

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 
 /** The known peer addresses of a torrent, with a reconnect backoff for each. */
-final class Contacts {
+final class PeerAddresses {
     private static final int KNOWN_MAX = 2_000;
     private static final int FAILURES_MAX = 6;
     private static final int OWN_DOUBLINGS_MAX = 4;
     private static final long SECOND = 1_000_000_000L;
-    private static final long AGAIN_NS = 15 * SECOND;
+    private static final long BACKOFF_NS = 15 * SECOND;
     /** The lowest port that is dialed. Untrusted peers could otherwise direct connections at other services. */
     private static final int PORT_MIN = 1024;
 
@@ -39,7 +39,7 @@ final class Contacts {
     /** A token bucket for dials: the time up to which the allowance has been used. */
     private long dialedUntilNs = Long.MIN_VALUE;
 
-    Contacts(boolean privateAddresses) {
+    PeerAddresses(boolean privateAddresses) {
         this.privateAddresses = privateAddresses;
     }
 
@@ -49,7 +49,7 @@ final class Contacts {
      * @param own whether the user named it
      */
     void found(Endpoint at, boolean own) {
-        if (at.port() == 0 || at.ip().isAny() || at.ip().isMulticastOrReserved() || (!own && !isUsual(at))) {
+        if (at.port() == 0 || at.ip().isAny() || at.ip().isMulticastOrReserved() || (!own && !isAcceptable(at))) {
             return;
         }
         if (known.size() >= KNOWN_MAX && !known.containsKey(at)) {
@@ -64,7 +64,7 @@ final class Contacts {
         contact.own |= own;
     }
 
-    private boolean isUsual(Endpoint at) {
+    private boolean isAcceptable(Endpoint at) {
         IpAddress ip = at.ip().leadsTo();
         return privateAddresses || (at.port() >= PORT_MIN && !ip.isPrivate() && !ip.isLoopback());
     }
@@ -100,7 +100,7 @@ final class Contacts {
         }
     }
 
-    void isSeed(Endpoint at) {
+    void markSeeder(Endpoint at) {
         Contact contact = known.get(at);
         if (contact != null) {
             contact.seed = true;
@@ -122,7 +122,7 @@ final class Contacts {
         if (contact.own) {
             contact.failures = Math.min(contact.failures, OWN_DOUBLINGS_MAX);
         }
-        contact.nextNs = nowNs + (AGAIN_NS << contact.failures);
+        contact.nextNs = nowNs + (BACKOFF_NS << contact.failures);
         if (contact.failures > FAILURES_MAX) {
             known.remove(at);
         }

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * The metadata exchange (BEP 9). The whole info dictionary is fetched separately from each of a few peers, so that one
  * peer cannot corrupt the others' parts.
  */
-final class Metadata {
+final class MetadataExchange {
     private static final int PART_BYTES = 16 << 10;
     private static final int BYTES_MAX = 32 << 20;
-    private static final int GIVERS_MAX = 3;
+    private static final int SOURCES_MAX = 3;
     /** The number of pipelined requests. Transmission flushes its output only every two seconds. */
-    private static final int AHEAD = 8;
+    private static final int PIPELINE_DEPTH = 8;
 
     private static final int VALUES_MAX = 100;
     /** How many times the metadata is served to one peer. A response costs much more than a request. */
@@ -28,9 +28,9 @@ final class Metadata {
 
     private static final long SECOND = 1_000_000_000L;
     /** The time after which a silent peer is replaced by another. */
-    private static final long PATIENCE_NS = 10 * SECOND;
+    private static final long TIMEOUT_NS = 10 * SECOND;
     /** The delay before a peer that rejected or ignored a request is asked again. */
-    private static final long AGAIN_NS = 60 * SECOND;
+    private static final long RETRY_DELAY_NS = 60 * SECOND;
 
     private static final int REQUEST = 0;
     private static final int DATA = 1;
@@ -42,16 +42,16 @@ final class Metadata {
 
     /** The download from one peer. Memory is allocated as data arrives, not by the announced length. */
     private static final class Fetch {
-        final Partner from;
+        final SwarmPeer from;
         final int bytes;
         final ByteArrayOutputStream all = new ByteArrayOutputStream();
         long untilNs;
         int asked;
 
-        Fetch(Partner from, long nowNs) {
+        Fetch(SwarmPeer from, long nowNs) {
             this.from = from;
             bytes = from.metadataBytes;
-            untilNs = nowNs + PATIENCE_NS;
+            untilNs = nowNs + TIMEOUT_NS;
         }
 
         int parts() {
@@ -59,16 +59,16 @@ final class Metadata {
         }
 
         /** Returns the requests that fill the pipeline. */
-        List<Bytes> askOn() {
-            List<Bytes> questions = new ArrayList<>();
-            while (asked < Math.min(parts() + AHEAD, Math.ceilDiv(bytes, PART_BYTES))) {
-                questions.add(message(REQUEST, asked++, Map.of()));
+        List<Bytes> nextRequests() {
+            List<Bytes> requests = new ArrayList<>();
+            while (asked < Math.min(parts() + PIPELINE_DEPTH, Math.ceilDiv(bytes, PART_BYTES))) {
+                requests.add(message(REQUEST, asked++, Map.of()));
             }
-            return questions;
+            return requests;
         }
     }
 
-    Metadata(Bytes infoHash) {
+    MetadataExchange(Bytes infoHash) {
         this.infoHash = infoHash;
     }
 
@@ -86,22 +86,22 @@ final class Metadata {
      * Starts a download from a peer and returns the first requests. Returns none if the metadata is known or enough
      * peers are sending it.
      */
-    List<Bytes> begin(Partner partner, long nowNs) {
+    List<Bytes> begin(SwarmPeer partner, long nowNs) {
         if (info != null
-                || partner.metadataKind == 0
+                || partner.metadataId == 0
                 || partner.metadataBytes < 1
                 || partner.metadataBytes > BYTES_MAX
-                || fetches.size() >= GIVERS_MAX
+                || fetches.size() >= SOURCES_MAX
                 || partner.metadataAgainNs > nowNs
-                || fetches.values().stream().anyMatch(one -> one.from.home.equals(partner.home))) {
+                || fetches.values().stream().anyMatch(one -> one.from.addressKey.equals(partner.addressKey))) {
             return List.of();
         }
         Fetch fetch = new Fetch(partner, nowNs);
         fetches.put(partner.peer, fetch);
-        return fetch.askOn();
+        return fetch.nextRequests();
     }
 
-    void leave(Partner partner) {
+    void leave(SwarmPeer partner) {
         fetches.remove(partner.peer);
     }
 
@@ -109,7 +109,7 @@ final class Metadata {
     void tick(long nowNs) {
         fetches.values().removeIf(fetch -> {
             boolean silent = fetch.untilNs <= nowNs;
-            fetch.from.metadataAgainNs = silent ? nowNs + AGAIN_NS : fetch.from.metadataAgainNs;
+            fetch.from.metadataAgainNs = silent ? nowNs + RETRY_DELAY_NS : fetch.from.metadataAgainNs;
             return silent;
         });
     }
@@ -138,7 +138,7 @@ final class Metadata {
      *
      * @throws IllegalArgumentException if it is malformed
      */
-    Outcome received(Partner partner, Bytes body, long nowNs) {
+    Outcome received(SwarmPeer partner, Bytes body, long nowNs) {
         Bencoded message = Bencoded.first(body.shared(), VALUES_MAX);
         int part = (int) message.number("piece", -1);
         return switch ((int) message.number("msg_type", -1)) {
@@ -146,29 +146,29 @@ final class Metadata {
             case DATA -> data(partner, part, body.slice(message.end(), body.length()), nowNs);
             case REJECT -> {
                 fetches.remove(partner.peer);
-                partner.metadataAgainNs = nowNs + AGAIN_NS;
+                partner.metadataAgainNs = nowNs + RETRY_DELAY_NS;
                 yield new Outcome.Nothing();
             }
             default -> new Outcome.Nothing();
         };
     }
 
-    private Bytes answer(Partner to, int part) {
+    private Bytes answer(SwarmPeer to, int part) {
         Bytes whole = info;
         if (whole == null
                 || part < 0
                 || (long) part * PART_BYTES >= whole.length()
-                || to.metadataGiven >= TIMES_MAX * (long) whole.length()) {
+                || to.metadataBytesSent >= TIMES_MAX * (long) whole.length()) {
             return message(REJECT, Math.max(0, part), Map.of());
         }
         int from = part * PART_BYTES;
-        to.metadataGiven += Math.min(PART_BYTES, whole.length() - from);
+        to.metadataBytesSent += Math.min(PART_BYTES, whole.length() - from);
         return Bytes.concat(
                 message(DATA, part, Map.of("total_size", Bencode.number(whole.length()))),
                 whole.slice(from, Math.min(whole.length(), from + PART_BYTES)));
     }
 
-    private Outcome data(Partner partner, int part, Bytes data, long nowNs) {
+    private Outcome data(SwarmPeer partner, int part, Bytes data, long nowNs) {
         Fetch fetch = fetches.get(partner.peer);
         if (fetch == null || part != fetch.parts()) {
             return new Outcome.Nothing();
@@ -177,9 +177,9 @@ final class Metadata {
             return new Outcome.Wrong();
         }
         fetch.all.writeBytes(data.shared());
-        fetch.untilNs = nowNs + PATIENCE_NS;
+        fetch.untilNs = nowNs + TIMEOUT_NS;
         if (fetch.all.size() < fetch.bytes) {
-            return new Outcome.Answer(fetch.askOn());
+            return new Outcome.Answer(fetch.nextRequests());
         }
         fetches.remove(partner.peer);
         byte[] all = fetch.all.toByteArray();

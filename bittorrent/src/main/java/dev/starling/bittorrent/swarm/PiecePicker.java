@@ -16,28 +16,28 @@ import org.jspecify.annotations.Nullable;
  * attributed. Abandoned partial pieces are completed first, then the rarest piece is started. In the endgame, the last
  * blocks are requested from several peers.
  */
-final class Picker {
+final class PiecePicker {
     static final int NONE = -1;
     static final int BLOCK_BYTES = WireCodec.BLOCK_BYTES;
     /**
      * The number of initial pieces that are chosen at random. Rare pieces download slowly, and a new peer needs
      * something to upload.
      */
-    private static final int FIRST = 4;
+    private static final int RANDOM_FIRST_PIECES = 4;
 
     private final int pieceBytes;
     private final Map<Integer, Integer> shorter;
     private final int lastBytes;
     private final BitSet have;
     private int had;
-    private final int[] copies;
-    private final Map<Integer, Begun> begun = new LinkedHashMap<>();
+    private final int[] availability;
+    private final Map<Integer, PartialPiece> partial = new LinkedHashMap<>();
     /** The pieces that are neither present nor started. */
     private final BitSet missing = new BitSet();
     /** The number of missing pieces for each availability. Zero counts are removed. */
     private final TreeMap<Integer, Integer> missingByCopies = new TreeMap<>();
     /** The pieces that failed verification with several senders, and must now come from a single peer. */
-    private final BitSet fromOne = new BitSet();
+    private final BitSet singleSource = new BitSet();
 
     /** The pieces that are neither present nor wanted. */
     private final BitSet skipped = new BitSet();
@@ -46,11 +46,11 @@ final class Picker {
     /** Web seeds get requests before they have answered at all, so several silent ones may hold the same block. */
     private boolean hasWebSeeds;
 
-    Picker(Metainfo torrent, BitSet have) {
+    PiecePicker(Metainfo torrent, BitSet have) {
         this(torrent, have, new BitSet());
     }
 
-    Picker(Metainfo torrent, BitSet have, BitSet unwanted) {
+    PiecePicker(Metainfo torrent, BitSet have, BitSet unwanted) {
         skipped.or(unwanted.get(0, torrent.pieces()));
         skipped.andNot(have);
         skippedCount = skipped.cardinality();
@@ -58,7 +58,7 @@ final class Picker {
         shorter = torrent.shorter();
         lastBytes = torrent.lastBytes();
         this.have = (BitSet) have.clone();
-        copies = new int[torrent.pieces()];
+        availability = new int[torrent.pieces()];
         missing.set(0, torrent.pieces());
         missing.andNot(have);
         missing.andNot(skipped);
@@ -67,27 +67,27 @@ final class Picker {
     }
 
     /** A piece of which some blocks have been requested. */
-    private static final class Begun {
+    private static final class PartialPiece {
         final int piece;
-        final int[] askers;
+        final int[] requests;
         final BitSet came = new BitSet();
         /** The peer from which the piece is being downloaded. */
-        int giver = NONE;
+        int source = NONE;
         /** The number of blocks that have not been requested. */
         int free;
 
-        Begun(int piece, int blocks) {
+        PartialPiece(int piece, int blocks) {
             this.piece = piece;
-            askers = new int[blocks];
+            requests = new int[blocks];
             free = blocks;
         }
 
         boolean isFree(int number) {
-            return number < askers.length && askers[number] == 0 && !came.get(number);
+            return number < requests.length && requests[number] == 0 && !came.get(number);
         }
 
         int nextFree() {
-            for (int i = 0; i < askers.length; i++) {
+            for (int i = 0; i < requests.length; i++) {
                 if (isFree(i)) {
                     return i;
                 }
@@ -105,12 +105,12 @@ final class Picker {
     }
 
     boolean complete() {
-        return had == copies.length;
+        return had == availability.length;
     }
 
     /** Tests whether all wanted pieces are present. */
     boolean finished() {
-        return had + skippedCount == copies.length;
+        return had + skippedCount == availability.length;
     }
 
     boolean needs(int piece) {
@@ -118,7 +118,7 @@ final class Picker {
     }
 
     int pieces() {
-        return copies.length;
+        return availability.length;
     }
 
     int bytesOf(int piece) {
@@ -129,16 +129,16 @@ final class Picker {
      * Returns the length up to which a piece may be requested. In version 2, some clients also request the padding
      * after a file.
      */
-    int givenOf(int piece) {
-        return piece == copies.length - 1 ? lastBytes : pieceBytes;
+    int requestableBytesOf(int piece) {
+        return piece == availability.length - 1 ? lastBytes : pieceBytes;
     }
 
     void count(int piece, int change) {
         if (missing.get(piece)) {
-            tally(copies[piece], -1);
-            tally(copies[piece] + change, 1);
+            tally(availability[piece], -1);
+            tally(availability[piece] + change, 1);
         }
-        copies[piece] += change;
+        availability[piece] += change;
     }
 
     private void tally(int withCopies, int change) {
@@ -148,31 +148,31 @@ final class Picker {
     private void setMissing(int piece, boolean now) {
         if (missing.get(piece) != now) {
             missing.set(piece, now);
-            tally(copies[piece], now ? 1 : -1);
+            tally(availability[piece], now ? 1 : -1);
         }
     }
 
     /** Returns the next block to request from a peer. */
-    Optional<Block> next(Partner partner, RandomGenerator random) {
+    Optional<Block> next(SwarmPeer partner, RandomGenerator random) {
         return next(partner, 1, random);
     }
 
     /** Returns the next request, which combines up to {@code blocksMax} consecutive blocks. */
-    Optional<Block> next(Partner partner, int blocksMax, RandomGenerator random) {
+    Optional<Block> next(SwarmPeer partner, int blocksMax, RandomGenerator random) {
         hasWebSeeds |= partner.webSeed;
-        Begun chosen = begun.get(partner.giving);
-        if (chosen == null || chosen.free == 0 || (fromOne.get(chosen.piece) && chosen.giver != partner.peer)) {
+        PartialPiece chosen = partial.get(partner.currentPiece);
+        if (chosen == null || chosen.free == 0 || (singleSource.get(chosen.piece) && chosen.source != partner.peer)) {
             chosen = choose(partner, random);
         }
         if (chosen == null) {
-            return again(partner);
+            return endgame(partner);
         }
-        partner.giving = chosen.piece;
-        chosen.giver = partner.peer;
+        partner.currentPiece = chosen.piece;
+        chosen.source = partner.peer;
         int first = chosen.nextFree();
         int count = 0;
         while (count < blocksMax && chosen.isFree(first + count)) {
-            chosen.askers[first + count++]++;
+            chosen.requests[first + count++]++;
         }
         chosen.free -= count;
         return Optional.of(block(chosen.piece, first, count));
@@ -187,18 +187,18 @@ final class Picker {
         return block.begin() / BLOCK_BYTES;
     }
 
-    private static int behind(Block block) {
+    private static int endIndex(Block block) {
         return Math.ceilDiv(block.begin() + block.length(), BLOCK_BYTES);
     }
 
-    private @Nullable Begun choose(Partner partner, RandomGenerator random) {
-        Begun shared = null;
-        for (Begun one : begun.values()) {
+    private @Nullable PartialPiece choose(SwarmPeer partner, RandomGenerator random) {
+        PartialPiece shared = null;
+        for (PartialPiece one : partial.values()) {
             if (one.free > 0 && partner.has.get(one.piece)) {
-                if (one.giver == NONE) {
+                if (one.source == NONE) {
                     return one;
                 }
-                shared = !fromOne.get(one.piece) && shared == null ? one : shared;
+                shared = !singleSource.get(one.piece) && shared == null ? one : shared;
             }
         }
         int piece = partner.webSeed ? following(partner, random) : rarest(partner, random);
@@ -206,8 +206,8 @@ final class Picker {
             return shared;
         }
         setMissing(piece, false);
-        Begun made = new Begun(piece, Math.ceilDiv(bytesOf(piece), BLOCK_BYTES));
-        begun.put(piece, made);
+        PartialPiece made = new PartialPiece(piece, Math.ceilDiv(bytesOf(piece), BLOCK_BYTES));
+        partial.put(piece, made);
         return made;
     }
 
@@ -215,9 +215,9 @@ final class Picker {
      * Returns the next piece for a web seed. It gets pieces in order, so that one HTTP request covers several, and
      * moves elsewhere when it meets another peer's piece.
      */
-    private int following(Partner partner, RandomGenerator random) {
-        int next = missing.nextSetBit(partner.giving + 1);
-        boolean usable = next >= 0 && partner.has.get(next) && !begun.containsKey(partner.giving + 1);
+    private int following(SwarmPeer partner, RandomGenerator random) {
+        int next = missing.nextSetBit(partner.currentPiece + 1);
+        boolean usable = next >= 0 && partner.has.get(next) && !partial.containsKey(partner.currentPiece + 1);
         return usable ? next : rarest(partner, random);
     }
 
@@ -225,28 +225,28 @@ final class Picker {
      * Returns the peer's rarest missing piece. The search starts at a random index and stops at a piece with the lowest
      * availability.
      */
-    private int rarest(Partner partner, RandomGenerator random) {
+    private int rarest(SwarmPeer partner, RandomGenerator random) {
         // The peer has the piece, so its availability is at least one.
         Integer least = missingByCopies.higherKey(0);
         if (least == null) {
             return NONE;
         }
-        int enough = had < FIRST ? Integer.MAX_VALUE : least;
-        int start = random.nextInt(copies.length);
-        int behind = rarest(partner, start, copies.length, enough);
-        if (behind != NONE && copies[behind] <= enough) {
+        int enough = had < RANDOM_FIRST_PIECES ? Integer.MAX_VALUE : least;
+        int start = random.nextInt(availability.length);
+        int behind = rarest(partner, start, availability.length, enough);
+        if (behind != NONE && availability[behind] <= enough) {
             return behind;
         }
         int before = rarest(partner, 0, start, enough);
-        return behind == NONE || (before != NONE && copies[before] < copies[behind]) ? before : behind;
+        return behind == NONE || (before != NONE && availability[before] < availability[behind]) ? before : behind;
     }
 
-    private int rarest(Partner partner, int from, int to, int enough) {
+    private int rarest(SwarmPeer partner, int from, int to, int enough) {
         int chosen = NONE;
         for (int piece = missing.nextSetBit(from); piece >= 0 && piece < to; piece = missing.nextSetBit(piece + 1)) {
-            if (partner.has.get(piece) && (chosen == NONE || copies[piece] < copies[chosen])) {
+            if (partner.has.get(piece) && (chosen == NONE || availability[piece] < availability[chosen])) {
                 chosen = piece;
-                if (copies[piece] <= enough) {
+                if (availability[piece] <= enough) {
                     break;
                 }
             }
@@ -255,17 +255,17 @@ final class Picker {
     }
 
     /** Returns an endgame request: one block at a time that another peer has not delivered yet. */
-    private Optional<Block> again(Partner partner) {
-        if (!partner.asked.isEmpty()) {
+    private Optional<Block> endgame(SwarmPeer partner) {
+        if (!partner.requested.isEmpty()) {
             return Optional.empty();
         }
-        for (Begun one : begun.values()) {
-            if (!partner.has.get(one.piece) || fromOne.get(one.piece)) {
+        for (PartialPiece one : partial.values()) {
+            if (!partner.has.get(one.piece) || singleSource.get(one.piece)) {
                 continue;
             }
-            for (int i = 0; i < one.askers.length; i++) {
-                if ((one.askers[i] == 1 || (hasWebSeeds && one.askers[i] > 1)) && !one.came.get(i)) {
-                    one.askers[i]++;
+            for (int i = 0; i < one.requests.length; i++) {
+                if ((one.requests[i] == 1 || (hasWebSeeds && one.requests[i] > 1)) && !one.came.get(i)) {
+                    one.requests[i]++;
                     return Optional.of(block(one.piece, i, 1));
                 }
             }
@@ -275,36 +275,36 @@ final class Picker {
 
     /** Releases a block whose request was cancelled or rejected. */
     void release(Block block) {
-        Begun one = begun.get(block.piece());
+        PartialPiece one = partial.get(block.piece());
         if (one == null) {
             return;
         }
-        for (int number = first(block); number < behind(block); number++) {
-            one.askers[number]--;
+        for (int number = first(block); number < endIndex(block); number++) {
+            one.requests[number]--;
             one.free += one.isFree(number) ? 1 : 0;
         }
     }
 
     /** Claims a released standard block that has arrived after all. Returns whether it is still missing. */
     boolean reclaim(Block block) {
-        Begun one = begun.get(block.piece());
+        PartialPiece one = partial.get(block.piece());
         int number = block.begin() / BLOCK_BYTES;
         if (one == null || one.came.get(number)) {
             return false;
         }
-        one.free -= one.askers[number] == 0 ? 1 : 0;
-        one.askers[number]++;
+        one.free -= one.requests[number] == 0 ? 1 : 0;
+        one.requests[number]++;
         return true;
     }
 
     /** Releases all pieces that are being downloaded from a peer. */
-    void leave(Partner partner) {
-        for (Begun one : begun.values()) {
-            if (one.giver == partner.peer) {
-                one.giver = NONE;
+    void leave(SwarmPeer partner) {
+        for (PartialPiece one : partial.values()) {
+            if (one.source == partner.peer) {
+                one.source = NONE;
             }
         }
-        partner.giving = NONE;
+        partner.currentPiece = NONE;
     }
 
     /** The classification of a received block. */
@@ -320,37 +320,37 @@ final class Picker {
      * Records a received block. A long block is always entirely new, because its request is cancelled when any part
      * arrives from another peer.
      */
-    Arrival came(Block block) {
-        Begun one = begun.get(block.piece());
+    Arrival onBlock(Block block) {
+        PartialPiece one = partial.get(block.piece());
         if (one == null || one.came.get(first(block))) {
             return Arrival.KNOWN;
         }
-        int behind = behind(block);
+        int behind = endIndex(block);
         one.came.set(first(block), behind);
         int others = 0;
         for (int number = first(block); number < behind; number++) {
-            others += --one.askers[number];
+            others += --one.requests[number];
         }
         return others > 0 ? Arrival.NEW_ASKED_OF_MORE : Arrival.NEW;
     }
 
     /** Tests whether all blocks of a piece have arrived. */
-    boolean whole(int piece) {
-        Begun one = begun.get(piece);
-        return one != null && one.came.cardinality() == one.askers.length;
+    boolean isFullyReceived(int piece) {
+        PartialPiece one = partial.get(piece);
+        return one != null && one.came.cardinality() == one.requests.length;
     }
 
-    void right(int piece) {
-        begun.remove(piece);
+    void markVerified(int piece) {
+        partial.remove(piece);
         had += have.get(piece) ? 0 : 1;
         have.set(piece);
     }
 
     /** Discards a corrupt piece, and returns whether it had been started. */
-    boolean wrong(int piece) {
-        Begun one = begun.remove(piece);
+    boolean markCorrupt(int piece) {
+        PartialPiece one = partial.remove(piece);
         setMissing(piece, true);
-        fromOne.set(piece);
+        singleSource.set(piece);
         return one != null;
     }
 }
