@@ -27,13 +27,13 @@ public record Announce(
     /**
      * A tracker's response.
      *
-     * @param againSeconds the interval until the next announce
+     * @param intervalSeconds the interval until the next announce
      * @param seeds the number of seeders
      * @param leeches the number of leechers
      */
-    public record Answer(int againSeconds, int seeds, int leeches, List<Endpoint> peers) {
+    public record Response(int intervalSeconds, int seeds, int leeches, List<Endpoint> peers) {
         /** Copies the list. */
-        public Answer {
+        public Response {
             peers = List.copyOf(peers);
         }
     }

@@ -12,7 +12,7 @@ import java.util.Set;
  * Schedules announces: one tracker of each tier is enough (BEP 12). If a tracker fails or is silent for a second, the next one of its tier
  * is asked, and the first answer counts.
  */
-public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> {
+public final class Announcer implements Machine<Announcer.Input, Announcer.AnnounceRequest> {
     private static final long SECOND = 1_000_000_000L;
     private static final int AGAIN_MIN_SECONDS = 60;
     private static final int AGAIN_MAX_SECONDS = 86_400;
@@ -44,7 +44,7 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
     }
 
     /** The machine's output: an announce to send. */
-    public record Ask(String tracker, Announce.Event event) {}
+    public record AnnounceRequest(String tracker, Announce.Event event) {}
 
     /** A tier of equivalent trackers. The one that responded last comes first. */
     private static final class Tier {
@@ -96,7 +96,7 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
     }
 
     @Override
-    public void handle(Input input, Env<? super Ask> env) {
+    public void handle(Input input, Env<? super AnnounceRequest> env) {
         switch (input) {
             case Input.Start unused -> {
                 running = true;
@@ -109,16 +109,16 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
                         tier.trackers.set(j, one);
                     }
                 }
-                askDue(env);
+                announceDue(env);
             }
             case Input.Answered in -> tiers.forEach(tier -> answered(tier, in, env.nowNs()));
             case Input.Failed in -> tiers.forEach(tier -> failed(tier, in.tracker(), env));
-            case Input.Completed unused -> tell(Announce.Event.COMPLETED, env);
+            case Input.Completed unused -> sendEvent(Announce.Event.COMPLETED, env);
             case Input.Stop unused -> {
                 running = false;
-                tell(Announce.Event.STOPPED, env);
+                sendEvent(Announce.Event.STOPPED, env);
             }
-            case Input.Tick unused -> askDue(env);
+            case Input.Tick unused -> announceDue(env);
         }
     }
 
@@ -130,7 +130,7 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
     }
 
     /** Sends the announces that are due, the longest-waiting first. */
-    private void askDue(Env<? super Ask> env) {
+    private void announceDue(Env<? super AnnounceRequest> env) {
         for (Tier tier : tiers) {
             if (tier.silentNs <= env.nowNs()) {
                 tier.silentNs = Env.NEVER;
@@ -141,24 +141,24 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
                 .sorted(Comparator.comparingLong(tier -> tier.nextNs))
                 .limit(room())
                 .toList()
-                .forEach(tier -> askNext(tier, env));
+                .forEach(tier -> announceToNext(tier, env));
     }
 
-    private static void askNext(Tier tier, Env<? super Ask> env) {
+    private static void announceToNext(Tier tier, Env<? super AnnounceRequest> env) {
         Announce.Event event = tier.started && tier.asked == 0 ? Announce.Event.NONE : Announce.Event.STARTED;
         String tracker = tier.trackers.get(tier.asked++);
         tier.pending.add(tracker);
         tier.nextNs = env.nowNs();
         tier.silentNs = env.nowNs() + SILENT_NS;
-        env.out(new Ask(tracker, event));
+        env.out(new AnnounceRequest(tracker, event));
     }
 
     /** Sends an event to a limited number of the trackers that know this peer. The others time it out. */
-    private void tell(Announce.Event event, Env<? super Ask> env) {
+    private void sendEvent(Announce.Event event, Env<? super AnnounceRequest> env) {
         tiers.stream()
                 .filter(tier -> tier.started)
                 .limit(AT_ONCE)
-                .forEach(tier -> env.out(new Ask(tier.trackers.getFirst(), event)));
+                .forEach(tier -> env.out(new AnnounceRequest(tier.trackers.getFirst(), event)));
     }
 
     private static void answered(Tier tier, Input.Answered in, long nowNs) {
@@ -171,12 +171,12 @@ public final class Announcer implements Machine<Announcer.Input, Announcer.Ask> 
         }
     }
 
-    private void failed(Tier tier, String tracker, Env<? super Ask> env) {
+    private void failed(Tier tier, String tracker, Env<? super AnnounceRequest> env) {
         if (!running || !tier.pending.remove(tracker)) {
             return;
         }
         if (tier.asked < tier.trackers.size()) {
-            askNext(tier, env);
+            announceToNext(tier, env);
         } else if (tier.pending.isEmpty()) {
             endRound(tier, env.nowNs() + ((FAILED_SECONDS * SECOND) << Math.min(tier.rounds, DOUBLINGS_MAX)));
             tier.rounds++;

@@ -31,7 +31,7 @@ public final class HttpTracker {
     private HttpTracker() {}
 
     /** Returns the announce URL. */
-    public static String question(String tracker, Announce announce) {
+    public static String announceUrl(String tracker, Announce announce) {
         return tracker
                 + (tracker.indexOf('?') < 0 ? "?" : "&")
                 + "info_hash=" + encoded(announce.infoHash())
@@ -52,21 +52,21 @@ public final class HttpTracker {
      * @param key identifies the client when its address changes (BEP 7)
      * @param trackerId the {@code tracker id} of an earlier answer, or empty
      */
-    public static String question(String tracker, Announce announce, int key, Bytes trackerId) {
-        return question(tracker, announce) + "&key="
+    public static String announceUrl(String tracker, Announce announce, int key, Bytes trackerId) {
+        return announceUrl(tracker, announce) + "&key="
                 + HexFormat.of().withUpperCase().toHexDigits(key)
                 + (trackerId.isEmpty() ? "" : "&trackerid=" + encoded(trackerId));
     }
 
     /** Returns the reason if a body is a tracker's refusal. */
     public static Optional<String> failureReason(byte[] body) {
-        return dictionary(body).flatMap(said -> said.get("failure reason")).flatMap(Bencoded::text);
+        return dictionary(body).flatMap(response -> response.get("failure reason")).flatMap(Bencoded::text);
     }
 
     /** Returns the id that the tracker wants to get back with later announces. */
     public static Optional<Bytes> trackerId(byte[] body) {
         return dictionary(body)
-                .map(said -> said.bytes("tracker id"))
+                .map(response -> response.bytes("tracker id"))
                 .filter(id -> !id.isEmpty() && id.length() <= TRACKER_ID_BYTES_MAX);
     }
 
@@ -93,9 +93,9 @@ public final class HttpTracker {
     private static String encoded(Bytes bytes) {
         StringBuilder text = new StringBuilder();
         for (byte b : bytes.shared()) {
-            char letter = (char) (b & 0xff);
-            if (PLAIN.indexOf(letter) >= 0) {
-                text.append(letter);
+            char c = (char) (b & 0xff);
+            if (PLAIN.indexOf(c) >= 0) {
+                text.append(c);
             } else {
                 text.append('%').append(Bytes.of(b).hex());
             }
@@ -108,25 +108,25 @@ public final class HttpTracker {
      *
      * @throws IllegalArgumentException with the tracker's failure reason, or if the response is malformed
      */
-    public static Announce.Answer answer(byte[] body) {
-        Bencoded said = dictionary(body).orElseThrow(() -> notAnAnswer(body));
-        said.get("failure reason").flatMap(Bencoded::text).ifPresent(reason -> {
+    public static Announce.Response parseResponse(byte[] body) {
+        Bencoded response = dictionary(body).orElseThrow(() -> notAnAnswer(body));
+        response.get("failure reason").flatMap(Bencoded::text).ifPresent(reason -> {
             throw new IllegalArgumentException("it refuses: " + reason);
         });
-        List<Endpoint> peers = new ArrayList<>(PackedPeers.unpack(said.bytes("peers"), true, PEERS_MAX));
-        peers.addAll(PackedPeers.unpack(said.bytes("peers6"), false, PEERS_MAX));
-        for (Bencoded peer : said.items("peers")) {
+        List<Endpoint> peers = new ArrayList<>(PackedPeers.unpack(response.bytes("peers"), true, PEERS_MAX));
+        peers.addAll(PackedPeers.unpack(response.bytes("peers6"), false, PEERS_MAX));
+        for (Bencoded peer : response.items("peers")) {
             Endpoint at = endpoint(peer);
             if (at != null && peers.size() < PEERS_MAX) {
                 peers.add(at);
             }
         }
         // A client that has found no other peer may use the minimum interval (BEP 3).
-        long usual = said.number("interval", 1800);
-        return new Announce.Answer(
-                Math.clamp(peers.size() <= 1 ? said.number("min interval", usual) : usual, 0, 1 << 20),
-                Math.clamp(said.number("complete", 0), 0, Integer.MAX_VALUE),
-                Math.clamp(said.number("incomplete", 0), 0, Integer.MAX_VALUE),
+        long usual = response.number("interval", 1800);
+        return new Announce.Response(
+                Math.clamp(peers.size() <= 1 ? response.number("min interval", usual) : usual, 0, 1 << 20),
+                Math.clamp(response.number("complete", 0), 0, Integer.MAX_VALUE),
+                Math.clamp(response.number("incomplete", 0), 0, Integer.MAX_VALUE),
                 peers);
     }
 
@@ -147,7 +147,7 @@ public final class HttpTracker {
      * @param query the query string, without the question mark
      * @throws IllegalArgumentException with the reason, if a parameter is missing or invalid
      */
-    public static Announce asked(String query) {
+    public static Announce parseRequest(String query) {
         Map<String, Bytes> given = new HashMap<>();
         for (String part : query.split("&", 50)) {
             int equals = part.indexOf('=');
@@ -204,10 +204,10 @@ public final class HttpTracker {
     }
 
     /** Encodes a response in the compact format, which all clients request. */
-    public static byte[] encode(Announce.Answer answer) {
+    public static byte[] encode(Announce.Response answer) {
         return Bencode.table(Map.of(
-                "interval", Bencode.number(answer.againSeconds()),
-                "min interval", Bencode.number(Math.min(answer.againSeconds(), SOON_SECONDS)),
+                "interval", Bencode.number(answer.intervalSeconds()),
+                "min interval", Bencode.number(Math.min(answer.intervalSeconds(), SOON_SECONDS)),
                 "complete", Bencode.number(answer.seeds()),
                 "incomplete", Bencode.number(answer.leeches()),
                 "peers", Bencode.bytes(PackedPeers.pack(answer.peers(), true)),
@@ -219,7 +219,7 @@ public final class HttpTracker {
      *
      * @throws IllegalArgumentException if it has none
      */
-    public static List<Bytes> scraped(String query) {
+    public static List<Bytes> parseScrape(String query) {
         List<Bytes> hashes = Stream.of(query.split("&", SCRAPED_MAX + 1))
                 .filter(part -> part.startsWith("info_hash="))
                 .map(part -> decoded(part.substring(part.indexOf('=') + 1)))
@@ -233,7 +233,7 @@ public final class HttpTracker {
     }
 
     /** Encodes a scrape response. Completed downloads are not counted. */
-    public static byte[] sizes(Map<Bytes, Announce.Answer> swarms) {
+    public static byte[] encodeScrape(Map<Bytes, Announce.Response> swarms) {
         ByteArrayOutputStream files = new ByteArrayOutputStream();
         files.write('d');
         // The keys are binary.

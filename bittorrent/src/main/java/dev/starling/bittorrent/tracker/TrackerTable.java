@@ -10,12 +10,12 @@ import java.util.random.RandomGenerator;
 
 /** A tracker's table of swarms and their peers. Not thread-safe. */
 public final class TrackerTable {
-    private static final int AGAIN_SECONDS = 900;
+    private static final int INTERVAL_SECONDS = 900;
     private static final int ALONE_SECONDS = 60;
     private static final int FEW = 5;
     private static final int FEW_SECONDS = 300;
     /** A peer expires after missing two announces. */
-    private static final long KEPT_NS = 2L * AGAIN_SECONDS * 1_000_000_000L + 60_000_000_000L;
+    private static final long PEER_LIFETIME_NS = 2L * INTERVAL_SECONDS * 1_000_000_000L + 60_000_000_000L;
 
     private final int peersMax;
     private final ExpiringMap<Bytes, ExpiringMap<Bytes, Peer>> swarms;
@@ -39,36 +39,36 @@ public final class TrackerTable {
     }
 
     /** Records an announce and returns other peers of the swarm. */
-    public Announce.Answer announce(Announce asked, IpAddress from, long nowNs, RandomGenerator random) {
-        ExpiringMap<Bytes, Peer> swarm = swarms.get(asked.infoHash(), nowNs);
+    public Announce.Response announce(Announce request, IpAddress from, long nowNs, RandomGenerator random) {
+        ExpiringMap<Bytes, Peer> swarm = swarms.get(request.infoHash(), nowNs);
         if (swarm == null) {
-            if (asked.event() == Announce.Event.STOPPED) {
-                return new Announce.Answer(AGAIN_SECONDS, 0, 0, List.of());
+            if (request.event() == Announce.Event.STOPPED) {
+                return new Announce.Response(INTERVAL_SECONDS, 0, 0, List.of());
             }
             swarm = new ExpiringMap<>(peersMax);
         }
-        swarms.put(asked.infoHash(), swarm, nowNs + KEPT_NS);
+        swarms.put(request.infoHash(), swarm, nowNs + PEER_LIFETIME_NS);
         swarm.expire(nowNs);
         // A peer id is not secret, so the key includes the address to prevent impersonation.
-        Bytes who = Bytes.concat(asked.peerId(), Bytes.wrap(from.toArray()));
-        if (asked.event() == Announce.Event.STOPPED) {
-            swarm.remove(who, nowNs);
+        Bytes key = Bytes.concat(request.peerId(), Bytes.wrap(from.toArray()));
+        if (request.event() == Announce.Event.STOPPED) {
+            swarm.remove(key, nowNs);
         } else {
-            swarm.put(who, new Peer(new Endpoint(from, asked.port()), asked.left() == 0), nowNs + KEPT_NS);
+            swarm.put(key, new Peer(new Endpoint(from, request.port()), request.left() == 0), nowNs + PEER_LIFETIME_NS);
         }
         List<Endpoint> others = new ArrayList<>();
         List<Endpoint> alike = new ArrayList<>();
         int[] complete = {0};
         swarm.forEach(nowNs, (id, peer) -> {
             complete[0] += peer.complete() ? 1 : 0;
-            if (!id.equals(who)) {
-                (asked.left() == 0 && peer.complete() ? alike : others).add(peer.at());
+            if (!id.equals(key)) {
+                (request.left() == 0 && peer.complete() ? alike : others).add(peer.at());
             }
         });
         // Seeders are listed last for a seeder, but not omitted, because aria2 also reports left=0 for a magnet link.
         int first = others.size();
         others.addAll(alike);
-        int count = asked.event() == Announce.Event.STOPPED ? 0 : Math.min(asked.wanted(), others.size());
+        int count = request.event() == Announce.Event.STOPPED ? 0 : Math.min(request.wanted(), others.size());
         for (int i = 0; i < count; i++) {
             int j = i + random.nextInt((i < first ? first : others.size()) - i);
             Endpoint one = others.get(i);
@@ -76,10 +76,10 @@ public final class TrackerTable {
             others.set(j, one);
         }
         // A leecher in a small swarm gets a shorter interval, so that it finds new peers soon.
-        int again = asked.left() == 0 || others.size() >= FEW
-                ? AGAIN_SECONDS
+        int again = request.left() == 0 || others.size() >= FEW
+                ? INTERVAL_SECONDS
                 : others.isEmpty() ? ALONE_SECONDS : FEW_SECONDS;
-        return new Announce.Answer(again, complete[0], swarm.size() - complete[0], others.subList(0, count));
+        return new Announce.Response(again, complete[0], swarm.size() - complete[0], others.subList(0, count));
     }
 
     /** Returns the number of swarms. */

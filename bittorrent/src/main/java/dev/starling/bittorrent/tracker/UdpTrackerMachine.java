@@ -17,7 +17,7 @@ import java.util.Map;
 
 /** A UDP tracker client (BEP 15). It obtains a connection id, which validates its address, and then announces. */
 public final class UdpTrackerMachine
-        implements Machine<DatagramInput<UdpTrackerMachine.Question>, DatagramOutput<UdpTrackerMachine.Told>> {
+        implements Machine<DatagramInput<UdpTrackerMachine.Request>, DatagramOutput<UdpTrackerMachine.Result>> {
     /** The prefix of the reason when the tracker has responded with an error. */
     public static final String REFUSAL = "it refuses: ";
 
@@ -28,7 +28,7 @@ public final class UdpTrackerMachine
 
     private static final long SECOND = 1_000_000_000L;
     /** The first timeout, which doubles with each try. BEP 15 retries for an hour, but there may be other trackers. */
-    private static final long PATIENCE_NS = 15 * SECOND;
+    private static final long TIMEOUT_NS = 15 * SECOND;
 
     private static final int TRIES = 3;
     private static final long CONNECTED_NS = 60 * SECOND;
@@ -48,34 +48,34 @@ public final class UdpTrackerMachine
      * @param token returned with the result
      * @param path the path and query of the tracker's URL, by which some trackers identify users (BEP 41)
      */
-    public record Question(long token, Endpoint tracker, Announce announce, String path) {
+    public record Request(long token, Endpoint tracker, Announce announce, String path) {
         /** Creates a request without a path. */
-        public Question(long token, Endpoint tracker, Announce announce) {
+        public Request(long token, Endpoint tracker, Announce announce) {
             this(token, tracker, announce, "");
         }
     }
 
     /** The result of a request. */
-    public sealed interface Told {
-        record Answered(long token, Announce.Answer answer) implements Told {}
+    public sealed interface Result {
+        record Answered(long token, Announce.Response answer) implements Result {}
 
-        record Failed(long token, String reason) implements Told {}
+        record Failed(long token, String reason) implements Result {}
     }
 
-    private static final class Asking {
-        final Question question;
+    private static final class PendingRequest {
+        final Request request;
         int tries;
         boolean connecting;
         long untilNs;
 
-        Asking(Question question) {
-            this.question = question;
+        PendingRequest(Request request) {
+            this.request = request;
         }
     }
 
     private final int key;
     /** The pending requests by transaction id. */
-    private final Map<Integer, Asking> asking = new HashMap<>();
+    private final Map<Integer, PendingRequest> pending = new HashMap<>();
 
     private final ExpiringMap<Endpoint, Long> connected = new ExpiringMap<>(CONNECTED_MAX);
 
@@ -90,53 +90,53 @@ public final class UdpTrackerMachine
 
     @Override
     public long deadlineNs() {
-        return asking.values().stream().mapToLong(one -> one.untilNs).min().orElse(Env.NEVER);
+        return pending.values().stream().mapToLong(one -> one.untilNs).min().orElse(Env.NEVER);
     }
 
     @Override
-    public void handle(DatagramInput<Question> input, Env<? super DatagramOutput<Told>> env) {
+    public void handle(DatagramInput<Request> input, Env<? super DatagramOutput<Result>> env) {
         switch (input) {
-            case DatagramInput.Command<Question> in -> ask(new Asking(in.command()), env);
-            case DatagramInput.Received<Question> in -> received(in.from(), in.data(), env);
-            case DatagramInput.Tick<Question> in -> {
-                for (Map.Entry<Integer, Asking> one : List.copyOf(asking.entrySet())) {
+            case DatagramInput.Command<Request> in -> send(new PendingRequest(in.command()), env);
+            case DatagramInput.Received<Request> in -> received(in.from(), in.data(), env);
+            case DatagramInput.Tick<Request> in -> {
+                for (Map.Entry<Integer, PendingRequest> one : List.copyOf(pending.entrySet())) {
                     if (one.getValue().untilNs <= env.nowNs()) {
-                        asking.remove(one.getKey());
+                        pending.remove(one.getKey());
                         // The tracker may have restarted and forgotten the connection id.
-                        connected.remove(one.getValue().question.tracker(), env.nowNs());
-                        again(one.getValue(), env);
+                        connected.remove(one.getValue().request.tracker(), env.nowNs());
+                        retry(one.getValue(), env);
                     }
                 }
             }
-            case DatagramInput.SocketOpened<Question> in -> {}
-            case DatagramInput.SocketFailed<Question> in -> {}
+            case DatagramInput.SocketOpened<Request> in -> {}
+            case DatagramInput.SocketFailed<Request> in -> {}
         }
     }
 
-    private void again(Asking one, Env<? super DatagramOutput<Told>> env) {
+    private void retry(PendingRequest one, Env<? super DatagramOutput<Result>> env) {
         if (one.tries < TRIES) {
-            ask(one, env);
+            send(one, env);
         } else {
-            tell(new Told.Failed(one.question.token(), "no answer"), env);
+            emit(new Result.Failed(one.request.token(), "no answer"), env);
         }
     }
 
-    private static void tell(Told told, Env<? super DatagramOutput<Told>> env) {
-        env.out(new DatagramOutput.Notify<>(told));
+    private static void emit(Result result, Env<? super DatagramOutput<Result>> env) {
+        env.out(new DatagramOutput.Notify<>(result));
     }
 
-    private void ask(Asking one, Env<? super DatagramOutput<Told>> env) {
-        Long connection = connected.get(one.question.tracker(), env.nowNs());
+    private void send(PendingRequest one, Env<? super DatagramOutput<Result>> env) {
+        Long connection = connected.get(one.request.tracker(), env.nowNs());
         one.connecting = connection == null;
-        one.untilNs = env.nowNs() + (PATIENCE_NS << one.tries);
+        one.untilNs = env.nowNs() + (TIMEOUT_NS << one.tries);
         one.tries++;
         int number = env.random().nextInt();
-        asking.put(number, one);
+        pending.put(number, one);
         ByteBuffer data = ByteBuffer.allocate(DATAGRAM_BYTES_MAX);
         if (connection == null) {
             data.putLong(PROTOCOL).putInt(CONNECT).putInt(number);
         } else {
-            Announce announce = one.question.announce();
+            Announce announce = one.request.announce();
             data.putLong(connection)
                     .putInt(ANNOUNCE)
                     .putInt(number)
@@ -150,11 +150,11 @@ public final class UdpTrackerMachine
                     .putInt(key)
                     .putInt(announce.wanted())
                     .putShort((short) announce.port());
-            putPath(one.question.path(), data);
+            putPath(one.request.path(), data);
         }
         env.out(new DatagramOutput.Send<>(
                 0,
-                one.question.tracker(),
+                one.request.tracker(),
                 Bytes.of(data.array(), 0, data.position()).toArray()));
     }
 
@@ -167,44 +167,44 @@ public final class UdpTrackerMachine
         }
     }
 
-    private void received(Endpoint from, byte[] datagram, Env<? super DatagramOutput<Told>> env) {
+    private void received(Endpoint from, byte[] datagram, Env<? super DatagramOutput<Result>> env) {
         ByteBuffer data = ByteBuffer.wrap(datagram);
         if (data.remaining() < 8) {
             return;
         }
         int action = data.getInt();
         int number = data.getInt();
-        Asking one = asking.get(number);
-        if (one == null || !one.question.tracker().equals(from)) {
+        PendingRequest one = pending.get(number);
+        if (one == null || !one.request.tracker().equals(from)) {
             return;
         }
         if (action == CONNECT && one.connecting && data.remaining() >= Long.BYTES) {
-            asking.remove(number);
+            pending.remove(number);
             connected.put(from, data.getLong(), env.nowNs() + CONNECTED_NS);
             one.tries--;
-            ask(one, env);
+            send(one, env);
         } else if (action == ANNOUNCE && !one.connecting && data.remaining() >= HEAD_BYTES - 8) {
-            asking.remove(number);
+            pending.remove(number);
             int again = data.getInt();
             int leeches = data.getInt();
             int seeds = data.getInt();
             Bytes packed = Bytes.of(datagram, data.position(), data.remaining());
             List<Endpoint> peers =
                     new ArrayList<>(PackedPeers.unpack(packed, from.ip().v4(), PEERS_MAX));
-            Announce.Answer answer = new Announce.Answer(again, seeds, leeches, peers);
+            Announce.Response answer = new Announce.Response(again, seeds, leeches, peers);
             // Some trackers list the requesting peer itself.
-            boolean soon = peers.size() <= 1 && one.question.announce().left() > 0;
-            tell(
-                    new Told.Answered(
-                            one.question.token(),
-                            soon ? new Announce.Answer(Math.min(again, SOON_SECONDS), seeds, leeches, peers) : answer),
+            boolean soon = peers.size() <= 1 && one.request.announce().left() > 0;
+            emit(
+                    new Result.Answered(
+                            one.request.token(),
+                            soon ? new Announce.Response(Math.min(again, SOON_SECONDS), seeds, leeches, peers) : answer),
                     env);
         } else if (action == ERROR) {
-            asking.remove(number);
+            pending.remove(number);
             connected.remove(from, env.nowNs());
             String reason =
                     Bytes.of(datagram, data.position(), data.remaining()).text();
-            tell(new Told.Failed(one.question.token(), REFUSAL + reason), env);
+            emit(new Result.Failed(one.request.token(), REFUSAL + reason), env);
         }
     }
 }

@@ -16,7 +16,7 @@ import java.nio.ByteBuffer;
  */
 public final class UdpTrackerServer implements Machine<DatagramInput<Void>, DatagramOutput<Void>> {
     private static final long MINUTE_NS = 60_000_000_000L;
-    private static final int QUESTION_BYTES = 16;
+    private static final int HEADER_BYTES = 16;
     private static final int ANNOUNCE_BYTES = 98;
     private static final int SCRAPE = 2;
     private static final int WANTED_MAX = 200;
@@ -26,11 +26,11 @@ public final class UdpTrackerServer implements Machine<DatagramInput<Void>, Data
     private static final int SWARMS_MAX = 74;
 
     /** Handles announces. The HTTP server shares it. */
-    public interface Desk {
-        Announce.Answer announce(Announce asked, Endpoint from);
+    public interface AnnounceHandler {
+        Announce.Response announce(Announce asked, Endpoint from);
     }
 
-    private final Desk desk;
+    private final AnnounceHandler handler;
     private final byte[] secret;
 
     /**
@@ -38,40 +38,40 @@ public final class UdpTrackerServer implements Machine<DatagramInput<Void>, Data
      *
      * @param secret the key for connection ids
      */
-    public UdpTrackerServer(Desk desk, Bytes secret) {
-        this.desk = desk;
+    public UdpTrackerServer(AnnounceHandler handler, Bytes secret) {
+        this.handler = handler;
         this.secret = secret.toArray();
     }
 
     @Override
     public void handle(DatagramInput<Void> input, Env<? super DatagramOutput<Void>> env) {
-        if (input instanceof DatagramInput.Received<Void> in && in.data().length >= QUESTION_BYTES) {
+        if (input instanceof DatagramInput.Received<Void> in && in.data().length >= HEADER_BYTES) {
             ByteBuffer data = ByteBuffer.wrap(in.data());
             long connection = data.getLong();
             int action = data.getInt();
             int number = data.getInt();
             long minute = env.nowNs() / MINUTE_NS;
             if (action == UdpTrackerMachine.CONNECT && connection == UdpTrackerMachine.PROTOCOL) {
-                byte[] answer = ByteBuffer.allocate(QUESTION_BYTES)
+                byte[] answer = ByteBuffer.allocate(HEADER_BYTES)
                         .putInt(action)
                         .putInt(number)
-                        .putLong(proof(in.from(), minute))
+                        .putLong(connectionId(in.from(), minute))
                         .array();
                 env.out(new DatagramOutput.Send<>(in.socket(), in.from(), answer));
-            } else if (isProof(connection, in.from(), minute)) {
-                env.out(new DatagramOutput.Send<>(in.socket(), in.from(), proven(in.from(), action, number, data)));
+            } else if (isValidConnectionId(connection, in.from(), minute)) {
+                env.out(new DatagramOutput.Send<>(in.socket(), in.from(), respond(in.from(), action, number, data)));
             }
         }
     }
 
     /** Validates a connection id, which stays valid for at least two minutes. */
-    private boolean isProof(long connection, Endpoint from, long minute) {
-        return connection == proof(from, minute)
-                || connection == proof(from, minute - 1)
-                || connection == proof(from, minute - 2);
+    private boolean isValidConnectionId(long connection, Endpoint from, long minute) {
+        return connection == connectionId(from, minute)
+                || connection == connectionId(from, minute - 1)
+                || connection == connectionId(from, minute - 2);
     }
 
-    private long proof(Endpoint from, long minute) {
+    private long connectionId(Endpoint from, long minute) {
         byte[] hash = Hashes.hmacSha256(
                 secret,
                 from.ip().toArray(),
@@ -93,19 +93,19 @@ public final class UdpTrackerServer implements Machine<DatagramInput<Void>, Data
         int swarms = Math.min(data.remaining() / HASH_BYTES, SWARMS_MAX);
         ByteBuffer answer =
                 ByteBuffer.allocate(8 + COUNTS_BYTES * swarms).putInt(SCRAPE).putInt(number);
-        Bytes nobody = Bytes.wrap(new byte[HASH_BYTES]);
+        Bytes noPeerId = Bytes.wrap(new byte[HASH_BYTES]);
         for (int i = 0; i < swarms; i++) {
             byte[] infoHash = new byte[HASH_BYTES];
             data.get(infoHash);
-            Announce.Answer told = desk.announce(
-                    new Announce(Bytes.wrap(infoHash), nobody, 0, 0, 0, 0, Announce.Event.STOPPED, 0), from);
+            Announce.Response response = handler.announce(
+                    new Announce(Bytes.wrap(infoHash), noPeerId, 0, 0, 0, 0, Announce.Event.STOPPED, 0), from);
             // Completed downloads are not counted.
-            answer.putInt(told.seeds()).putInt(0).putInt(told.leeches());
+            answer.putInt(response.seeds()).putInt(0).putInt(response.leeches());
         }
         return answer.array();
     }
 
-    private byte[] proven(Endpoint from, int action, int number, ByteBuffer data) {
+    private byte[] respond(Endpoint from, int action, int number, ByteBuffer data) {
         if (action == SCRAPE) {
             return counts(from, number, data);
         }
@@ -126,7 +126,7 @@ public final class UdpTrackerServer implements Machine<DatagramInput<Void>, Data
         if (port == 0) {
             return refusal(number, "port is 1 to 65535");
         }
-        Announce.Answer told = desk.announce(
+        Announce.Response response = handler.announce(
                 new Announce(
                         Bytes.wrap(infoHash),
                         Bytes.wrap(peerId),
@@ -137,13 +137,13 @@ public final class UdpTrackerServer implements Machine<DatagramInput<Void>, Data
                         Announce.Event.values()[event],
                         wanted < 0 ? 50 : Math.min(wanted, WANTED_MAX)),
                 from);
-        byte[] peers = PackedPeers.pack(told.peers(), from.ip().v4()).shared();
+        byte[] peers = PackedPeers.pack(response.peers(), from.ip().v4()).shared();
         return ByteBuffer.allocate(20 + peers.length)
                 .putInt(action)
                 .putInt(number)
-                .putInt(told.againSeconds())
-                .putInt(told.leeches())
-                .putInt(told.seeds())
+                .putInt(response.intervalSeconds())
+                .putInt(response.leeches())
+                .putInt(response.seeds())
                 .put(peers)
                 .array();
     }

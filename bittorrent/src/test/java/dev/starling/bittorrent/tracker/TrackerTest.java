@@ -72,14 +72,14 @@ class TrackerTest {
     void what_stands_behind_an_answer_does_not_spoil_it() {
         byte[] body = Bytes.utf8("d8:intervali900e5:peers6:abcdefe \n<br>").toArray();
 
-        assertThat(HttpTracker.answer(body).peers()).hasSize(1);
+        assertThat(HttpTracker.parseResponse(body).peers()).hasSize(1);
     }
 
     @Test
     void peers_learn_of_each_other_until_they_leave() {
         TrackerTable table = new TrackerTable(10, 10);
         table.announce(announce(1, 0, Announce.Event.STARTED), PEER.ip(), nowNs, random);
-        Announce.Answer second = table.announce(announce(2, 9, Announce.Event.STARTED), PEER.ip(), nowNs, random);
+        Announce.Response second = table.announce(announce(2, 9, Announce.Event.STARTED), PEER.ip(), nowNs, random);
 
         assertThat(second.peers()).containsExactly(new Endpoint(PEER.ip(), 6001));
         assertThat(second.seeds()).isEqualTo(1);
@@ -103,10 +103,10 @@ class TrackerTest {
     @Test
     void a_silent_tracker_holds_up_its_tier_for_one_second_and_its_late_answer_counts() {
         Announcer announcer = new Announcer(List.of(List.of("a", "b", "c")));
-        List<Announcer.Ask> asked = new ArrayList<>();
+        List<Announcer.AnnounceRequest> asked = new ArrayList<>();
         announcer.handle(new Announcer.Input.Start(), new TestEnv<>(nowNs, asked::add, random));
         assertThat(announcer.deadlineNs()).isEqualTo(nowNs + SECOND);
-        TestEnv<Announcer.Ask> later = new TestEnv<>(nowNs + SECOND, asked::add, random);
+        TestEnv<Announcer.AnnounceRequest> later = new TestEnv<>(nowNs + SECOND, asked::add, random);
         announcer.handle(new Announcer.Input.Tick(), later);
         assertThat(asked).hasSize(2).doesNotHaveDuplicates();
 
@@ -120,13 +120,13 @@ class TrackerTest {
         Bytes id = HttpTracker.trackerId(Bytes.utf8("\nd10:tracker id3:a be").toArray())
                 .orElseThrow();
 
-        assertThat(HttpTracker.question("http://t/announce", announce(1, 0, Announce.Event.NONE), 0xbeef, id))
+        assertThat(HttpTracker.announceUrl("http://t/announce", announce(1, 0, Announce.Event.NONE), 0xbeef, id))
                 .endsWith("&key=0000BEEF&trackerid=a%20b");
     }
 
     @Test
     void a_web_page_is_not_a_trackers_answer() {
-        assertThatThrownBy(() -> HttpTracker.answer(Bytes.utf8("<html>").toArray()))
+        assertThatThrownBy(() -> HttpTracker.parseResponse(Bytes.utf8("<html>").toArray()))
                 .hasMessage("this is not a tracker's answer: it is a web page");
     }
 
@@ -135,8 +135,8 @@ class TrackerTest {
         Announcer announcer = new Announcer(IntStream.range(0, 100)
                 .mapToObj(tier -> List.of("udp://t" + tier))
                 .toList());
-        List<Announcer.Ask> asked = new ArrayList<>();
-        TestEnv<Announcer.Ask> env = new TestEnv<>(nowNs, asked::add, random);
+        List<Announcer.AnnounceRequest> asked = new ArrayList<>();
+        TestEnv<Announcer.AnnounceRequest> env = new TestEnv<>(nowNs, asked::add, random);
         announcer.handle(new Announcer.Input.Start(), env);
         assertThat(asked).hasSize(32);
         for (int i = 0; i < 100; i++) {
@@ -167,13 +167,13 @@ class TrackerTest {
         UdpTrackerMachine client = new UdpTrackerMachine(7);
         UdpTrackerServer server = new UdpTrackerServer(
                 (asked, from) -> table.announce(asked, from.ip(), nowNs, random), Bytes.of((byte) 1));
-        List<DatagramOutput<UdpTrackerMachine.Told>> said = give(
+        List<DatagramOutput<UdpTrackerMachine.Result>> said = give(
                 client,
                 new DatagramInput.Command<>(
-                        new UdpTrackerMachine.Question(5, TRACKER, announce(1, 5, Announce.Event.STARTED))));
+                        new UdpTrackerMachine.Request(5, TRACKER, announce(1, 5, Announce.Event.STARTED))));
         List<Integer> asked = new ArrayList<>();
         List<Integer> answered = new ArrayList<>();
-        while (said.getFirst() instanceof DatagramOutput.Send<UdpTrackerMachine.Told> send) {
+        while (said.getFirst() instanceof DatagramOutput.Send<UdpTrackerMachine.Result> send) {
             asked.add(send.data().length);
             DatagramOutput.Send<Void> back =
                     (DatagramOutput.Send<Void>) give(server, new DatagramInput.Received<Void>(0, PEER, send.data()))
@@ -187,7 +187,7 @@ class TrackerTest {
         assertThat(said.getFirst())
                 .isInstanceOfSatisfying(
                         DatagramOutput.Notify.class,
-                        told -> assertThat(((UdpTrackerMachine.Told.Answered) told.event())
+                        told -> assertThat(((UdpTrackerMachine.Result.Answered) told.event())
                                         .answer()
                                         .peers())
                                 .hasSize(50));
@@ -199,17 +199,17 @@ class TrackerTest {
 
     /** Asks until there is an answer; what was sent to the tracker. */
     private List<byte[]> talk(
-            UdpTrackerMachine client, UdpTrackerServer server, UdpTrackerMachine.Question question, List<Object> told) {
+            UdpTrackerMachine client, UdpTrackerServer server, UdpTrackerMachine.Request question, List<Object> told) {
         List<byte[]> asked = new ArrayList<>();
-        List<DatagramOutput<UdpTrackerMachine.Told>> said = give(client, new DatagramInput.Command<>(question));
-        while (said.getFirst() instanceof DatagramOutput.Send<UdpTrackerMachine.Told> send) {
+        List<DatagramOutput<UdpTrackerMachine.Result>> said = give(client, new DatagramInput.Command<>(question));
+        while (said.getFirst() instanceof DatagramOutput.Send<UdpTrackerMachine.Result> send) {
             asked.add(send.data());
             DatagramOutput.Send<Void> back =
                     (DatagramOutput.Send<Void>) give(server, new DatagramInput.Received<Void>(0, PEER, send.data()))
                             .getFirst();
             said = give(client, new DatagramInput.Received<>(0, TRACKER, back.data()));
         }
-        told.add(((DatagramOutput.Notify<UdpTrackerMachine.Told>) said.getFirst()).event());
+        told.add(((DatagramOutput.Notify<UdpTrackerMachine.Result>) said.getFirst()).event());
         return asked;
     }
 
@@ -225,14 +225,14 @@ class TrackerTest {
         List<byte[]> asked = talk(
                 new UdpTrackerMachine(7),
                 server(new TrackerTable(10, 100)),
-                new UdpTrackerMachine.Question(5, TRACKER, announce(1, 5, Announce.Event.STARTED), path),
+                new UdpTrackerMachine.Request(5, TRACKER, announce(1, 5, Announce.Event.STARTED), path),
                 told);
         Bytes more = Bytes.of(asked.getLast(), 98, asked.getLast().length - 98);
 
         assertThat(more.slice(0, 2).hex()).isEqualTo("02ff");
         assertThat(more.slice(2, 257).text() + more.slice(259, more.length()).text())
                 .isEqualTo(path);
-        assertThat(told.getFirst()).isInstanceOf(UdpTrackerMachine.Told.Answered.class);
+        assertThat(told.getFirst()).isInstanceOf(UdpTrackerMachine.Result.Answered.class);
     }
 
     @Test
@@ -243,23 +243,23 @@ class TrackerTest {
             talk(
                     new UdpTrackerMachine(7),
                     server,
-                    new UdpTrackerMachine.Question(5, TRACKER, announce(1, left, Announce.Event.STARTED)),
+                    new UdpTrackerMachine.Request(5, TRACKER, announce(1, left, Announce.Event.STARTED)),
                     told);
         }
 
         assertThat(told)
                 .extracting(
-                        one -> ((UdpTrackerMachine.Told.Answered) one).answer().againSeconds())
+                        one -> ((UdpTrackerMachine.Result.Answered) one).answer().intervalSeconds())
                 .containsExactly(60, 900);
         byte[] alone = "d8:intervali1800e12:min intervali90e5:peers0:e".getBytes(StandardCharsets.US_ASCII);
-        assertThat(HttpTracker.answer(alone).againSeconds()).isEqualTo(90);
+        assertThat(HttpTracker.parseResponse(alone).intervalSeconds()).isEqualTo(90);
     }
 
     @Test
     void a_tracker_that_began_anew_is_asked_for_a_new_number() {
         UdpTrackerMachine client = new UdpTrackerMachine(7);
-        UdpTrackerMachine.Question question =
-                new UdpTrackerMachine.Question(5, TRACKER, announce(1, 5, Announce.Event.NONE));
+        UdpTrackerMachine.Request question =
+                new UdpTrackerMachine.Request(5, TRACKER, announce(1, 5, Announce.Event.NONE));
         talk(client, server(new TrackerTable(10, 100)), question, new ArrayList<>());
         assertThat(((DatagramOutput.Send<?>) give(client, new DatagramInput.Command<>(question))
                                 .getFirst())
@@ -307,10 +307,10 @@ class TrackerTest {
     @Test
     void a_tracker_that_does_not_answer_is_asked_three_times_and_given_up() {
         UdpTrackerMachine client = new UdpTrackerMachine(7);
-        List<DatagramOutput<UdpTrackerMachine.Told>> said = give(
+        List<DatagramOutput<UdpTrackerMachine.Result>> said = give(
                 client,
                 new DatagramInput.Command<>(
-                        new UdpTrackerMachine.Question(5, TRACKER, announce(1, 5, Announce.Event.STARTED))));
+                        new UdpTrackerMachine.Request(5, TRACKER, announce(1, 5, Announce.Event.STARTED))));
         int asked = 0;
         while (said.getFirst() instanceof DatagramOutput.Send) {
             asked++;
@@ -320,17 +320,17 @@ class TrackerTest {
 
         assertThat(asked).isEqualTo(3);
         assertThat(said)
-                .containsExactly(new DatagramOutput.Notify<>(new UdpTrackerMachine.Told.Failed(5, "no answer")));
+                .containsExactly(new DatagramOutput.Notify<>(new UdpTrackerMachine.Result.Failed(5, "no answer")));
     }
 
     @Test
     void each_tier_has_one_tracker_that_is_asked_and_others_in_its_place() {
         Announcer announcer = new Announcer(List.of(List.of("a1", "a2"), List.of("b")));
-        List<Announcer.Ask> first = give(announcer, new Announcer.Input.Start());
+        List<Announcer.AnnounceRequest> first = give(announcer, new Announcer.Input.Start());
         assertThat(first).hasSize(2).allMatch(ask -> ask.event() == Announce.Event.STARTED);
 
         String silent = first.getFirst().tracker();
-        List<Announcer.Ask> instead = give(announcer, new Announcer.Input.Failed(silent));
+        List<Announcer.AnnounceRequest> instead = give(announcer, new Announcer.Input.Failed(silent));
         assertThat(instead)
                 .singleElement()
                 .matches(ask -> ask.tracker().startsWith("a") && !ask.tracker().equals(silent));
@@ -341,8 +341,8 @@ class TrackerTest {
         assertThat(announcer.deadlineNs()).isEqualTo(nowNs + 60 * SECOND);
         assertThat(give(announcer, new Announcer.Input.Completed()))
                 .containsExactly(
-                        new Announcer.Ask(instead.getFirst().tracker(), Announce.Event.COMPLETED),
-                        new Announcer.Ask("b", Announce.Event.COMPLETED));
+                        new Announcer.AnnounceRequest(instead.getFirst().tracker(), Announce.Event.COMPLETED),
+                        new Announcer.AnnounceRequest("b", Announce.Event.COMPLETED));
     }
 
     @Test
@@ -356,22 +356,22 @@ class TrackerTest {
                 3,
                 Announce.Event.COMPLETED,
                 40);
-        String question = HttpTracker.question("http://t/announce?key=1", asked);
+        String question = HttpTracker.announceUrl("http://t/announce?key=1", asked);
 
         assertThat(question).startsWith("http://t/announce?key=1&info_hash=%c1%2f%e1");
-        assertThat(HttpTracker.asked(question.substring(question.indexOf('?') + 1)))
+        assertThat(HttpTracker.parseRequest(question.substring(question.indexOf('?') + 1)))
                 .isEqualTo(asked);
-        assertThatThrownBy(() -> HttpTracker.asked("info_hash=x")).hasMessageContaining("20 bytes");
+        assertThatThrownBy(() -> HttpTracker.parseRequest("info_hash=x")).hasMessageContaining("20 bytes");
     }
 
     @Test
     void answers_by_http_have_peers_in_either_form_or_a_reason() {
-        Announce.Answer answer = new Announce.Answer(900, 3, 4, List.of(PEER, Endpoint.parse("[2001:db8::7]:80")));
+        Announce.Response answer = new Announce.Response(900, 3, 4, List.of(PEER, Endpoint.parse("[2001:db8::7]:80")));
         byte[] old = "d8:intervali5e5:peersld2:ip9:192.0.2.74:porti5000eeee".getBytes(StandardCharsets.US_ASCII);
 
-        assertThat(HttpTracker.answer(HttpTracker.encode(answer))).isEqualTo(answer);
-        assertThat(HttpTracker.answer(old).peers()).containsExactly(PEER);
-        assertThatThrownBy(() -> HttpTracker.answer(HttpTracker.refusal("not here")))
+        assertThat(HttpTracker.parseResponse(HttpTracker.encode(answer))).isEqualTo(answer);
+        assertThat(HttpTracker.parseResponse(old).peers()).containsExactly(PEER);
+        assertThatThrownBy(() -> HttpTracker.parseResponse(HttpTracker.refusal("not here")))
                 .hasMessage("it refuses: not here");
     }
 
@@ -389,9 +389,9 @@ class TrackerTest {
 
     @Test
     void the_size_of_a_swarm_is_told_by_http() {
-        Bytes swarm = HttpTracker.scraped("key=1&info_hash=" + "%61".repeat(20)).getFirst();
+        Bytes swarm = HttpTracker.parseScrape("key=1&info_hash=" + "%61".repeat(20)).getFirst();
 
-        assertThat(HttpTracker.sizes(Map.of(swarm, new Announce.Answer(900, 2, 3, List.of()))))
+        assertThat(HttpTracker.encodeScrape(Map.of(swarm, new Announce.Response(900, 2, 3, List.of()))))
                 .asString()
                 .isEqualTo("d5:filesd20:" + "a".repeat(20) + "d8:completei2e10:downloadedi0e10:incompletei3eeee");
     }

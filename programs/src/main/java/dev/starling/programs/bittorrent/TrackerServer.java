@@ -98,11 +98,11 @@ public final class TrackerServer implements AutoCloseable {
                 + (answered == 1 ? " announcement answered, " : " announcements answered, ") + refused + " refused";
     }
 
-    private synchronized Announce.Answer announce(Announce asked, Endpoint from) {
+    private synchronized Announce.Response announce(Announce asked, Endpoint from) {
         long nowNs = world.elapsed().toNanos();
         if (!rates.take(from.ip(), 1, nowNs)) {
             refused++;
-            return new Announce.Answer(1800, 0, 0, List.of());
+            return new Announce.Response(1800, 0, 0, List.of());
         }
         answered++;
         return table.announce(asked, from.ip(), nowNs, random);
@@ -110,12 +110,12 @@ public final class TrackerServer implements AutoCloseable {
 
     /** Responds to a scrape. The counts come from "stopped" announces, which add no peer. */
     private byte[] sizes(List<Bytes> swarms, Endpoint from) {
-        Map<Bytes, Announce.Answer> told = new LinkedHashMap<>();
+        Map<Bytes, Announce.Response> told = new LinkedHashMap<>();
         for (Bytes swarm : swarms) {
             Bytes nobody = Bytes.wrap(new byte[swarm.length()]);
             told.put(swarm, announce(new Announce(swarm, nobody, 0, 0, 0, 0, Announce.Event.STOPPED, 0), from));
         }
-        return HttpTracker.sizes(told);
+        return HttpTracker.encodeScrape(told);
     }
 
     /** Serves one HTTP request. The tracker also runs in the simulator, so it uses the sans-IO parser. */
@@ -150,8 +150,8 @@ public final class TrackerServer implements AutoCloseable {
             try {
                 String query = line[1].substring(question + 1);
                 answer = path.endsWith("/scrape")
-                        ? sizes(HttpTracker.scraped(query), from)
-                        : HttpTracker.encode(announce(HttpTracker.asked(query), from));
+                        ? sizes(HttpTracker.parseScrape(query), from)
+                        : HttpTracker.encode(announce(HttpTracker.parseRequest(query), from));
             } catch (IllegalArgumentException e) {
                 answer = HttpTracker.refusal(String.valueOf(e.getMessage()));
             }

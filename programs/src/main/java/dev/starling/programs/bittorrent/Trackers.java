@@ -51,7 +51,7 @@ final class Trackers implements AutoCloseable {
             Bytes infoHash,
             Bytes peerId,
             int port,
-            MachineRun<Announcer.Input, Announcer.Ask> run,
+            MachineRun<Announcer.Input, Announcer.AnnounceRequest> run,
             Map<String, TorrentSource> statuses,
             Map<String, Bytes> trackerIds) {}
 
@@ -76,7 +76,7 @@ final class Trackers implements AutoCloseable {
             return;
         }
         Announcer announcer = new Announcer(trackers);
-        MachineRun<Announcer.Input, Announcer.Ask> run = new MachineRun<>(
+        MachineRun<Announcer.Input, Announcer.AnnounceRequest> run = new MachineRun<>(
                 world,
                 announcer,
                 new Announcer.Input.Tick(),
@@ -122,7 +122,7 @@ final class Trackers implements AutoCloseable {
         return new TorrentSource("tracker", UrlText.redact(tracker), status, failed);
     }
 
-    private void send(Torrent torrent, Announcer.Ask ask) {
+    private void send(Torrent torrent, Announcer.AnnounceRequest ask) {
         Pending<Boolean> done = world.pending();
         if (ask.event() == Announce.Event.COMPLETED || ask.event() == Announce.Event.STOPPED) {
             lastWords.add(done);
@@ -137,7 +137,7 @@ final class Trackers implements AutoCloseable {
         });
     }
 
-    private void ask(Torrent torrent, Announcer.Ask ask) {
+    private void ask(Torrent torrent, Announcer.AnnounceRequest ask) {
         Followed one = followed.get(torrent);
         if (one == null) {
             return;
@@ -155,14 +155,14 @@ final class Trackers implements AutoCloseable {
                 ask.event() == Announce.Event.STOPPED ? 0 : WANTED);
         one.statuses().putIfAbsent(ask.tracker(), source(ask.tracker(), "no answer yet", false));
         try {
-            Announce.Answer answer = ask(one, ask.tracker(), announce);
+            Announce.Response answer = ask(one, ask.tracker(), announce);
             int peers = answer.peers().size();
             one.statuses()
                     .put(
                             ask.tracker(),
                             source(ask.tracker(), "it named " + peers + (peers == 1 ? " peer" : " peers"), false));
             torrent.found(answer.peers(), false);
-            one.run().give(new Announcer.Input.Answered(ask.tracker(), answer.againSeconds()));
+            one.run().give(new Announcer.Input.Answered(ask.tracker(), answer.intervalSeconds()));
         } catch (PeerException | IllegalArgumentException e) {
             one.statuses().put(ask.tracker(), source(ask.tracker(), String.valueOf(e.getMessage()), true));
             one.run().give(new Announcer.Input.Failed(ask.tracker()));
@@ -170,7 +170,7 @@ final class Trackers implements AutoCloseable {
         torrent.announced();
     }
 
-    private Announce.Answer ask(Followed one, String tracker, Announce announce) {
+    private Announce.Response ask(Followed one, String tracker, Announce announce) {
         URI address = UrlText.toUri(tracker);
         String scheme = address.getScheme().toLowerCase(Locale.ROOT);
         return switch (scheme) {
@@ -181,9 +181,9 @@ final class Trackers implements AutoCloseable {
         };
     }
 
-    private Announce.Answer byHttp(Followed one, String tracker, Announce announce) {
+    private Announce.Response byHttp(Followed one, String tracker, Announce announce) {
         String url =
-                HttpTracker.question(tracker, announce, key, one.trackerIds().getOrDefault(tracker, Bytes.EMPTY));
+                HttpTracker.announceUrl(tracker, announce, key, one.trackerIds().getOrDefault(tracker, Bytes.EMPTY));
         byte[] body;
         try {
             body = links.fetch(question(URI.create(url), ANSWER_BYTES_MAX));
@@ -193,7 +193,7 @@ final class Trackers implements AutoCloseable {
                     : Optional.empty();
             throw reason.isPresent() ? new PeerException(e.code(), e.getMessage() + ": " + reason.get(), e) : e;
         }
-        Announce.Answer answer = HttpTracker.answer(body);
+        Announce.Response answer = HttpTracker.parseResponse(body);
         HttpTracker.trackerId(body).ifPresent(id -> one.trackerIds().put(tracker, id));
         return answer;
     }

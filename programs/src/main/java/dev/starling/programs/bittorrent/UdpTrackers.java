@@ -45,9 +45,9 @@ final class UdpTrackers implements AutoCloseable {
     private final int key;
     private final Predicate<IpAddress> allowed;
     private final DatagramDriver datagrams;
-    private final DatagramRun<UdpTrackerMachine.Question> ownFamily;
+    private final DatagramRun<UdpTrackerMachine.Request> ownFamily;
     private final Lock opening = new ReentrantLock();
-    private @Nullable DatagramRun<UdpTrackerMachine.Question> otherFamily;
+    private @Nullable DatagramRun<UdpTrackerMachine.Request> otherFamily;
     private final AtomicLong tokens = new AtomicLong();
     private final Map<Long, Request> requests = new ConcurrentHashMap<>();
 
@@ -56,7 +56,7 @@ final class UdpTrackers implements AutoCloseable {
      *
      * @param remaining the number of addresses that have not failed yet
      */
-    private record Request(Pending<Announce.Answer> answer, AtomicInteger remaining) {
+    private record Request(Pending<Announce.Response> answer, AtomicInteger remaining) {
         void failed(String reason) {
             if (remaining.decrementAndGet() == 0 || reason.startsWith(UdpTrackerMachine.REFUSAL)) {
                 answer.fail(new PeerException(PeerException.Code.UNREACHABLE, reason));
@@ -74,8 +74,8 @@ final class UdpTrackers implements AutoCloseable {
         ownFamily = open(from);
     }
 
-    private DatagramRun<UdpTrackerMachine.Question> open(IpAddress local) {
-        DatagramRun<UdpTrackerMachine.Question> run = datagrams.open(new DatagramJob<>(
+    private DatagramRun<UdpTrackerMachine.Request> open(IpAddress local) {
+        DatagramRun<UdpTrackerMachine.Request> run = datagrams.open(new DatagramJob<>(
                 local.v4() == from.v4() ? "trackers" : "trackers-other-family",
                 new UdpTrackerMachine(key),
                 List.of(new Endpoint(local, 0)),
@@ -86,7 +86,7 @@ final class UdpTrackers implements AutoCloseable {
         return run;
     }
 
-    private DatagramRun<UdpTrackerMachine.Question> socketFor(IpAddress tracker) {
+    private DatagramRun<UdpTrackerMachine.Request> socketFor(IpAddress tracker) {
         if (tracker.v4() == from.v4()) {
             return ownFamily;
         }
@@ -105,7 +105,7 @@ final class UdpTrackers implements AutoCloseable {
     }
 
     /** Blocks until the tracker answers; throws with the reason if it does not. */
-    Announce.Answer announce(URI tracker, Announce announce, Duration timeout) {
+    Announce.Response announce(URI tracker, Announce announce, Duration timeout) {
         List<Endpoint> addresses = allowedAddresses(tracker);
         String path = Objects.requireNonNullElse(tracker.getRawPath(), "")
                 + (tracker.getRawQuery() == null ? "" : "?" + tracker.getRawQuery());
@@ -116,11 +116,11 @@ final class UdpTrackers implements AutoCloseable {
             for (int i = 0; i < addresses.size(); i++) {
                 Endpoint at = addresses.get(i);
                 try {
-                    socketFor(at.ip()).command(new UdpTrackerMachine.Question(token, at, announce, path));
+                    socketFor(at.ip()).command(new UdpTrackerMachine.Request(token, at, announce, path));
                 } catch (PeerException noSocket) {
                     request.failed(String.valueOf(noSocket.getMessage()));
                 }
-                Optional<Announce.Answer> answer =
+                Optional<Announce.Response> answer =
                         request.answer().await(i == addresses.size() - 1 ? timeout : NEXT_ADDRESS);
                 if (answer.isPresent()) {
                     return answer.get();
@@ -167,12 +167,12 @@ final class UdpTrackers implements AutoCloseable {
                         () -> new PeerException(PeerException.Code.NOT_FOUND, "the name " + name + " was not found"));
     }
 
-    private void told(UdpTrackerMachine.Told told) {
+    private void told(UdpTrackerMachine.Result told) {
         switch (told) {
-            case UdpTrackerMachine.Told.Answered(long token, Announce.Answer answer) ->
+            case UdpTrackerMachine.Result.Answered(long token, Announce.Response answer) ->
                 Optional.ofNullable(requests.get(token))
                         .ifPresent(request -> request.answer().complete(answer));
-            case UdpTrackerMachine.Told.Failed(long token, String reason) ->
+            case UdpTrackerMachine.Result.Failed(long token, String reason) ->
                 Optional.ofNullable(requests.get(token)).ifPresent(request -> request.failed(reason));
         }
     }

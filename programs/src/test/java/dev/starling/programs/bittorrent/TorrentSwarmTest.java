@@ -168,7 +168,7 @@ class TorrentSwarmTest {
                         new UdpTrackerServer(
                                 (asked, from) -> {
                                     heard.add(asked);
-                                    return new Announce.Answer(900, 1, 0, List.of());
+                                    return new Announce.Response(900, 1, 0, List.of());
                                 },
                                 Bytes.utf8("secret")),
                         List.of(Endpoint.parse("0.0.0.0:6969")),
