@@ -6,18 +6,18 @@ package dev.starling.bittorrent.utp;
 final class Ledbat {
     private static final double TARGET_US = 100_000;
     private static final double GROWTH_BYTES = 3_000;
-    private static final double MOST = 8 << 20;
+    private static final double WINDOW_MAX = 8 << 20;
     private static final long MINUTE_NS = 60_000_000_000L;
     private static final int RECENT = 3;
 
     private final int packetBytes;
     private double window;
-    private boolean starting = true;
+    private boolean slowStart = true;
 
     // The clocks of the two sides differ, so the queuing delay is measured against the base delay. They also drift, so
     // the base is the minimum of two minutes.
-    private int shortest;
-    private int shortestBefore;
+    private int baseDelay;
+    private int previousBaseDelay;
     private long minuteNs = Long.MIN_VALUE;
     private final int[] recent = new int[RECENT];
     private int samples;
@@ -35,44 +35,44 @@ final class Ledbat {
      * Updates the window for an acknowledgement.
      *
      * @param delayUs the one-way delay that the remote peer measured, including the clock offset
-     * @param underWay the bytes in flight before this acknowledgement
+     * @param inFlight the bytes in flight before this acknowledgement
      */
-    void acked(int bytes, int delayUs, int underWay, long nowNs) {
+    void acked(int bytes, int delayUs, int inFlight, long nowNs) {
         if (nowNs - minuteNs > MINUTE_NS || minuteNs == Long.MIN_VALUE) {
-            shortestBefore = minuteNs == Long.MIN_VALUE ? delayUs : shortest;
-            shortest = delayUs;
+            previousBaseDelay = minuteNs == Long.MIN_VALUE ? delayUs : baseDelay;
+            baseDelay = delayUs;
             minuteNs = nowNs;
         }
-        if (delayUs - shortest < 0) {
-            shortest = delayUs;
+        if (delayUs - baseDelay < 0) {
+            baseDelay = delayUs;
         }
-        int base = shortest - shortestBefore < 0 ? shortest : shortestBefore;
+        int base = baseDelay - previousBaseDelay < 0 ? baseDelay : previousBaseDelay;
         recent[samples % RECENT] = delayUs - base;
         samples++;
-        int waits = recent[0];
+        int queuingDelay = recent[0];
         for (int i = 1; i < Math.min(samples, RECENT); i++) {
-            waits = Math.min(waits, recent[i]);
+            queuingDelay = Math.min(queuingDelay, recent[i]);
         }
-        double room = (TARGET_US - waits) / TARGET_US;
+        double room = (TARGET_US - queuingDelay) / TARGET_US;
         // The window grows only while it is being used.
-        boolean full = underWay + packetBytes >= window;
-        if (starting && room > 0.1) {
+        boolean full = inFlight + packetBytes >= window;
+        if (slowStart && room > 0.1) {
             window += full ? bytes : 0;
         } else {
-            starting = false;
+            slowStart = false;
             double change = GROWTH_BYTES * Math.max(-1, room) * bytes / window;
             window += change < 0 || full ? change : 0;
         }
-        window = Math.clamp(window, packetBytes, MOST);
+        window = Math.clamp(window, packetBytes, WINDOW_MAX);
     }
 
     void lost() {
-        starting = false;
+        slowStart = false;
         window = Math.max(2.0 * packetBytes, window / 2);
     }
 
-    void silent() {
-        starting = true;
+    void timedOut() {
+        slowStart = true;
         window = packetBytes;
     }
 }

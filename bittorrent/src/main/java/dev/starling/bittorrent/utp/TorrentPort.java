@@ -9,19 +9,19 @@ import dev.starling.core.Env;
 import dev.starling.core.Machine;
 
 /** Multiplexes uTP and the DHT on one UDP port. DHT messages are recognized by their first byte. */
-public final class TorrentPort implements Machine<DatagramInput<TorrentPort.Wish>, DatagramOutput<TorrentPort.News>> {
+public final class TorrentPort implements Machine<DatagramInput<TorrentPort.Command>, DatagramOutput<TorrentPort.Event>> {
     /** A command for one of the two machines. */
-    public sealed interface Wish {
-        record Table(DhtCommand wish) implements Wish {}
+    public sealed interface Command {
+        record Table(DhtCommand command) implements Command {}
 
-        record Stream(UtpWish wish) implements Wish {}
+        record Stream(UtpCommand command) implements Command {}
     }
 
     /** An event from one of the two machines. */
-    public sealed interface News {
-        record Table(DhtEvent news) implements News {}
+    public sealed interface Event {
+        record Table(DhtEvent event) implements Event {}
 
-        record Stream(UtpNews news) implements News {}
+        record Stream(UtpEvent event) implements Event {}
     }
 
     private final DhtMachine table;
@@ -44,27 +44,27 @@ public final class TorrentPort implements Machine<DatagramInput<TorrentPort.Wish
     }
 
     @Override
-    public void handle(DatagramInput<Wish> input, Env<? super DatagramOutput<News>> env) {
+    public void handle(DatagramInput<Command> input, Env<? super DatagramOutput<Event>> env) {
         Env<DatagramOutput<DhtEvent>> ofTable = env.as(out -> env.out(
                 switch (out) {
                     case DatagramOutput.Send<DhtEvent> o -> new DatagramOutput.Send<>(o.socket(), o.to(), o.data());
                     case DatagramOutput.OpenSocket<DhtEvent> o -> new DatagramOutput.OpenSocket<>(o.socket(), o.port());
                     case DatagramOutput.CloseSocket<DhtEvent> o -> new DatagramOutput.CloseSocket<>(o.socket());
-                    case DatagramOutput.Notify<DhtEvent> o -> new DatagramOutput.Notify<>(new News.Table(o.event()));
+                    case DatagramOutput.Notify<DhtEvent> o -> new DatagramOutput.Notify<>(new Event.Table(o.event()));
                 }));
-        Env<DatagramOutput<UtpNews>> ofStreams = env.as(out -> env.out(
+        Env<DatagramOutput<UtpEvent>> ofStreams = env.as(out -> env.out(
                 switch (out) {
-                    case DatagramOutput.Send<UtpNews> o -> new DatagramOutput.Send<>(o.socket(), o.to(), o.data());
-                    case DatagramOutput.OpenSocket<UtpNews> o -> new DatagramOutput.OpenSocket<>(o.socket(), o.port());
-                    case DatagramOutput.CloseSocket<UtpNews> o -> new DatagramOutput.CloseSocket<>(o.socket());
-                    case DatagramOutput.Notify<UtpNews> o -> new DatagramOutput.Notify<>(new News.Stream(o.event()));
+                    case DatagramOutput.Send<UtpEvent> o -> new DatagramOutput.Send<>(o.socket(), o.to(), o.data());
+                    case DatagramOutput.OpenSocket<UtpEvent> o -> new DatagramOutput.OpenSocket<>(o.socket(), o.port());
+                    case DatagramOutput.CloseSocket<UtpEvent> o -> new DatagramOutput.CloseSocket<>(o.socket());
+                    case DatagramOutput.Notify<UtpEvent> o -> new DatagramOutput.Notify<>(new Event.Stream(o.event()));
                 }));
         switch (input) {
-            case DatagramInput.Command<Wish>(Wish.Table(DhtCommand wish)) ->
-                table.handle(new DatagramInput.Command<>(wish), ofTable);
-            case DatagramInput.Command<Wish>(Wish.Stream(UtpWish wish)) ->
-                streams.handle(new DatagramInput.Command<>(wish), ofStreams);
-            case DatagramInput.Received<Wish> in -> {
+            case DatagramInput.Command<Command>(Command.Table(DhtCommand command)) ->
+                table.handle(new DatagramInput.Command<>(command), ofTable);
+            case DatagramInput.Command<Command>(Command.Stream(UtpCommand command)) ->
+                streams.handle(new DatagramInput.Command<>(command), ofStreams);
+            case DatagramInput.Received<Command> in -> {
                 if (in.data().length > 0 && in.data()[0] == 'd') {
                     if (open) {
                         table.handle(new DatagramInput.Received<>(in.socket(), in.from(), in.data()), ofTable);
@@ -73,7 +73,7 @@ public final class TorrentPort implements Machine<DatagramInput<TorrentPort.Wish
                     streams.handle(new DatagramInput.Received<>(in.socket(), in.from(), in.data()), ofStreams);
                 }
             }
-            case DatagramInput.Tick<Wish> in -> {
+            case DatagramInput.Tick<Command> in -> {
                 if (table.deadlineNs() <= env.nowNs()) {
                     table.handle(new DatagramInput.Tick<>(), ofTable);
                 }
@@ -81,8 +81,8 @@ public final class TorrentPort implements Machine<DatagramInput<TorrentPort.Wish
                     streams.handle(new DatagramInput.Tick<>(), ofStreams);
                 }
             }
-            case DatagramInput.SocketOpened<Wish> in -> {}
-            case DatagramInput.SocketFailed<Wish> in -> {}
+            case DatagramInput.SocketOpened<Command> in -> {}
+            case DatagramInput.SocketFailed<Command> in -> {}
         }
     }
 }

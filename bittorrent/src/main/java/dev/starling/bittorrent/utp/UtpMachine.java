@@ -14,18 +14,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine for all uTP streams on one port. */
-public final class UtpMachine implements Machine<DatagramInput<UtpWish>, DatagramOutput<UtpNews>> {
+public final class UtpMachine implements Machine<DatagramInput<UtpCommand>, DatagramOutput<UtpEvent>> {
     private static final int STREAMS_MAX = 500;
     private static final int VERSION = 1;
     private static final int SELECTIVE = 1;
-    private static final long UNPROVEN_NS = 10_000_000_000L;
+    private static final long VALIDATION_TIMEOUT_NS = 10_000_000_000L;
 
     private record Key(Endpoint with, int id) {}
 
     private final Map<Integer, UtpStream> streams = new LinkedHashMap<>();
     private final Map<Key, UtpStream> byId = new HashMap<>();
     /** The deadline by which each inbound stream must validate its address. */
-    private final Map<UtpStream, Long> unproven = new LinkedHashMap<>();
+    private final Map<UtpStream, Long> unvalidated = new LinkedHashMap<>();
 
     private int accepted;
 
@@ -37,36 +37,36 @@ public final class UtpMachine implements Machine<DatagramInput<UtpWish>, Datagra
         for (UtpStream stream : streams.values()) {
             next = Math.min(next, stream.deadlineNs());
         }
-        return unproven.isEmpty()
+        return unvalidated.isEmpty()
                 ? next
-                : Math.min(next, unproven.values().iterator().next());
+                : Math.min(next, unvalidated.values().iterator().next());
     }
 
     @Override
-    public void handle(DatagramInput<UtpWish> input, Env<? super DatagramOutput<UtpNews>> env) {
+    public void handle(DatagramInput<UtpCommand> input, Env<? super DatagramOutput<UtpEvent>> env) {
         switch (input) {
-            case DatagramInput.Command<UtpWish> in -> wish(in.command(), env);
-            case DatagramInput.Received<UtpWish> in -> received(in.from(), in.data(), env);
-            case DatagramInput.Tick<UtpWish> in -> {
+            case DatagramInput.Command<UtpCommand> in -> command(in.command(), env);
+            case DatagramInput.Received<UtpCommand> in -> received(in.from(), in.data(), env);
+            case DatagramInput.Tick<UtpCommand> in -> {
                 for (UtpStream stream : List.copyOf(streams.values())) {
                     stream.tick(env);
                     forgetIfOver(stream);
                 }
-                for (Map.Entry<UtpStream, Long> one : List.copyOf(unproven.entrySet())) {
+                for (Map.Entry<UtpStream, Long> one : List.copyOf(unvalidated.entrySet())) {
                     if (one.getValue() <= env.nowNs()) {
                         one.getKey().over = true;
                         forgetIfOver(one.getKey());
                     }
                 }
             }
-            case DatagramInput.SocketOpened<UtpWish> in -> {}
-            case DatagramInput.SocketFailed<UtpWish> in -> {}
+            case DatagramInput.SocketOpened<UtpCommand> in -> {}
+            case DatagramInput.SocketFailed<UtpCommand> in -> {}
         }
     }
 
-    private void wish(UtpWish wish, Env<? super DatagramOutput<UtpNews>> env) {
-        switch (wish) {
-            case UtpWish.Dial dial -> {
+    private void command(UtpCommand command, Env<? super DatagramOutput<UtpEvent>> env) {
+        switch (command) {
+            case UtpCommand.Dial dial -> {
                 int id = env.random().nextInt(1 << 16);
                 while (byId.containsKey(new Key(dial.to(), id))) {
                     id = id + 1 & 0xffff;
@@ -75,26 +75,26 @@ public final class UtpMachine implements Machine<DatagramInput<UtpWish>, Datagra
                 add(made);
                 made.begin(env);
             }
-            case UtpWish.Write write -> {
+            case UtpCommand.Write write -> {
                 UtpStream stream = streams.get(write.stream());
                 if (stream != null) {
                     stream.write(write.data(), env);
                 }
             }
-            case UtpWish.Reading reading -> {
+            case UtpCommand.Reading reading -> {
                 UtpStream stream = streams.get(reading.stream());
                 if (stream != null) {
                     stream.reading(reading.wanted(), env);
                 }
             }
-            case UtpWish.Finish finish -> {
+            case UtpCommand.Finish finish -> {
                 UtpStream stream = streams.get(finish.stream());
                 if (stream != null) {
                     stream.finish(env);
                     forgetIfOver(stream);
                 }
             }
-            case UtpWish.Abort abort -> {
+            case UtpCommand.Abort abort -> {
                 UtpStream stream = streams.get(abort.stream());
                 if (stream != null) {
                     stream.reset(env);
@@ -106,13 +106,13 @@ public final class UtpMachine implements Machine<DatagramInput<UtpWish>, Datagra
 
     private void add(UtpStream stream) {
         streams.put(stream.number, stream);
-        byId.put(new Key(stream.with, stream.hears), stream);
+        byId.put(new Key(stream.remote, stream.receiveId), stream);
     }
 
-    private void end(UtpStream stream, String code, Env<? super DatagramOutput<UtpNews>> env) {
+    private void end(UtpStream stream, String code, Env<? super DatagramOutput<UtpEvent>> env) {
         stream.over = true;
-        if (stream.proven) {
-            env.out(new DatagramOutput.Notify<>(new UtpNews.Closed(stream.number, code)));
+        if (stream.validated) {
+            env.out(new DatagramOutput.Notify<>(new UtpEvent.Closed(stream.number, code)));
         }
         forgetIfOver(stream);
     }
@@ -120,12 +120,12 @@ public final class UtpMachine implements Machine<DatagramInput<UtpWish>, Datagra
     private void forgetIfOver(UtpStream stream) {
         if (stream.over) {
             streams.remove(stream.number);
-            byId.remove(new Key(stream.with, stream.hears));
-            unproven.remove(stream);
+            byId.remove(new Key(stream.remote, stream.receiveId));
+            unvalidated.remove(stream);
         }
     }
 
-    private void received(Endpoint from, byte[] data, Env<? super DatagramOutput<UtpNews>> env) {
+    private void received(Endpoint from, byte[] data, Env<? super DatagramOutput<UtpEvent>> env) {
         if (data.length < UtpStream.HEAD_BYTES || (data[0] & 15) != VERSION || data[0] >> 4 > UtpStream.SYN) {
             return;
         }
@@ -138,10 +138,10 @@ public final class UtpMachine implements Machine<DatagramInput<UtpWish>, Datagra
         }
         UtpStream stream = byId.get(new Key(from, id));
         if (kind == UtpStream.RESET) {
-            UtpStream reset = stream == null ? sayingWith(from, id) : stream;
+            UtpStream reset = stream == null ? findBySendId(from, id) : stream;
             if (reset != null) {
                 reset.deliver(env);
-                end(reset, reset.isAllSaid() ? "finished" : "reset", env);
+                end(reset, reset.isAwaitingOnlyFinAck() ? "finished" : "reset", env);
             }
             return;
         }
@@ -163,8 +163,8 @@ public final class UtpMachine implements Machine<DatagramInput<UtpWish>, Datagra
             at += 2 + length;
         }
         stream.received(kind, head, bits, Arrays.copyOfRange(data, at, data.length), env);
-        if (stream.proven) {
-            unproven.remove(stream);
+        if (stream.validated) {
+            unvalidated.remove(stream);
         }
         forgetIfOver(stream);
     }
@@ -172,12 +172,12 @@ public final class UtpMachine implements Machine<DatagramInput<UtpWish>, Datagra
     /**
      * Finds a stream by its send id. Implementations differ in which of the two connection ids they put into a reset.
      */
-    private @Nullable UtpStream sayingWith(Endpoint from, int id) {
+    private @Nullable UtpStream findBySendId(Endpoint from, int id) {
         UtpStream before = byId.get(new Key(from, id - 1 & 0xffff));
         return before == null ? byId.get(new Key(from, id + 1 & 0xffff)) : before;
     }
 
-    private void accept(Endpoint from, int id, int theirSeq, Env<? super DatagramOutput<UtpNews>> env) {
+    private void accept(Endpoint from, int id, int theirSeq, Env<? super DatagramOutput<UtpEvent>> env) {
         UtpStream known = byId.get(new Key(from, id + 1 & 0xffff));
         if (known == null) {
             if (streams.size() >= STREAMS_MAX) {
@@ -186,7 +186,7 @@ public final class UtpMachine implements Machine<DatagramInput<UtpWish>, Datagra
             accepted--;
             known = UtpStream.accepting(accepted, from, id, env.random().nextInt(1 << 16), theirSeq);
             add(known);
-            unproven.put(known, env.nowNs() + UNPROVEN_NS);
+            unvalidated.put(known, env.nowNs() + VALIDATION_TIMEOUT_NS);
         }
         known.acknowledge(env);
     }

@@ -26,22 +26,22 @@ final class UtpStream {
 
     private static final int WINDOW_BYTES = 1 << 20;
     /** The limit on buffered data. A peer that ignores the receive window loses the excess. */
-    private static final int KEPT_BYTES_MAX = 2 * WINDOW_BYTES;
+    private static final int BUFFERED_BYTES_MAX = 2 * WINDOW_BYTES;
 
-    private static final int EARLY_BITS_BYTES_MAX = 64;
-    private static final int EARLY_MAX = 1_024;
+    private static final int SACK_BYTES_MAX = 64;
+    private static final int REORDER_SLOTS = 1_024;
     private static final long MS = 1_000_000L;
-    private static final long ACK_LATER_NS = 10 * MS;
-    private static final long FIRST_PATIENCE_NS = 1_000 * MS;
-    private static final long PATIENCE_MIN_NS = 500 * MS;
-    private static final int REPEATS_MAX = 6;
+    private static final long DELAYED_ACK_NS = 10 * MS;
+    private static final long INITIAL_RTO_NS = 1_000 * MS;
+    private static final long RTO_MIN_NS = 500 * MS;
+    private static final int RETRANSMISSIONS_MAX = 6;
     private static final int SYNS_MAX = 3;
     /** The maximum number of packets in one burst that share an acknowledgement. */
     private static final int UNACKED_MAX = 16;
 
-    private static final int PASSED = 3;
+    private static final int REORDER_THRESHOLD = 3;
     /** The keep-alive interval, which is just below common NAT timeouts. */
-    private static final long ALIVE_NS = 29_000 * MS;
+    private static final long KEEP_ALIVE_NS = 29_000 * MS;
     /** The interval of zero-window probes, since a window update may be lost. */
     private static final long PROBE_NS = 10_000 * MS;
 
@@ -63,41 +63,41 @@ final class UtpStream {
     }
 
     final int number;
-    final Endpoint with;
-    final int hears;
-    private final int says;
+    final Endpoint remote;
+    final int receiveId;
+    private final int sendId;
     private final Ledbat ledbat = new Ledbat(PAYLOAD_BYTES);
 
     private boolean connecting;
     /** Whether the remote peer has validated its address. */
-    boolean proven;
+    boolean validated;
 
     boolean over;
 
     // The sender's state.
     private int nextSeq;
-    private final ArrayDeque<Packet> underWay = new ArrayDeque<>();
-    private int underWayBytes;
+    private final ArrayDeque<Packet> inFlight = new ArrayDeque<>();
+    private int inFlightBytes;
     /** Whether any packet may await retransmission. */
     private boolean someLost;
 
     private final ArrayDeque<ByteBuffer> waiting = new ArrayDeque<>();
     private boolean finishing;
     private boolean finSent;
-    private int room = PAYLOAD_BYTES;
+    private int remoteWindow = PAYLOAD_BYTES;
     private double rttNs;
     private double varianceNs;
     private int repeats;
-    private int silences;
-    private long saidNs;
-    private long againNs = Env.NEVER;
+    private int timeouts;
+    private long lastSentNs;
+    private long retransmitAtNs = Env.NEVER;
     private long slowedNs = Long.MIN_VALUE;
 
     // The receiver's state.
     private int ack;
-    private final byte[][] early = new byte[EARLY_MAX][];
-    private int earlyCount;
-    private int earlyBytes;
+    private final byte[][] outOfOrder = new byte[REORDER_SLOTS][];
+    private int outOfOrderCount;
+    private int outOfOrderBytes;
     private int finSeq = -1;
     private boolean ended;
     private boolean reading = true;
@@ -112,17 +112,17 @@ final class UtpStream {
 
     private int theirDelayUs;
 
-    private UtpStream(int number, Endpoint with, int hears, int says) {
+    private UtpStream(int number, Endpoint remote, int receiveId, int sendId) {
         this.number = number;
-        this.with = with;
-        this.hears = hears;
-        this.says = says;
+        this.remote = remote;
+        this.receiveId = receiveId;
+        this.sendId = sendId;
     }
 
     static UtpStream dialing(int number, Endpoint to, int id) {
         UtpStream made = new UtpStream(number, to, id, id + 1 & 0xffff);
         made.connecting = true;
-        made.proven = true;
+        made.validated = true;
         made.nextSeq = 1;
         return made;
     }
@@ -135,39 +135,39 @@ final class UtpStream {
     }
 
     long deadlineNs() {
-        return Math.min(Math.min(aliveNs(), deliverNs), Math.min(againNs, ackNs));
+        return Math.min(Math.min(aliveNs(), deliverNs), Math.min(retransmitAtNs, ackNs));
     }
 
     private long aliveNs() {
-        return connecting || !proven ? Env.NEVER : saidNs + ALIVE_NS;
+        return connecting || !validated ? Env.NEVER : lastSentNs + KEEP_ALIVE_NS;
     }
 
     // ---- sending
 
-    void begin(Env<? super DatagramOutput<UtpNews>> env) {
+    void begin(Env<? super DatagramOutput<UtpEvent>> env) {
         push(new Packet(SYN, nextSeq, new byte[0]), env);
         nextSeq = nextSeq + 1 & 0xffff;
     }
 
-    void write(byte[] data, Env<? super DatagramOutput<UtpNews>> env) {
+    void write(byte[] data, Env<? super DatagramOutput<UtpEvent>> env) {
         waiting.add(ByteBuffer.wrap(data));
-        further(env);
+        sendPending(env);
     }
 
-    void finish(Env<? super DatagramOutput<UtpNews>> env) {
+    void finish(Env<? super DatagramOutput<UtpEvent>> env) {
         finishing = true;
-        further(env);
+        sendPending(env);
     }
 
     /** Sends as much as the windows allow. */
-    private void further(Env<? super DatagramOutput<UtpNews>> env) {
+    private void sendPending(Env<? super DatagramOutput<UtpEvent>> env) {
         if (someLost && !sendLost(env)) {
             return;
         }
-        while (!connecting && proven && !waiting.isEmpty()) {
+        while (!connecting && validated && !waiting.isEmpty()) {
             if (!hasRoom(PAYLOAD_BYTES)) {
-                if (underWay.isEmpty() && againNs == Env.NEVER) {
-                    againNs = env.nowNs() + PROBE_NS;
+                if (inFlight.isEmpty() && retransmitAtNs == Env.NEVER) {
+                    retransmitAtNs = env.nowNs() + PROBE_NS;
                 }
                 return;
             }
@@ -184,7 +184,7 @@ final class UtpStream {
             push(new Packet(DATA, nextSeq, payload), env);
             nextSeq = nextSeq + 1 & 0xffff;
         }
-        if (finishing && !finSent && !connecting && proven && waiting.isEmpty()) {
+        if (finishing && !finSent && !connecting && validated && waiting.isEmpty()) {
             finSent = true;
             push(new Packet(FIN, nextSeq, new byte[0]), env);
             nextSeq = nextSeq + 1 & 0xffff;
@@ -192,14 +192,14 @@ final class UtpStream {
     }
 
     /** Retransmits the lost packets, and returns whether the window had room for all of them. */
-    private boolean sendLost(Env<? super DatagramOutput<UtpNews>> env) {
-        for (Packet packet : underWay) {
+    private boolean sendLost(Env<? super DatagramOutput<UtpEvent>> env) {
+        for (Packet packet : inFlight) {
             if (packet.lost) {
                 if (!hasRoom(packet.payload.length)) {
                     return false;
                 }
                 packet.lost = false;
-                underWayBytes += packet.payload.length;
+                inFlightBytes += packet.payload.length;
                 transmit(packet, env);
             }
         }
@@ -211,7 +211,7 @@ final class UtpStream {
      * Tests whether a packet fits the windows. One packet may always be in flight unless the receive window is zero.
      */
     private boolean hasRoom(int bytes) {
-        return underWayBytes == 0 ? room > 0 || bytes == 0 : underWayBytes + bytes <= Math.min(ledbat.window(), room);
+        return inFlightBytes == 0 ? remoteWindow > 0 || bytes == 0 : inFlightBytes + bytes <= Math.min(ledbat.window(), remoteWindow);
     }
 
     private int left() {
@@ -225,36 +225,36 @@ final class UtpStream {
         return left;
     }
 
-    private void push(Packet packet, Env<? super DatagramOutput<UtpNews>> env) {
+    private void push(Packet packet, Env<? super DatagramOutput<UtpEvent>> env) {
         // This cancels a pending zero-window probe.
-        againNs = underWay.isEmpty() ? Env.NEVER : againNs;
-        underWay.add(packet);
-        underWayBytes += packet.payload.length;
+        retransmitAtNs = inFlight.isEmpty() ? Env.NEVER : retransmitAtNs;
+        inFlight.add(packet);
+        inFlightBytes += packet.payload.length;
         transmit(packet, env);
     }
 
-    private void transmit(Packet packet, Env<? super DatagramOutput<UtpNews>> env) {
+    private void transmit(Packet packet, Env<? super DatagramOutput<UtpEvent>> env) {
         packet.sentNs = env.nowNs();
         packet.sends++;
         packet.passed = 0;
         send(packet.kind, packet.seq, packet.payload, env);
-        if (againNs == Env.NEVER) {
-            againNs = env.nowNs() + patienceNs();
+        if (retransmitAtNs == Env.NEVER) {
+            retransmitAtNs = env.nowNs() + rtoNs();
         }
     }
 
-    private long patienceNs() {
-        long usual = rttNs == 0 ? FIRST_PATIENCE_NS : Math.max(PATIENCE_MIN_NS, (long) (rttNs + 4 * varianceNs));
+    private long rtoNs() {
+        long usual = rttNs == 0 ? INITIAL_RTO_NS : Math.max(RTO_MIN_NS, (long) (rttNs + 4 * varianceNs));
         return usual << repeats;
     }
 
-    private void send(int kind, int seq, byte[] payload, Env<? super DatagramOutput<UtpNews>> env) {
-        byte[] bits = kind == STATE && earlyCount > 0 ? earlyBits() : new byte[0];
+    private void send(int kind, int seq, byte[] payload, Env<? super DatagramOutput<UtpEvent>> env) {
+        byte[] bits = kind == STATE && outOfOrderCount > 0 ? selectiveAck() : new byte[0];
         int extension = bits.length == 0 ? 0 : 2 + bits.length;
         ByteBuffer data = ByteBuffer.allocate(HEAD_BYTES + extension + payload.length)
                 .put((byte) (kind << 4 | 1))
                 .put((byte) (extension == 0 ? 0 : 1))
-                .putShort((short) (kind == SYN ? hears : says))
+                .putShort((short) (kind == SYN ? receiveId : sendId))
                 .putInt(nowUs(env))
                 .putInt(theirDelayUs)
                 .putInt(Math.max(0, WINDOW_BYTES - held.size()))
@@ -263,10 +263,10 @@ final class UtpStream {
         if (extension > 0) {
             data.put((byte) 0).put((byte) bits.length).put(bits);
         }
-        env.out(new DatagramOutput.Send<>(0, with, data.put(payload).array()));
+        env.out(new DatagramOutput.Send<>(0, remote, data.put(payload).array()));
         unacked = 0;
         ackNs = Env.NEVER;
-        saidNs = env.nowNs();
+        lastSentNs = env.nowNs();
     }
 
     private static int nowUs(Env<?> env) {
@@ -274,11 +274,11 @@ final class UtpStream {
     }
 
     /** Returns the selective ACK bitmask. The lowest bit of its first byte stands for the packet {@code ack + 2}. */
-    private byte[] earlyBits() {
-        byte[] bits = new byte[EARLY_BITS_BYTES_MAX];
+    private byte[] selectiveAck() {
+        byte[] bits = new byte[SACK_BYTES_MAX];
         int last = 0;
-        for (int i = 0, left = earlyCount; i < 8 * bits.length && left > 0; i++) {
-            if (early[(ack + 2 + i) % EARLY_MAX] != null) {
+        for (int i = 0, left = outOfOrderCount; i < 8 * bits.length && left > 0; i++) {
+            if (outOfOrder[(ack + 2 + i) % REORDER_SLOTS] != null) {
                 bits[i / 8] |= (byte) (1 << i % 8);
                 last = i;
                 left--;
@@ -288,11 +288,11 @@ final class UtpStream {
         return Arrays.copyOf(bits, 4 * (last / 32 + 1));
     }
 
-    void acknowledge(Env<? super DatagramOutput<UtpNews>> env) {
+    void acknowledge(Env<? super DatagramOutput<UtpEvent>> env) {
         send(STATE, nextSeq, new byte[0], env);
     }
 
-    void reset(Env<? super DatagramOutput<UtpNews>> env) {
+    void reset(Env<? super DatagramOutput<UtpEvent>> env) {
         send(RESET, nextSeq, new byte[0], env);
     }
 
@@ -311,8 +311,8 @@ final class UtpStream {
     }
 
     /** Tests whether only the acknowledgement of the local FIN is missing. */
-    boolean isAllSaid() {
-        return ended && finSent && underWay.stream().allMatch(packet -> packet.kind == FIN);
+    boolean isAwaitingOnlyFinAck() {
+        return ended && finSent && inFlight.stream().allMatch(packet -> packet.kind == FIN);
     }
 
     // ---- receiving
@@ -323,11 +323,11 @@ final class UtpStream {
             ByteBuffer head,
             byte @Nullable [] bits,
             byte[] payload,
-            Env<? super DatagramOutput<UtpNews>> env) {
+            Env<? super DatagramOutput<UtpEvent>> env) {
         int sentUs = head.getInt(4);
         int delayUs = head.getInt(8);
         int window = head.getInt(12);
-        room = window < 0 ? Integer.MAX_VALUE : window;
+        remoteWindow = window < 0 ? Integer.MAX_VALUE : window;
         int seq = head.getShort(16) & 0xffff;
         int acked = head.getShort(18) & 0xffff;
         theirDelayUs = nowUs(env) - sentUs;
@@ -337,33 +337,33 @@ final class UtpStream {
             }
             connecting = false;
             ack = seq - 1 & 0xffff;
-            tell(new UtpNews.Opened(number, with), env);
+            emit(new UtpEvent.Opened(number, remote), env);
         }
-        if (!proven && acked == (nextSeq - 1 & 0xffff) && kind != SYN) {
-            proven = true;
-            tell(new UtpNews.Opened(number, with), env);
+        if (!validated && acked == (nextSeq - 1 & 0xffff) && kind != SYN) {
+            validated = true;
+            emit(new UtpEvent.Opened(number, remote), env);
         }
-        if (!proven) {
+        if (!validated) {
             return;
         }
-        silences = 0;
+        timeouts = 0;
         acked(acked, bits, delayUs, env);
         if (kind == DATA || kind == FIN) {
             take(kind, seq, payload, env);
         }
-        further(env);
+        sendPending(env);
         closeIfDone(env);
     }
 
-    private static void tell(UtpNews news, Env<? super DatagramOutput<UtpNews>> env) {
-        env.out(new DatagramOutput.Notify<>(news));
+    private static void emit(UtpEvent event, Env<? super DatagramOutput<UtpEvent>> env) {
+        env.out(new DatagramOutput.Notify<>(event));
     }
 
-    private void acked(int upTo, byte @Nullable [] bits, int delayUs, Env<? super DatagramOutput<UtpNews>> env) {
-        int before = underWayBytes;
+    private void acked(int upTo, byte @Nullable [] bits, int delayUs, Env<? super DatagramOutput<UtpEvent>> env) {
+        int before = inFlightBytes;
         int arrived = 0;
         List<Packet> passing = new ArrayList<>();
-        for (Iterator<Packet> all = underWay.iterator(); all.hasNext(); ) {
+        for (Iterator<Packet> all = inFlight.iterator(); all.hasNext(); ) {
             Packet packet = all.next();
             int behind = packet.seq - upTo - 2 & 0xffff;
             boolean here = (upTo - packet.seq & 0xffff) < 0x8000
@@ -371,10 +371,10 @@ final class UtpStream {
             if (here) {
                 all.remove();
                 arrived += packet.payload.length;
-                underWayBytes -= packet.lost ? 0 : packet.payload.length;
+                inFlightBytes -= packet.lost ? 0 : packet.payload.length;
                 passing.add(packet);
                 if (packet.sends == 1) {
-                    measured((double) (env.nowNs() - packet.sentNs));
+                    updateRtt((double) (env.nowNs() - packet.sentNs));
                 }
             } else if (bits == null) {
                 // The packets are in order, so the rest need not be scanned.
@@ -385,18 +385,18 @@ final class UtpStream {
             return;
         }
         repeats = 0;
-        againNs = underWay.isEmpty() ? Env.NEVER : env.nowNs() + patienceNs();
+        retransmitAtNs = inFlight.isEmpty() ? Env.NEVER : env.nowNs() + rtoNs();
         if (arrived > 0) {
             ledbat.acked(arrived, delayUs, before, env.nowNs());
-            tell(new UtpNews.Sent(number, arrived), env);
+            emit(new UtpEvent.Sent(number, arrived), env);
         }
-        repeat(passing, env);
+        fastRetransmit(passing, env);
     }
 
     /** Performs fast retransmit: a packet is lost once three later ones are acknowledged, even by a single ACK. */
-    private void repeat(List<Packet> arrived, Env<? super DatagramOutput<UtpNews>> env) {
+    private void fastRetransmit(List<Packet> arrived, Env<? super DatagramOutput<UtpEvent>> env) {
         int earlier = 0;
-        for (Packet packet : underWay) {
+        for (Packet packet : inFlight) {
             while (earlier < arrived.size() && (arrived.get(earlier).seq - packet.seq & 0xffff) >= 0x8000) {
                 earlier++;
             }
@@ -409,7 +409,7 @@ final class UtpStream {
                 continue;
             }
             packet.passed += arrived.size() - earlier;
-            if (packet.passed < PASSED) {
+            if (packet.passed < REORDER_THRESHOLD) {
                 continue;
             }
             if (env.nowNs() - slowedNs > rttNs || slowedNs == Long.MIN_VALUE) {
@@ -420,7 +420,7 @@ final class UtpStream {
         }
     }
 
-    private void measured(double tookNs) {
+    private void updateRtt(double tookNs) {
         if (rttNs == 0) {
             rttNs = tookNs;
             varianceNs = tookNs / 2;
@@ -430,9 +430,9 @@ final class UtpStream {
         }
     }
 
-    private void take(int kind, int seq, byte[] payload, Env<? super DatagramOutput<UtpNews>> env) {
+    private void take(int kind, int seq, byte[] payload, Env<? super DatagramOutput<UtpEvent>> env) {
         int ahead = seq - ack - 1 & 0xffff;
-        if (ahead >= EARLY_MAX - 2 || ended || held.size() + earlyBytes + payload.length > KEPT_BYTES_MAX) {
+        if (ahead >= REORDER_SLOTS - 2 || ended || held.size() + outOfOrderBytes + payload.length > BUFFERED_BYTES_MAX) {
             // The packet is a duplicate, is out of range, or does not fit. The sender may have missed an
             // acknowledgement.
             acknowledge(env);
@@ -441,17 +441,17 @@ final class UtpStream {
         if (kind == FIN) {
             finSeq = seq;
         }
-        if (early[seq % EARLY_MAX] == null) {
-            early[seq % EARLY_MAX] = payload;
-            earlyCount++;
-            earlyBytes += payload.length;
+        if (outOfOrder[seq % REORDER_SLOTS] == null) {
+            outOfOrder[seq % REORDER_SLOTS] = payload;
+            outOfOrderCount++;
+            outOfOrderBytes += payload.length;
         }
-        while (early[(ack + 1 & 0xffff) % EARLY_MAX] != null) {
+        while (outOfOrder[(ack + 1 & 0xffff) % REORDER_SLOTS] != null) {
             ack = ack + 1 & 0xffff;
-            held.writeBytes(early[ack % EARLY_MAX]);
-            earlyBytes -= early[ack % EARLY_MAX].length;
-            early[ack % EARLY_MAX] = null;
-            earlyCount--;
+            held.writeBytes(outOfOrder[ack % REORDER_SLOTS]);
+            outOfOrderBytes -= outOfOrder[ack % REORDER_SLOTS].length;
+            outOfOrder[ack % REORDER_SLOTS] = null;
+            outOfOrderCount--;
             ended |= ack == finSeq;
         }
         unacked++;
@@ -460,23 +460,23 @@ final class UtpStream {
             acknowledge(env);
         } else {
             deliverNs = env.nowNs();
-            ackNs = Math.min(ackNs, env.nowNs() + (unacked == 1 ? ACK_LATER_NS : 0));
+            ackNs = Math.min(ackNs, env.nowNs() + (unacked == 1 ? DELAYED_ACK_NS : 0));
         }
     }
 
-    void deliver(Env<? super DatagramOutput<UtpNews>> env) {
+    void deliver(Env<? super DatagramOutput<UtpEvent>> env) {
         deliverNs = Env.NEVER;
         if (reading && held.size() > 0) {
-            tell(new UtpNews.Received(number, held.toByteArray()), env);
+            emit(new UtpEvent.Received(number, held.toByteArray()), env);
             held.reset();
         }
         if (reading && ended) {
             reading = false;
-            tell(new UtpNews.Ended(number), env);
+            emit(new UtpEvent.Ended(number), env);
         }
     }
 
-    void reading(boolean wanted, Env<? super DatagramOutput<UtpNews>> env) {
+    void reading(boolean wanted, Env<? super DatagramOutput<UtpEvent>> env) {
         if (!ended || held.size() > 0) {
             reading = wanted;
             if (wanted) {
@@ -489,42 +489,42 @@ final class UtpStream {
 
     // ---- timers
 
-    void tick(Env<? super DatagramOutput<UtpNews>> env) {
+    void tick(Env<? super DatagramOutput<UtpEvent>> env) {
         if (env.nowNs() >= deliverNs) {
             deliver(env);
         }
         if (env.nowNs() >= Math.min(ackNs, aliveNs())) {
             acknowledge(env);
         }
-        if (env.nowNs() < againNs) {
+        if (env.nowNs() < retransmitAtNs) {
             return;
         }
-        againNs = Env.NEVER;
+        retransmitAtNs = Env.NEVER;
         repeats++;
-        silences++;
-        if (underWay.isEmpty()) {
+        timeouts++;
+        if (inFlight.isEmpty()) {
             repeats = 0;
-            silences = 0;
-            room = Math.max(1, room);
-            further(env);
-        } else if (silences > (connecting ? SYNS_MAX : REPEATS_MAX)) {
+            timeouts = 0;
+            remoteWindow = Math.max(1, remoteWindow);
+            sendPending(env);
+        } else if (timeouts > (connecting ? SYNS_MAX : RETRANSMISSIONS_MAX)) {
             over = true;
-            tell(new UtpNews.Closed(number, "timeout"), env);
+            emit(new UtpEvent.Closed(number, "timeout"), env);
         } else {
             // All packets in flight are considered lost, because otherwise each would cost another timeout.
-            ledbat.silent();
-            underWay.forEach(packet -> packet.lost = true);
+            ledbat.timedOut();
+            inFlight.forEach(packet -> packet.lost = true);
             someLost = true;
-            underWayBytes = 0;
-            room = Math.max(1, room);
-            further(env);
+            inFlightBytes = 0;
+            remoteWindow = Math.max(1, remoteWindow);
+            sendPending(env);
         }
     }
 
-    private void closeIfDone(Env<? super DatagramOutput<UtpNews>> env) {
-        if (ended && finSent && underWay.isEmpty() && !over) {
+    private void closeIfDone(Env<? super DatagramOutput<UtpEvent>> env) {
+        if (ended && finSent && inFlight.isEmpty() && !over) {
             over = true;
-            tell(new UtpNews.Closed(number, "finished"), env);
+            emit(new UtpEvent.Closed(number, "finished"), env);
         }
     }
 }

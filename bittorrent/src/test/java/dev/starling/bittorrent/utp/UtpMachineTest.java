@@ -40,28 +40,28 @@ class UtpMachineTest {
             this.at = Endpoint.parse(at);
         }
 
-        void give(DatagramInput<UtpWish> input) {
-            machine.handle(input, new TestEnv<DatagramOutput<UtpNews>>(nowNs, this::told, random));
+        void give(DatagramInput<UtpCommand> input) {
+            machine.handle(input, new TestEnv<DatagramOutput<UtpEvent>>(nowNs, this::told, random));
         }
 
-        void wish(UtpWish wish) {
+        void wish(UtpCommand wish) {
             give(new DatagramInput.Command<>(wish));
         }
 
-        private void told(DatagramOutput<UtpNews> output) {
-            if (output instanceof DatagramOutput.Send<UtpNews> send) {
+        private void told(DatagramOutput<UtpEvent> output) {
+            if (output instanceof DatagramOutput.Send<UtpEvent> send) {
                 Datagram made = new Datagram(nowNs + 20 * MS, number++, this == a ? b : a, send.data());
                 sent.add(made);
                 if (!lost.test(made)) {
                     line.add(made);
                 }
-            } else if (output instanceof DatagramOutput.Notify<UtpNews>(UtpNews event)) {
+            } else if (output instanceof DatagramOutput.Notify<UtpEvent>(UtpEvent event)) {
                 switch (event) {
-                    case UtpNews.Opened e -> stream = e.stream();
-                    case UtpNews.Received e -> received.writeBytes(e.data());
-                    case UtpNews.Closed e -> closed.add(e.code());
-                    case UtpNews.Sent unused -> {}
-                    case UtpNews.Ended unused -> {}
+                    case UtpEvent.Opened e -> stream = e.stream();
+                    case UtpEvent.Received e -> received.writeBytes(e.data());
+                    case UtpEvent.Closed e -> closed.add(e.code());
+                    case UtpEvent.Sent unused -> {}
+                    case UtpEvent.Ended unused -> {}
                 }
             }
         }
@@ -98,8 +98,8 @@ class UtpMachineTest {
     }
 
     private void connect() {
-        a.wish(new UtpWish.Dial(1, b.at));
-        a.wish(new UtpWish.Write(1, new byte[1]));
+        a.wish(new UtpCommand.Dial(1, b.at));
+        a.wish(new UtpCommand.Write(1, new byte[1]));
         run(nowNs + SECOND);
         assertThat(b.received.size()).isOne();
     }
@@ -109,7 +109,7 @@ class UtpMachineTest {
         connect();
         Predicate<Datagram> chosen = one -> one.kind() == 0 && one.data()[16] == 1 && one.data()[17] == 0;
         lost = one -> chosen.test(one) && a.sent.stream().filter(chosen).count() == 1;
-        a.wish(new UtpWish.Write(1, new byte[1_000_000]));
+        a.wish(new UtpCommand.Write(1, new byte[1_000_000]));
         run(nowNs + 4 * SECOND);
 
         assertThat(b.received.size()).isEqualTo(1_000_001);
@@ -119,7 +119,7 @@ class UtpMachineTest {
     @Test
     void a_line_that_was_dead_for_a_moment_costs_one_silence_and_not_one_for_each_packet() {
         connect();
-        a.wish(new UtpWish.Write(1, new byte[3_000_000]));
+        a.wish(new UtpCommand.Write(1, new byte[3_000_000]));
         run(nowNs + 300 * MS);
         long deadNs = nowNs;
         lost = one -> nowNs < deadNs + 200 * MS;
@@ -131,8 +131,8 @@ class UtpMachineTest {
     @Test
     void nothing_is_sent_while_the_other_side_takes_nothing_and_all_goes_on_afterwards() {
         connect();
-        b.wish(new UtpWish.Reading(b.stream, false));
-        a.wish(new UtpWish.Write(1, new byte[5_000_000]));
+        b.wish(new UtpCommand.Reading(b.stream, false));
+        a.wish(new UtpCommand.Write(1, new byte[5_000_000]));
         run(nowNs + 10 * SECOND);
         a.sent.clear();
         run(nowNs + 120 * SECOND);
@@ -141,7 +141,7 @@ class UtpMachineTest {
 
         // The word that there is room again is lost.
         lost = one -> one.to() == a;
-        b.wish(new UtpWish.Reading(b.stream, true));
+        b.wish(new UtpCommand.Reading(b.stream, true));
         run(nowNs + 30 * MS);
         lost = one -> false;
         run(nowNs + 100 * SECOND);
@@ -151,7 +151,7 @@ class UtpMachineTest {
     @Test
     void who_sends_more_than_there_is_room_for_is_not_kept() {
         connect();
-        b.wish(new UtpWish.Reading(b.stream, false));
+        b.wish(new UtpCommand.Reading(b.stream, false));
         Datagram like = a.sent.getLast();
         int seq = 2;
         for (int i = 0; i < 4_000; i++) {
@@ -165,7 +165,7 @@ class UtpMachineTest {
             b.give(new DatagramInput.Received<>(0, a.at, data));
         }
         b.received.reset();
-        b.wish(new UtpWish.Reading(b.stream, true));
+        b.wish(new UtpCommand.Reading(b.stream, true));
 
         assertThat(b.received.size()).isBetween(1 << 20, 2 << 20);
     }
@@ -188,11 +188,11 @@ class UtpMachineTest {
         connect();
         UtpMachine again = new UtpMachine();
         List<byte[]> answers = new ArrayList<>();
-        a.wish(new UtpWish.Write(1, new byte[5]));
+        a.wish(new UtpCommand.Write(1, new byte[5]));
         again.handle(
                 new DatagramInput.Received<>(0, a.at, a.sent.getLast().data()),
-                new TestEnv<DatagramOutput<UtpNews>>(
-                        nowNs, out -> answers.add(((DatagramOutput.Send<UtpNews>) out).data())));
+                new TestEnv<DatagramOutput<UtpEvent>>(
+                        nowNs, out -> answers.add(((DatagramOutput.Send<UtpEvent>) out).data())));
         assertThat(answers).hasSize(1);
         a.give(new DatagramInput.Received<>(0, b.at, answers.getFirst()));
 
@@ -203,11 +203,11 @@ class UtpMachineTest {
     @Test
     void packets_that_are_read_in_one_go_share_acknowledgements_and_none_waits() {
         connect();
-        a.wish(new UtpWish.Write(1, new byte[1_000_000]));
+        a.wish(new UtpCommand.Write(1, new byte[1_000_000]));
         run(nowNs + 4 * SECOND);
         b.sent.clear();
         b.received.reset();
-        a.wish(new UtpWish.Write(1, new byte[20 * 1_380]));
+        a.wish(new UtpCommand.Write(1, new byte[20 * 1_380]));
         assertThat(line).hasSize(20);
         for (int i = 0; i < 20; i++) {
             b.give(new DatagramInput.Received<>(0, a.at, line.remove().data()));
@@ -222,9 +222,9 @@ class UtpMachineTest {
     @Test
     void one_acknowledgement_of_three_later_packets_has_a_lost_one_repeated() {
         connect();
-        a.wish(new UtpWish.Write(1, new byte[100_000]));
+        a.wish(new UtpCommand.Write(1, new byte[100_000]));
         run(nowNs + 4 * SECOND);
-        a.wish(new UtpWish.Write(1, new byte[4 * 1_380]));
+        a.wish(new UtpCommand.Write(1, new byte[4 * 1_380]));
         line.remove();
         for (int i = 0; i < 3; i++) {
             b.give(new DatagramInput.Received<>(0, a.at, line.remove().data()));
@@ -238,8 +238,8 @@ class UtpMachineTest {
     @Test
     void what_came_just_before_a_reset_is_delivered() {
         connect();
-        a.wish(new UtpWish.Write(1, new byte[9]));
-        a.wish(new UtpWish.Abort(1));
+        a.wish(new UtpCommand.Write(1, new byte[9]));
+        a.wish(new UtpCommand.Abort(1));
         for (int i = 0; i < 2; i++) {
             b.give(new DatagramInput.Received<>(0, a.at, line.remove().data()));
         }

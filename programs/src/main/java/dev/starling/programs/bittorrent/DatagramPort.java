@@ -4,8 +4,8 @@ import dev.starling.bittorrent.dht.DhtMachine;
 import dev.starling.bittorrent.dht.DhtEvent;
 import dev.starling.bittorrent.dht.DhtCommand;
 import dev.starling.bittorrent.utp.TorrentPort;
-import dev.starling.bittorrent.utp.UtpNews;
-import dev.starling.bittorrent.utp.UtpWish;
+import dev.starling.bittorrent.utp.UtpEvent;
+import dev.starling.bittorrent.utp.UtpCommand;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.identity.Hashes;
@@ -27,7 +27,7 @@ final class DatagramPort implements AutoCloseable {
     private static final int DATAGRAM_BYTES_MAX = 2_048;
 
     private final DatagramDriver datagrams;
-    private final DatagramRun<TorrentPort.Wish> run;
+    private final DatagramRun<TorrentPort.Command> run;
     private final LinkLoop loop;
     private final LinkAcceptor accepted;
     private final BiConsumer<Bytes, List<Endpoint>> found;
@@ -66,29 +66,29 @@ final class DatagramPort implements AutoCloseable {
         run.begin();
     }
 
-    private void told(TorrentPort.News news) {
+    private void told(TorrentPort.Event news) {
         switch (news) {
-            case TorrentPort.News.Table(DhtEvent.Found(Bytes infoHash, List<Endpoint> peers)) ->
+            case TorrentPort.Event.Table(DhtEvent.Found(Bytes infoHash, List<Endpoint> peers)) ->
                 found.accept(infoHash, peers);
-            case TorrentPort.News.Table(DhtEvent.LookupDone over) -> answers.set(over.responded());
-            case TorrentPort.News.Stream(UtpNews event) -> loop.execute(() -> stream(event));
+            case TorrentPort.Event.Table(DhtEvent.LookupDone over) -> answers.set(over.responded());
+            case TorrentPort.Event.Stream(UtpEvent event) -> loop.execute(() -> stream(event));
         }
     }
 
     void meet(List<Endpoint> nodes) {
-        run.command(new TorrentPort.Wish.Table(new DhtCommand.AddNodes(nodes)));
+        run.command(new TorrentPort.Command.Table(new DhtCommand.AddNodes(nodes)));
     }
 
     void seek(Bytes infoHash, int port) {
-        run.command(new TorrentPort.Wish.Table(new DhtCommand.Seek(infoHash, port)));
+        run.command(new TorrentPort.Command.Table(new DhtCommand.Seek(infoHash, port)));
     }
 
     void onlyRead() {
-        run.command(new TorrentPort.Wish.Table(new DhtCommand.ReadOnly()));
+        run.command(new TorrentPort.Command.Table(new DhtCommand.ReadOnly()));
     }
 
     void forget(Bytes infoHash) {
-        run.command(new TorrentPort.Wish.Table(new DhtCommand.Forget(infoHash)));
+        run.command(new TorrentPort.Command.Table(new DhtCommand.Forget(infoHash)));
     }
 
     /** Returns the number of nodes that responded to the last lookup. */
@@ -101,41 +101,41 @@ final class DatagramPort implements AutoCloseable {
         loop.execute(() -> {
             int number = dialed.incrementAndGet();
             attempts.put(number, new Attempt(connected, failure));
-            say(new UtpWish.Dial(number, to));
+            say(new UtpCommand.Dial(number, to));
         });
     }
 
-    boolean say(UtpWish wish) {
-        return run.command(new TorrentPort.Wish.Stream(wish));
+    boolean say(UtpCommand wish) {
+        return run.command(new TorrentPort.Command.Stream(wish));
     }
 
-    private void stream(UtpNews event) {
+    private void stream(UtpEvent event) {
         switch (event) {
-            case UtpNews.Opened e -> {
+            case UtpEvent.Opened e -> {
                 Attempt attempt = attempts.remove(e.stream());
                 UtpLink link = new UtpLink(this, loop, e.stream(), run.local(0), e.with());
                 links.put(e.stream(), link);
                 link.serve((attempt == null ? accepted : attempt.connected()).accepted(link));
             }
-            case UtpNews.Received e -> {
+            case UtpEvent.Received e -> {
                 UtpLink link = links.get(e.stream());
                 if (link != null) {
                     link.received(e.data());
                 }
             }
-            case UtpNews.Sent e -> {
+            case UtpEvent.Sent e -> {
                 UtpLink link = links.get(e.stream());
                 if (link != null) {
                     link.sent(e.bytes());
                 }
             }
-            case UtpNews.Ended e -> {
+            case UtpEvent.Ended e -> {
                 UtpLink link = links.get(e.stream());
                 if (link != null) {
                     link.ended();
                 }
             }
-            case UtpNews.Closed e -> {
+            case UtpEvent.Closed e -> {
                 UtpLink link = links.remove(e.stream());
                 Attempt attempt = attempts.remove(e.stream());
                 if (link != null) {

@@ -1,6 +1,6 @@
 package dev.starling.programs.bittorrent;
 
-import dev.starling.bittorrent.utp.UtpWish;
+import dev.starling.bittorrent.utp.UtpCommand;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.link.Link;
@@ -57,32 +57,32 @@ final class UtpLink implements Link {
     @Override
     public void flush() {
         if (written.size() > 0) {
-            say(new UtpWish.Write(number, written.toByteArray()));
+            say(new UtpCommand.Write(number, written.toByteArray()));
             written.reset();
         }
     }
 
-    private void say(UtpWish wish) {
+    private void say(UtpCommand wish) {
         if (!port.say(wish)) {
             // A dropped command would leave a gap in the stream, so it is aborted.
-            port.say(new UtpWish.Abort(number));
+            port.say(new UtpCommand.Abort(number));
         }
     }
 
     @Override
     public void finish() {
         flush();
-        say(new UtpWish.Finish(number));
+        say(new UtpCommand.Finish(number));
     }
 
     @Override
     public void abort() {
-        port.say(new UtpWish.Abort(number));
+        port.say(new UtpCommand.Abort(number));
     }
 
     @Override
     public void reading(boolean wanted) {
-        say(new UtpWish.Reading(number, wanted));
+        say(new UtpCommand.Reading(number, wanted));
     }
 
     // ---- events of the stream

@@ -3,8 +3,8 @@ package dev.starling.programs.bittorrent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.bittorrent.utp.UtpMachine;
-import dev.starling.bittorrent.utp.UtpNews;
-import dev.starling.bittorrent.utp.UtpWish;
+import dev.starling.bittorrent.utp.UtpEvent;
+import dev.starling.bittorrent.utp.UtpCommand;
 import dev.starling.core.Endpoint;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
@@ -30,10 +30,10 @@ class UtpTest {
 
     /** One port, and what it has told. */
     private final class Port {
-        final List<UtpNews> news = new ArrayList<>();
+        final List<UtpEvent> news = new ArrayList<>();
         final ByteArrayOutputStream received = new ByteArrayOutputStream();
         int stream;
-        final DatagramRun<UtpWish> run = world.datagrams()
+        final DatagramRun<UtpCommand> run = world.datagrams()
                 .open(new DatagramJob<>(
                         "port",
                         new UtpMachine(),
@@ -48,13 +48,13 @@ class UtpTest {
             run.begin();
         }
 
-        private void told(UtpNews event) {
+        private void told(UtpEvent event) {
             switch (event) {
-                case UtpNews.Opened opened -> stream = opened.stream();
-                case UtpNews.Received more -> received.writeBytes(more.data());
-                case UtpNews.Sent sent -> {}
-                case UtpNews.Ended ended -> news.add(ended);
-                case UtpNews.Closed closed -> news.add(closed);
+                case UtpEvent.Opened opened -> stream = opened.stream();
+                case UtpEvent.Received more -> received.writeBytes(more.data());
+                case UtpEvent.Sent sent -> {}
+                case UtpEvent.Ended ended -> news.add(ended);
+                case UtpEvent.Closed closed -> news.add(closed);
             }
         }
     }
@@ -75,18 +75,18 @@ class UtpTest {
         Port b = new Port();
         byte[] forth = bytes(700_000);
         byte[] back = bytes(50_000);
-        a.run.command(new UtpWish.Dial(1, b.run.local(0)));
-        a.run.command(new UtpWish.Write(1, forth));
-        a.run.command(new UtpWish.Finish(1));
+        a.run.command(new UtpCommand.Dial(1, b.run.local(0)));
+        a.run.command(new UtpCommand.Write(1, forth));
+        a.run.command(new UtpCommand.Finish(1));
         world.runUntil(() -> b.stream != 0, Duration.ofSeconds(20));
-        b.run.command(new UtpWish.Write(b.stream, back));
-        b.run.command(new UtpWish.Finish(b.stream));
+        b.run.command(new UtpCommand.Write(b.stream, back));
+        b.run.command(new UtpCommand.Finish(b.stream));
         world.runUntil(() -> !a.news.isEmpty() && b.news.size() > 1, Duration.ofMinutes(10));
 
         assertThat(b.received.toByteArray()).isEqualTo(forth);
         assertThat(a.received.toByteArray()).isEqualTo(back);
-        assertThat(a.news).first().isEqualTo(new UtpNews.Ended(1));
-        assertThat(b.news).last().isEqualTo(new UtpNews.Closed(b.stream, "finished"));
+        assertThat(a.news).first().isEqualTo(new UtpEvent.Ended(1));
+        assertThat(b.news).last().isEqualTo(new UtpEvent.Closed(b.stream, "finished"));
     }
 
     @Test
@@ -96,8 +96,8 @@ class UtpTest {
         Port a = new Port();
         Port b = new Port();
         byte[] forth = bytes(20_000_000);
-        a.run.command(new UtpWish.Dial(1, b.run.local(0)));
-        a.run.command(new UtpWish.Write(1, forth));
+        a.run.command(new UtpCommand.Dial(1, b.run.local(0)));
+        a.run.command(new UtpCommand.Write(1, forth));
         Duration began = world.elapsed();
         world.runUntil(() -> b.received.size() == forth.length, Duration.ofMinutes(2));
 
@@ -108,9 +108,9 @@ class UtpTest {
     @Test
     void nobody_there_is_told_in_time() {
         Port a = new Port();
-        a.run.command(new UtpWish.Dial(1, Endpoint.parse("203.0.113.9:1")));
+        a.run.command(new UtpCommand.Dial(1, Endpoint.parse("203.0.113.9:1")));
         world.run(Duration.ofSeconds(20));
 
-        assertThat(a.news).containsExactly(new UtpNews.Closed(1, "timeout"));
+        assertThat(a.news).containsExactly(new UtpEvent.Closed(1, "timeout"));
     }
 }

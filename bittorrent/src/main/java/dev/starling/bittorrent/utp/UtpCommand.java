@@ -6,18 +6,18 @@ import dev.starling.core.Endpoint;
  * A command for a {@link UtpMachine}. The caller chooses the numbers of outbound streams; inbound streams have negative
  * numbers.
  */
-public sealed interface UtpWish {
-    record Dial(int stream, Endpoint to) implements UtpWish {}
+public sealed interface UtpCommand {
+    record Dial(int stream, Endpoint to) implements UtpCommand {}
 
     /** Writes data. The machine takes ownership of the array. */
-    record Write(int stream, byte[] data) implements UtpWish {}
+    record Write(int stream, byte[] data) implements UtpCommand {}
 
     /** Suspends or resumes reading. */
-    record Reading(int stream, boolean wanted) implements UtpWish {}
+    record Reading(int stream, boolean wanted) implements UtpCommand {}
 
     /** Sends a FIN after the data that has been written. */
-    record Finish(int stream) implements UtpWish {}
+    record Finish(int stream) implements UtpCommand {}
 
     /** Resets the stream. */
-    record Abort(int stream) implements UtpWish {}
+    record Abort(int stream) implements UtpCommand {}
 }
