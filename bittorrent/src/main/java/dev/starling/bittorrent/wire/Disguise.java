@@ -32,7 +32,7 @@ public final class Disguise {
 
     private static final int KEY_BYTES = 96;
     private static final int SECRET_BITS = 160;
-    private static final int CHANCE_MAX = 512;
+    private static final int PADDING_MAX = 512;
     private static final int HASH_BYTES = 20;
     private static final int ZEROS = 8;
     private static final int HEAD_BYTES = ZEROS + 6;
@@ -56,7 +56,7 @@ public final class Disguise {
     private Step step = Step.KEY;
     private byte[] in = {};
     /** The number of buffered bytes that have been decrypted. */
-    private int open;
+    private int decrypted;
 
     private byte[] shared = {};
     private int searched;
@@ -72,7 +72,7 @@ public final class Disguise {
         this.first = first;
         this.known = known;
         this.random = random;
-        secret = new BigInteger(1, chance(SECRET_BITS / 8));
+        secret = new BigInteger(1, randomBytes(SECRET_BITS / 8));
     }
 
     /** Returns the initiator's side, with its initial payload. */
@@ -85,7 +85,7 @@ public final class Disguise {
         return new Disguise(false, Bytes.EMPTY, new byte[0], infoHashes, random);
     }
 
-    private byte[] chance(int count) {
+    private byte[] randomBytes(int count) {
         byte[] bytes = new byte[count];
         random.nextBytes(bytes);
         return bytes;
@@ -94,7 +94,7 @@ public final class Disguise {
     /** Returns the first message of either side: its public key and random padding. */
     public byte[] key() {
         byte[] key = number(BigInteger.TWO.modPow(secret, PRIME));
-        byte[] more = chance(random.nextInt(CHANCE_MAX + 1));
+        byte[] more = randomBytes(random.nextInt(PADDING_MAX + 1));
         byte[] all = Arrays.copyOf(key, KEY_BYTES + more.length);
         System.arraycopy(more, 0, all, KEY_BYTES, more.length);
         return all;
@@ -145,17 +145,17 @@ public final class Disguise {
 
     private void drop(int count) {
         in = Arrays.copyOfRange(in, count, in.length);
-        open = Math.max(0, open - count);
+        decrypted = Math.max(0, decrypted - count);
     }
 
     /** Decrypts the first bytes of the buffer. Returns false if they have not arrived yet. */
-    private boolean opens(int count) {
+    private boolean decryptPrefix(int count) {
         if (in.length < count) {
             return false;
         }
-        if (count > open) {
-            decrypt(in, open, count);
-            open = count;
+        if (count > decrypted) {
+            decrypt(in, decrypted, count);
+            decrypted = count;
         }
         return true;
     }
@@ -222,7 +222,7 @@ public final class Disguise {
                 step = Step.HEAD;
                 return true;
             }
-            if (searched > CHANCE_MAX) {
+            if (searched > PADDING_MAX) {
                 throw new IllegalArgumentException("the stream is not BitTorrent with MSE");
             }
         }
@@ -242,14 +242,14 @@ public final class Disguise {
             drop(HASH_BYTES);
             cipher();
         }
-        if (!opens(HEAD_BYTES)) {
+        if (!decryptPrefix(HEAD_BYTES)) {
             return false;
         }
-        ByteBuffer said = ByteBuffer.wrap(in);
-        long zeros = said.getLong();
-        int offered = said.getInt();
-        padding = said.getShort() & 0xffff;
-        if (zeros != 0 || padding > CHANCE_MAX || (offered & (PLAIN | CIPHER)) == 0) {
+        ByteBuffer header = ByteBuffer.wrap(in);
+        long zeros = header.getLong();
+        int offered = header.getInt();
+        padding = header.getShort() & 0xffff;
+        if (zeros != 0 || padding > PADDING_MAX || (offered & (PLAIN | CIPHER)) == 0) {
             throw new IllegalArgumentException("the stream is not BitTorrent with MSE");
         }
         drop(HEAD_BYTES);
@@ -269,16 +269,16 @@ public final class Disguise {
     private boolean skipPadding() {
         int behind = padding;
         if (!dialing) {
-            if (!opens(padding + 2)) {
+            if (!decryptPrefix(padding + 2)) {
                 return false;
             }
             behind += 2 + (ByteBuffer.wrap(in, padding, 2).getShort() & 0xffff);
         }
-        if (!opens(behind)) {
+        if (!decryptPrefix(behind)) {
             return false;
         }
         if (ciphered) {
-            opens(in.length);
+            decryptPrefix(in.length);
         }
         drop(dialing ? padding : padding + 2);
         step = Step.DONE;
