@@ -48,17 +48,17 @@ final class CommandModel {
 
     /** Builds the model of one command under the name by which it was invoked. */
     static CommandLine of(String called, CliCommand command, Shell shell) {
-        return dress(new CommandLine(command).setCommandName(called), shell);
+        return configure(new CommandLine(command).setCommandName(called), shell);
     }
 
     /**
      * Builds a command with its subcommands. It also accepts their options, which may precede the subcommand's name.
      */
-    static CommandLine whole(String called, CliCommand command, Shell shell) {
+    static CommandLine withSubcommands(String called, CliCommand command, Shell shell) {
         CommandLine line = of(called, command, shell);
         CommandSpec model = line.getCommandSpec();
         for (Commands.Entry part : command.parts().entries()) {
-            CommandLine below = whole(part.name(), part.make().apply(shell), shell);
+            CommandLine below = withSubcommands(part.name(), part.make().apply(shell), shell);
             line.addSubcommand(part.name(), below);
             for (OptionSpec option : below.getCommandSpec().options()) {
                 if (Collections.disjoint(model.optionsMap().keySet(), List.of(option.names()))) {
@@ -71,7 +71,7 @@ final class CommandModel {
 
     /** Builds the program without its commands. */
     static CommandLine root(Shell shell) {
-        return dress(new CommandLine(new RootCommand(shell)).setCommandName(PROGRAM), shell);
+        return configure(new CommandLine(new RootCommand(shell)).setCommandName(PROGRAM), shell);
     }
 
     /** Builds the program with its top-level commands only, for the overview. */
@@ -116,7 +116,7 @@ final class CommandModel {
         for (Commands.Entry entry : CommandTable.COMMANDS.entries()) {
             root.addSubcommand(
                     entry.name(),
-                    whole(entry.name(), entry.make().apply(shell), shell),
+                    withSubcommands(entry.name(), entry.make().apply(shell), shell),
                     entry.aliases().toArray(String[]::new));
         }
         return root;
@@ -141,7 +141,7 @@ final class CommandModel {
         return command.common();
     }
 
-    private static CommandLine dress(CommandLine line, Shell shell) {
+    private static CommandLine configure(CommandLine line, Shell shell) {
         line.registerConverter(Path.class, new GivenPath(shell));
         line.setCaseInsensitiveEnumValuesAllowed(true);
         // An argument that begins with @ is message text, not the name of an argument file.

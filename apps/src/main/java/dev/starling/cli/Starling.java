@@ -56,7 +56,7 @@ public final class Starling {
             ManPages.write(Path.of(args[1]), shell);
             System.exit(ExitCode.DONE);
         }
-        int code = new Dispatch(shell).run(List.of(args));
+        int code = new CommandDispatcher(shell).run(List.of(args));
         // --version starts no thread, so it can skip System.exit, which searches every jar for a logger.
         if (code != ExitCode.DONE || !List.of(args).equals(List.of("--version"))) {
             System.exit(code);

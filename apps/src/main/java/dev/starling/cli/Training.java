@@ -60,17 +60,17 @@ final class Training {
     private static final String LITTLE = "4MiB";
 
     private static final int BULK_BYTES = 64 << 20;
-    private static final int LETTER_BYTES = 4 << 20;
+    private static final int SAMPLE_BYTES = 4 << 20;
 
     private final BlockingQueue<Stop> stops = new LinkedBlockingQueue<>();
 
     private final RealWorlds real;
     /** Already triggered, so that any signal counts as the second one and ends the process. */
-    private final Stop impatient = new Stop();
+    private final Stop alreadyStopped = new Stop();
 
     private Training(RealWorlds real) {
         this.real = real;
-        impatient.with(ExitCode.FAILED);
+        alreadyStopped.with(ExitCode.FAILED);
     }
 
     /** Runs the workload that {@code -Dstarling.train} names. There is one for each of the launcher's AOT caches. */
@@ -109,7 +109,7 @@ final class Training {
         for (String kind : List.of("topic", "chat")) {
             List<Thread> threads = new ArrayList<>();
             for (String address :
-                    said(background(threads, kind, "room", "--listen", "/ip4/127.0.0.1/tcp/0"), INVITATION)) {
+                    awaitOutput(background(threads, kind, "room", "--listen", "/ip4/127.0.0.1/tcp/0"), INVITATION)) {
                 command("hello\n", kind, "room", "--bootstrap", address, "--timeout", "2s");
             }
             end(threads);
@@ -133,7 +133,7 @@ final class Training {
     private void ping() throws InterruptedException {
         List<Thread> threads = new ArrayList<>();
         for (String address :
-                said(background(threads, "host", "--listen", "/ip4/127.0.0.1/tcp/0", "--json"), MULTIADDR)) {
+                awaitOutput(background(threads, "host", "--listen", "/ip4/127.0.0.1/tcp/0", "--json"), MULTIADDR)) {
             command("", "ping", address, "-n", "2", "--interval", "10ms");
             command("", "ping", address, "-n", "1", "--json");
             command("", "identify", address);
@@ -145,8 +145,8 @@ final class Training {
     private void relay() throws InterruptedException {
         List<Thread> threads = new ArrayList<>();
         List<String> ports =
-                new ArrayList<>(said(background(threads, "seed", "--listen", "127.0.0.1:0", "--json"), PORT));
-        ports.addAll(said(background(threads, "seed", "--listen", "127.0.0.1:0", "--json"), PORT));
+                new ArrayList<>(awaitOutput(background(threads, "seed", "--listen", "127.0.0.1:0", "--json"), PORT));
+        ports.addAll(awaitOutput(background(threads, "seed", "--listen", "127.0.0.1:0", "--json"), PORT));
         if (!ports.isEmpty()) {
             String seeds = "127.0.0.1:" + String.join(",127.0.0.1:", ports);
             background(threads, "subscribe", "--cluster", "c", "--bootstrap", seeds, "--count", "1", "--timeout", "5s");
@@ -159,7 +159,7 @@ final class Training {
     private void hosts(String bulk) throws InterruptedException {
         List<Thread> threads = new ArrayList<>();
         String tcp = "/ip4/127.0.0.1/tcp/0";
-        List<String> addresses = said(
+        List<String> addresses = awaitOutput(
                 background(threads, "host", "--listen", tcp, "--listen", tcp + "/ws", "--echo", "--perf", "--json"),
                 MULTIADDR);
         for (String address : addresses) {
@@ -179,24 +179,24 @@ final class Training {
      */
     private void codes() throws InterruptedException, IOException {
         Path folder = Files.createTempDirectory("starling");
-        Path letter = folder.resolve("letter");
+        Path sample = folder.resolve("letter");
         Path got = folder.resolve("got");
         List<Thread> threads = new ArrayList<>();
         try {
-            Files.write(letter, new byte[LETTER_BYTES]);
+            Files.write(sample, new byte[SAMPLE_BYTES]);
             // Loads the classes that listening needs.
             real.ownAddresses();
-            said(background(threads, "host", "--listen", "/ip4/127.0.0.1/tcp/0", "--json"), MULTIADDR);
+            awaitOutput(background(threads, "host", "--listen", "/ip4/127.0.0.1/tcp/0", "--json"), MULTIADDR);
             ByteArrayOutputStream seed = background(
                     threads, "seed", "--listen", "127.0.0.1:0", "--mailbox", "0", "--transit", "0", "--json");
-            for (String mailbox : said(seed, MAILBOX)) {
-                String relay = said(seed, TRANSIT).getFirst();
+            for (String mailbox : awaitOutput(seed, MAILBOX)) {
+                String relay = awaitOutput(seed, TRANSIT).getFirst();
                 String[] own = {"--relay-url", mailbox, "--transit-helper", relay, "--no-listen", "--json"};
-                for (String code : said(background(threads, own, "send", "--text", "hello"), CODE)) {
-                    said(background(threads, own, "get", code), TEXT);
+                for (String code : awaitOutput(background(threads, own, "send", "--text", "hello"), CODE)) {
+                    awaitOutput(background(threads, own, "get", code), TEXT);
                 }
-                for (String code : said(background(threads, own, "send", letter.toString()), CODE)) {
-                    said(background(threads, own, "get", code, "--output", got + "/"), RECEIVED);
+                for (String code : awaitOutput(background(threads, own, "send", sample.toString()), CODE)) {
+                    awaitOutput(background(threads, own, "get", code, "--output", got + "/"), RECEIVED);
                 }
             }
         } finally {
@@ -216,9 +216,9 @@ final class Training {
             Files.write(film, new byte[BULK_BYTES]);
             command("", "torrent", "create", film.toString(), "--output", torrent.toString());
             String[] own = {torrent.toString(), "--host", "127.0.0.1", "--port", "0", "--no-dht", "--json"};
-            for (String port : said(background(threads, own, "torrent", "seed", "--files", film.toString()), PORT)) {
+            for (String port : awaitOutput(background(threads, own, "torrent", "seed", "--files", film.toString()), PORT)) {
                 String peer = "127.0.0.1:" + port;
-                said(background(threads, own, "torrent", "get", "--output", got.toString(), "--peer", peer), RECEIVED);
+                awaitOutput(background(threads, own, "torrent", "get", "--output", got.toString(), "--peer", peer), RECEIVED);
             }
         } finally {
             end(threads);
@@ -242,7 +242,7 @@ final class Training {
 
     private ByteArrayOutputStream background(List<Thread> threads, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        threads.add(Thread.ofPlatform().daemon().start(() -> new Dispatch(shell("", out)).run(List.of(arguments))));
+        threads.add(Thread.ofPlatform().daemon().start(() -> new CommandDispatcher(shell("", out)).run(List.of(arguments))));
         return out;
     }
 
@@ -256,7 +256,7 @@ final class Training {
     }
 
     /** Waits until a background command's output matches, and returns the matches, or an empty list after a timeout. */
-    private static List<String> said(ByteArrayOutputStream out, Pattern where) throws InterruptedException {
+    private static List<String> awaitOutput(ByteArrayOutputStream out, Pattern where) throws InterruptedException {
         for (long i = 0; i < SECONDS_MAX * 100; i++) {
             List<String> found = where.matcher(out.toString(StandardCharsets.UTF_8))
                     .results()
@@ -271,7 +271,7 @@ final class Training {
     }
 
     private void command(String input, String... arguments) {
-        new Dispatch(shell(input, OutputStream.nullOutputStream())).run(List.of(arguments));
+        new CommandDispatcher(shell(input, OutputStream.nullOutputStream())).run(List.of(arguments));
     }
 
     private Shell shell(String input, OutputStream out) {
@@ -318,7 +318,7 @@ final class Training {
 
         @Override
         public void signalsTo(Stop stop) {
-            real.signalsTo(impatient);
+            real.signalsTo(alreadyStopped);
             stops.add(stop);
         }
     }

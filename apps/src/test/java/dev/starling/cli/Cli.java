@@ -118,7 +118,7 @@ public final class Cli {
     }
 
     public Result call(String... arguments) {
-        int exitCode = new Dispatch(shell()).run(List.of(arguments));
+        int exitCode = new CommandDispatcher(shell()).run(List.of(arguments));
         return new Result(exitCode, out(), err());
     }
 

@@ -48,7 +48,7 @@ class EveryCommandTest {
                 false,
                 new RealWorlds());
         Commands.Entry entry = Objects.requireNonNull(CommandTable.COMMANDS.find(command));
-        return CommandModel.whole("starling " + command, entry.make().apply(shell), shell);
+        return CommandModel.withSubcommands("starling " + command, entry.make().apply(shell), shell);
     }
 
     static Stream<OptionOf> optionsWithValue() {
@@ -83,7 +83,7 @@ class EveryCommandTest {
     void help_is_one_screen_that_names_every_option_and_says_where_the_rest_is(String command) {
         Result screen = Cli.run(command, "--help");
         Result whole = Cli.run("help", command);
-        assertThat(screen.lines()).hasSizeLessThanOrEqualTo(OneScreen.LINES_MAX);
+        assertThat(screen.lines()).hasSizeLessThanOrEqualTo(ShortHelp.LINES_MAX);
         assertThat(whole.lines()).contains("Examples:", "Options:", "Exit codes:");
         assertThat(screen.out())
                 .contains(Pattern.compile("(?m)^  (?:-.,|   ) (--[a-z-]+)")

@@ -74,12 +74,12 @@ public final class CommandLineScript {
         if (entry == null) {
             assertThat(CommandTable.COMMANDS.insteadOf(words.getFirst()).length())
                     .isLessThan(MESSAGE_CHARS_MAX);
-            int exit = new Dispatch(SHELL).run(words.getFirst().startsWith("-") ? List.of("nothing") : words);
+            int exit = new CommandDispatcher(SHELL).run(words.getFirst().startsWith("-") ? List.of("nothing") : words);
             assertThat(exit).isIn(ExitCode.USAGE, ExitCode.DONE);
             return;
         }
-        Parts parts = new Parts("starling " + entry.name(), entry.make().apply(SHELL), SHELL);
-        Parts.Chosen chosen = parts.choose(words.subList(1, words.size()));
+        SubcommandSelector parts = new SubcommandSelector("starling " + entry.name(), entry.make().apply(SHELL), SHELL);
+        SubcommandSelector.Chosen chosen = parts.choose(words.subList(1, words.size()));
         try {
             chosen.line().parseArgs(chosen.arguments().toArray(String[]::new));
         } catch (ParameterException unexplained) {

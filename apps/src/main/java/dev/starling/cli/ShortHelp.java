@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
  * examples, then the descriptions of the last options. The last lines name the omitted options and the command that
  * prints the full help.
  */
-final class OneScreen {
+final class ShortHelp {
     static final int LINES_MAX = 45;
 
     private static final int EXAMPLES_MAX = 4;
@@ -34,7 +34,7 @@ final class OneScreen {
     private int described;
 
     /** Takes over the model, which is modified and must not be used afterwards. */
-    OneScreen(CommandLine line, Ansi ansi) {
+    ShortHelp(CommandLine line, Ansi ansi) {
         this.line = line;
         this.ansi = ansi;
         usage = line.getCommandSpec().usageMessage();
@@ -46,22 +46,22 @@ final class OneScreen {
     }
 
     /** Returns the unabridged help. */
-    String whole() {
+    String full() {
         StringWriter text = new StringWriter();
         line.usage(new PrintWriter(text), ansi);
         return HelpLines.restored(text.toString().stripTrailing());
     }
 
     String shortened() {
-        String text = whole();
+        String text = full();
         if (fits(text)) {
             return text;
         }
         Map<String, IHelpSectionRenderer> sections = line.getHelpSectionMap();
         sections.put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, this::optionList);
         sections.put(UsageMessageSpec.SECTION_KEY_EXIT_CODE_LIST_HEADING, help -> System.lineSeparator());
-        sections.put(UsageMessageSpec.SECTION_KEY_EXIT_CODE_LIST, this::whereTheRestIs);
-        text = whole();
+        sections.put(UsageMessageSpec.SECTION_KEY_EXIT_CODE_LIST, this::fullHelpHint);
+        text = full();
         if (fits(text)) {
             return text;
         }
@@ -69,7 +69,7 @@ final class OneScreen {
         usage.description(Arrays.stream(usage.description())
                 .takeWhile(paragraph -> !paragraph.isEmpty())
                 .toArray(String[]::new));
-        for (text = whole(); !fits(text) && described > OPTIONS_MIN; text = whole()) {
+        for (text = full(); !fits(text) && described > OPTIONS_MIN; text = full()) {
             described--;
         }
         return text;
@@ -83,7 +83,7 @@ final class OneScreen {
         return help.optionListExcludingGroups(options.subList(0, described));
     }
 
-    private String whereTheRestIs(Help help) {
+    private String fullHelpHint(Help help) {
         String further =
                 options.stream().skip(described).map(OptionSpec::longestName).collect(Collectors.joining(" "));
         String command = line.getCommandName().substring(CommandModel.PROGRAM.length());

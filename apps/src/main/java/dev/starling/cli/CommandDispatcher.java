@@ -30,7 +30,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
  * Runs a command line and returns its exit code. The command is selected by name before picocli parses anything, and
  * only its model is built, because picocli inspects every command by reflection.
  */
-final class Dispatch {
+final class CommandDispatcher {
     private static final Set<String> VERSION = Set.of("--version", "-V");
 
     private static final Set<String> HELP = Set.of("--help", "-h");
@@ -39,9 +39,9 @@ final class Dispatch {
     private String commandName = CommandModel.PROGRAM;
     private boolean json;
     /** Whether {@code starling help} was used, which prints the unabridged help. */
-    private boolean wholeHelp;
+    private boolean fullHelp;
 
-    Dispatch(Shell shell) {
+    CommandDispatcher(Shell shell) {
         this.shell = shell;
     }
 
@@ -83,7 +83,7 @@ final class Dispatch {
         if (name.equals("help")) {
             others.removeIf(other -> other.equals("help") || HELP.contains(other));
             others.add("--help");
-            wholeHelp = true;
+            fullHelp = true;
             return others.size() == 1 ? withoutCommand(others) : dispatch(others);
         }
         Commands.Entry entry = CommandTable.COMMANDS.find(name);
@@ -96,11 +96,11 @@ final class Dispatch {
         CliCommand command = entry.make().apply(shell);
         return command.parts().entries().isEmpty()
                 ? execute(CommandModel.of(called, command, shell), others)
-                : part(new Parts(called, command, shell), others);
+                : runSubcommand(new SubcommandSelector(called, command, shell), others);
     }
 
-    private int part(Parts parts, List<String> arguments) {
-        Parts.Chosen chosen = parts.choose(arguments);
+    private int runSubcommand(SubcommandSelector parts, List<String> arguments) {
+        SubcommandSelector.Chosen chosen = parts.choose(arguments);
         try {
             return execute(chosen.line(), chosen.arguments());
         } catch (UnmatchedArgumentException e) {
@@ -149,9 +149,9 @@ final class Dispatch {
     private int help(CommandLine line, boolean colored) {
         CliCommand command = line.getCommand();
         command.narrow(line.getCommandSpec());
-        OneScreen help = new OneScreen(line, colored ? Ansi.ON : Ansi.OFF);
+        ShortHelp help = new ShortHelp(line, colored ? Ansi.ON : Ansi.OFF);
         // The overview lists all commands, so it is never shortened.
-        print(wholeHelp || command instanceof RootCommand ? help.whole() : help.shortened());
+        print(fullHelp || command instanceof RootCommand ? help.full() : help.shortened());
         return ExitCode.DONE;
     }
 
@@ -170,7 +170,7 @@ final class Dispatch {
         String name = line.getCommandSpec().qualifiedName();
         String problem = describe(e);
         Console.write(shell, TerminalText.inline(name + ": " + problem) + "\nTry '" + name + " --help'.\n");
-        tellPrograms(problem);
+        printJsonError(problem);
         return ExitCode.USAGE;
     }
 
@@ -184,16 +184,16 @@ final class Dispatch {
 
     private int failure(String sentence) {
         Console.write(shell, TerminalText.inline(commandName + ": " + sentence) + "\n");
-        tellPrograms(sentence);
+        printJsonError(sentence);
         return ExitCode.FAILED;
     }
 
     /** With {@code --json}, also reports the error as a JSON event on stdout. */
-    private void tellPrograms(String sentence) {
+    private void printJsonError(String sentence) {
         if (json) {
             try {
                 print(JsonLine.event("failed").with("error", sentence).end());
-            } catch (Output.Closed nobodyListens) {
+            } catch (Output.Closed closed) {
                 // The error has already been written to stderr.
             }
         }

@@ -17,7 +17,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
  * Selects a subcommand, such as a simulation of {@code simulate}. The model of all subcommands is large, so it is built
  * only if an option precedes the subcommand's name or an error must be explained.
  */
-final class Parts {
+final class SubcommandSelector {
     private final String called;
     private final CliCommand command;
     private final Shell shell;
@@ -28,7 +28,7 @@ final class Parts {
      *
      * @param called the command's name as typed
      */
-    Parts(String called, CliCommand command, Shell shell) {
+    SubcommandSelector(String called, CliCommand command, Shell shell) {
         this.called = called;
         this.command = command;
         this.shell = shell;
@@ -68,7 +68,7 @@ final class Parts {
 
     private CommandLine whole() {
         if (whole == null) {
-            whole = CommandModel.whole(called, command, shell);
+            whole = CommandModel.withSubcommands(called, command, shell);
         }
         return whole;
     }
