@@ -1,6 +1,6 @@
 package dev.starling.cli.find;
 
-import dev.starling.cli.address.StreamAddress;
+import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.core.Endpoint;
@@ -18,7 +18,7 @@ final class NetworkOptions {
     @Option(
             names = "--bootstrap",
             paramLabel = "MULTIADDR",
-            converter = StreamAddress.class,
+            converter = StreamAddressConverter.class,
             order = 10,
             description = "Bootstrap peer of the DHT, or /dnsaddr/NAME for a list; may be repeated.")
     private List<Multiaddr> bootstrap = new ArrayList<>();

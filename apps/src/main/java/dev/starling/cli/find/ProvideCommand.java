@@ -1,7 +1,7 @@
 package dev.starling.cli.find;
 
-import dev.starling.cli.address.AnnouncedAddress;
-import dev.starling.cli.address.StreamAddress;
+import dev.starling.cli.address.AnnouncedAddressConverter;
+import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -60,7 +60,7 @@ public final class ProvideCommand extends CliCommand {
     @Option(
             names = "--listen",
             paramLabel = "MULTIADDR",
-            converter = StreamAddress.class,
+            converter = StreamAddressConverter.class,
             order = 13,
             description = "Address to listen on; may be repeated. Default: a free port on every interface.")
     private List<Multiaddr> listen = new ArrayList<>();
@@ -68,7 +68,7 @@ public final class ProvideCommand extends CliCommand {
     @Option(
             names = "--announce",
             paramLabel = "MULTIADDR",
-            converter = AnnouncedAddress.class,
+            converter = AnnouncedAddressConverter.class,
             order = 14,
             description =
                     "Additional address to advertise, such as that of your own program with the same --key; with --once, only"

@@ -1,6 +1,6 @@
 package dev.starling.cli.host;
 
-import dev.starling.cli.address.PeerAddress;
+import dev.starling.cli.address.PeerAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -47,7 +47,7 @@ public final class CallCommand extends CliCommand {
             index = "0",
             arity = "0..1",
             paramLabel = "PEER",
-            converter = PeerAddress.class,
+            converter = PeerAddressConverter.class,
             description = "The host to call: its address, or with --bootstrap its peer id.")
     private @Nullable Multiaddr address;
 

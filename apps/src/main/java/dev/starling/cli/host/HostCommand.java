@@ -1,7 +1,7 @@
 package dev.starling.cli.host;
 
-import dev.starling.cli.address.AnnouncedAddress;
-import dev.starling.cli.address.StreamAddress;
+import dev.starling.cli.address.AnnouncedAddressConverter;
+import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
@@ -61,7 +61,7 @@ public final class HostCommand extends CliCommand {
     @Option(
             names = "--listen",
             paramLabel = "MULTIADDR",
-            converter = StreamAddress.class,
+            converter = StreamAddressConverter.class,
             order = 10,
             description = "Address to listen on; port 0 picks a free port; may be repeated. Default: " + HERE
                     + ", with --mdns," + " --bootstrap or --map-ports " + EVERYWHERE + ".")
@@ -70,7 +70,7 @@ public final class HostCommand extends CliCommand {
     @Option(
             names = "--announce",
             paramLabel = "MULTIADDR",
-            converter = AnnouncedAddress.class,
+            converter = AnnouncedAddressConverter.class,
             order = 10,
             description =
                     "Additional address to advertise to peers, such as the public address of a NAT or proxy; may be repeated.")
@@ -108,7 +108,7 @@ public final class HostCommand extends CliCommand {
     @Option(
             names = "--bootstrap",
             paramLabel = "MULTIADDR",
-            converter = StreamAddress.class,
+            converter = StreamAddressConverter.class,
             order = 14,
             description = "Bootstrap peer, or /dnsaddr/NAME for a list in DNS. It is dialed at startup and whenever"
                     + " there are few connections; may be repeated.")

@@ -1,6 +1,6 @@
 package dev.starling.cli.host;
 
-import dev.starling.cli.address.PeerAddress;
+import dev.starling.cli.address.PeerAddressConverter;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
@@ -46,7 +46,7 @@ public final class PerfCommand extends CliCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "PEER",
-            converter = PeerAddress.class,
+            converter = PeerAddressConverter.class,
             description = "The host to measure against: its address, or with --bootstrap its peer id.")
     private @Nullable Multiaddr address;
 

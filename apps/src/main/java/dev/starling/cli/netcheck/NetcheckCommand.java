@@ -1,6 +1,6 @@
 package dev.starling.cli.netcheck;
 
-import dev.starling.cli.address.StreamAddress;
+import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.address.TurnServerAddress;
 import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
@@ -53,7 +53,7 @@ public final class NetcheckCommand extends CliCommand {
             names = "--bootstrap",
             paramLabel = "MULTIADDR",
             order = 10,
-            converter = StreamAddress.class,
+            converter = StreamAddressConverter.class,
             description =
                     "Query the STUN service of the 'starling seed --relay' at this bootstrap address; may be repeated.")
     private List<Multiaddr> seeds = new ArrayList<>();

@@ -1,6 +1,6 @@
 package dev.starling.cli.send;
 
-import dev.starling.cli.address.StreamAddress;
+import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Progress;
@@ -45,7 +45,7 @@ final class MeetingPlace {
     @Option(
             names = "--bootstrap",
             paramLabel = "MULTIADDR",
-            converter = StreamAddress.class,
+            converter = StreamAddressConverter.class,
             order = 12,
             description =
                     "libp2p peer that relays connections and assists hole punching, such as a 'starling seed --relay'; may be repeated.")

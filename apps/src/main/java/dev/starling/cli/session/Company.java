@@ -1,6 +1,6 @@
 package dev.starling.cli.session;
 
-import dev.starling.cli.address.StreamAddress;
+import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.Console;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
@@ -18,7 +18,7 @@ public final class Company {
     @Option(
             names = "--bootstrap",
             paramLabel = "MULTIADDR",
-            converter = StreamAddress.class,
+            converter = StreamAddressConverter.class,
             order = 10,
             description =
                     "Bootstrap peer: another participant, or a 'starling seed --relay' that introduces participants; may be repeated.")
@@ -27,7 +27,7 @@ public final class Company {
     @Option(
             names = "--listen",
             paramLabel = "MULTIADDR",
-            converter = StreamAddress.class,
+            converter = StreamAddressConverter.class,
             order = 11,
             description =
                     "Address to listen on; may be repeated. Default: a free port, on loopback only unless another option involves"

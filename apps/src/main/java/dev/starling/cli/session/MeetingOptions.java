@@ -1,7 +1,7 @@
 package dev.starling.cli.session;
 
-import dev.starling.cli.address.PeerAddress;
-import dev.starling.cli.address.StreamAddress;
+import dev.starling.cli.address.PeerAddressConverter;
+import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
@@ -25,7 +25,7 @@ public final class MeetingOptions {
     @Option(
             names = "--bootstrap",
             paramLabel = "MULTIADDR",
-            converter = StreamAddress.class,
+            converter = StreamAddressConverter.class,
             order = 20,
             description =
                     "Relay that the target is also connected to (such as a 'starling seed --relay'), or a node of the same DHT."
@@ -37,7 +37,7 @@ public final class MeetingOptions {
     /** Returns the peer to connect to, or throws a usage error if it is missing or cannot be located. */
     public Multiaddr required(@Nullable Multiaddr address, CliCommand command) {
         Multiaddr to = HostSettings.required(address, command);
-        if (PeerAddress.isId(to) && bootstrap.isEmpty()) {
+        if (PeerAddressConverter.isId(to) && bootstrap.isEmpty()) {
             throw command.usage("cannot locate " + to.peerId().orElseThrow()
                     + ": specify its address, or --bootstrap MULTIADDR with a peer that it is connected with");
         }
@@ -47,7 +47,7 @@ public final class MeetingOptions {
     /** Opens a host that can locate {@code to}, also if it is only a peer id. */
     public HostSession open(Shell shell, Console console, HostSettings settings, Multiaddr to) {
         HostSession session = HostSession.open(shell, console, settings, this::apply);
-        if (PeerAddress.isId(to)) {
+        if (PeerAddressConverter.isId(to)) {
             // The bootstrap peers may relay for the target, or belong to a DHT that knows its addresses.
             DhtMode.CLIENT.join(session.peer(), isHere());
         }

@@ -1,7 +1,7 @@
 package dev.starling.cli.topic;
 
 import dev.starling.cli.address.JoinAddresses;
-import dev.starling.cli.address.StreamAddress;
+import dev.starling.cli.address.StreamAddressConverter;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
@@ -66,7 +66,7 @@ public final class TopicCommand extends CliCommand {
     @Option(
             names = "--bootstrap",
             paramLabel = "MULTIADDR",
-            converter = StreamAddress.class,
+            converter = StreamAddressConverter.class,
             order = 10,
             description =
                     "Bootstrap peer: a member of the topic, or a 'starling seed --relay' or 'starling host' through which members"
@@ -76,7 +76,7 @@ public final class TopicCommand extends CliCommand {
     @Option(
             names = "--listen",
             paramLabel = "MULTIADDR",
-            converter = StreamAddress.class,
+            converter = StreamAddressConverter.class,
             order = 11,
             description =
                     "Address to listen on; may be repeated. Default: a free port, on loopback only unless another option involves"

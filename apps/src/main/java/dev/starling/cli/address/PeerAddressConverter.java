@@ -7,17 +7,17 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses a remote peer: a stream multiaddr, or a bare peer id, which becomes {@code /p2p/ID}. */
-public final class PeerAddress implements ITypeConverter<Multiaddr> {
+public final class PeerAddressConverter implements ITypeConverter<Multiaddr> {
     private static final String ID = "/p2p/";
 
-    public PeerAddress() {}
+    public PeerAddressConverter() {}
 
     @Override
     public Multiaddr convert(String text) {
         String bare = Texts.pasted(text);
         String id = bare.startsWith(ID) ? bare.substring(ID.length()) : bare;
         if (id.isEmpty() || id.contains("/") || id.contains(":") || id.contains(".")) {
-            return new StreamAddress().convert(text);
+            return new StreamAddressConverter().convert(text);
         }
         try {
             return Multiaddr.parse(ID + PeerId.parse(id));

@@ -7,8 +7,8 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses the multiaddr of a stream transport. */
-public final class StreamAddress implements ITypeConverter<Multiaddr> {
-    public StreamAddress() {}
+public final class StreamAddressConverter implements ITypeConverter<Multiaddr> {
+    public StreamAddressConverter() {}
 
     @Override
     public Multiaddr convert(String text) {

@@ -7,8 +7,8 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses a stream multiaddr to announce to other peers. Port 0 and wildcard addresses are rejected. */
-public final class AnnouncedAddress implements ITypeConverter<Multiaddr> {
-    public AnnouncedAddress() {}
+public final class AnnouncedAddressConverter implements ITypeConverter<Multiaddr> {
+    public AnnouncedAddressConverter() {}
 
     @Override
     public Multiaddr convert(String text) {
