@@ -17,10 +17,10 @@ record Battery(Path supplies) {
         return new Battery(LINUX);
     }
 
-    boolean isUsed() {
+    boolean isDischarging() {
         try {
             return Files.isDirectory(supplies) ? linux() : Files.isExecutable(MAC) && mac();
-        } catch (IOException untold) {
+        } catch (IOException unreadable) {
             return false;
         }
     }
@@ -29,9 +29,9 @@ record Battery(Path supplies) {
     private boolean linux() throws IOException {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(supplies)) {
             for (Path one : all) {
-                if (says(one, "type", "Battery")
-                        && says(one, "status", "Discharging")
-                        && !says(one, "scope", "Device")) {
+                if (hasValue(one, "type", "Battery")
+                        && hasValue(one, "status", "Discharging")
+                        && !hasValue(one, "scope", "Device")) {
                     return true;
                 }
             }
@@ -39,19 +39,19 @@ record Battery(Path supplies) {
         return false;
     }
 
-    private static boolean says(Path supply, String name, String word) throws IOException {
+    private static boolean hasValue(Path supply, String name, String word) throws IOException {
         Path file = supply.resolve(name);
         return Files.isReadable(file) && Files.readString(file).strip().equals(word);
     }
 
     private static boolean mac() throws IOException {
-        Process asked = new ProcessBuilder(MAC.toString(), "-g", "batt")
+        Process pmset = new ProcessBuilder(MAC.toString(), "-g", "batt")
                 .redirectErrorStream(true)
                 .start();
         try {
-            String said = new String(asked.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
-            asked.waitFor(5, TimeUnit.SECONDS);
-            return said.contains("'Battery Power'");
+            String output = new String(pmset.getInputStream().readAllBytes(), java.nio.charset.StandardCharsets.UTF_8);
+            pmset.waitFor(5, TimeUnit.SECONDS);
+            return output.contains("'Battery Power'");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

@@ -67,10 +67,10 @@ public final class ComputeCommand extends CliCommand {
     private static final Set<String> WITH_OTHERS =
             Set.of("--copies", "--page", "--bootstrap", "--listen", "--mdns", "--private");
     /** The time after which a missing connection is reported. */
-    private static final Duration REACHED = Duration.ofSeconds(10);
+    private static final Duration CONNECT_WARNING_DELAY = Duration.ofSeconds(10);
 
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
-    private static final int OTHERS_TOLD = 3;
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+    private static final int SKIPPED_NAMES_MAX = 3;
 
     @Parameters(
             arity = "0..1",
@@ -158,24 +158,24 @@ public final class ComputeCommand extends CliCommand {
         if (copies != null && (copies < 1 || copies > COPIES_MAX)) {
             throw usage("--copies must be from 1 to " + COPIES_MAX + ", not " + copies);
         }
-        int many = cores == null ? Runtime.getRuntime().availableProcessors() : cores;
-        if (many < (local ? 1 : 0) || many > CORES_MAX) {
-            throw usage("--cores must be from " + (local ? 1 : 0) + " to " + CORES_MAX + ", not " + many);
+        int parallelism = cores == null ? Runtime.getRuntime().availableProcessors() : cores;
+        if (parallelism < (local ? 1 : 0) || parallelism > CORES_MAX) {
+            throw usage("--cores must be from " + (local ? 1 : 0) + " to " + CORES_MAX + ", not " + parallelism);
         }
         Limits limits = limits();
         try {
             byte[] bytes = readProgram(module);
             try (Worker first = Worker.of(bytes, limits)) {
-                Units units = Files.isDirectory(from) ? FolderUnits.of(from, to) : LineUnits.of(from, to);
+                WorkUnits units = Files.isDirectory(from) ? FolderUnits.of(from, to) : LineUnits.of(from, to);
                 if (units.names().isEmpty()) {
-                    throw new CommandFailed(from + " has no inputs" + beside(units.others()));
+                    throw new CommandFailed(from + " has no inputs" + describeSkipped(units.skipped()));
                 }
-                if (!units.others().isEmpty()) {
+                if (!units.skipped().isEmpty()) {
                     int count = units.names().size();
-                    console.note(count + (count == 1 ? " input" : " inputs") + beside(units.others()));
+                    console.note(count + (count == 1 ? " input" : " inputs") + describeSkipped(units.skipped()));
                 }
-                try (ResultFolder _ = ResultFolder.open(to, told(bytes), units)) {
-                    return results(console, bytes, first, many, new Results(units, new Journal(units.journal())));
+                try (ResultFolder _ = ResultFolder.open(to, fingerprint(bytes), units)) {
+                    return results(console, bytes, first, parallelism, new ResultStore(units, new Journal(units.journal())));
                 }
             }
         } catch (ProgramRefused refused) {
@@ -200,13 +200,13 @@ public final class ComputeCommand extends CliCommand {
                 + " MiB for a program; check that this is the .wasm file");
     }
 
-    private int results(Console console, byte[] bytes, Worker first, int many, Results units) throws IOException {
-        Report report = new Report(console, new Progress(shell(), console.json()), units);
+    private int results(Console console, byte[] bytes, Worker first, int parallelism, ResultStore units) throws IOException {
+        JobReporter report = new JobReporter(console, new Progress(shell(), console.json()), units);
         if (local) {
             Stop stop = new Stop();
             shell().worlds().signalsTo(stop);
-            int exitCode = new LocalRound(units, stop, report).run(first, many);
-            ReturnAddress.delete(given(out, ""));
+            int exitCode = new LocalComputation(units, stop, report).run(first, parallelism);
+            SavedJobAddress.delete(given(out, ""));
             return exitCode;
         }
         if (bytes.length > Jobs.PROGRAM_BYTES_MAX) {
@@ -216,11 +216,11 @@ public final class ComputeCommand extends CliCommand {
         }
         JobOptions options = JobOptions.of(String.valueOf(given(program, "").getFileName()))
                 .limits(limits())
-                .cores(many);
-        return together(console, bytes, copies == null ? options : options.copies(copies), new Helped(units, report));
+                .cores(parallelism);
+        return runWithVolunteers(console, bytes, copies == null ? options : options.copies(copies), new DistributedUnits(units, report));
     }
 
-    private int together(Console console, byte[] program, JobOptions options, Helped units) throws IOException {
+    private int runWithVolunteers(Console console, byte[] program, JobOptions options, DistributedUnits units) throws IOException {
         Path folder = given(out, "");
         try (HostSession session = session(console, folder);
                 Jobs jobs = Jobs.on(session.peer());
@@ -230,7 +230,7 @@ public final class ComputeCommand extends CliCommand {
                     .mapToInt(endpoint -> endpoint.port())
                     .findFirst()
                     .orElse(0);
-            new ReturnAddress(hasIdentity() ? null : session.peer().identity(), port).write(folder);
+            new SavedJobAddress(hasIdentity() ? null : session.peer().identity(), port).write(folder);
             units.recall(job);
             job.begin();
             String invitation = invitation(session.peer());
@@ -243,13 +243,13 @@ public final class ComputeCommand extends CliCommand {
             try (JobPage _ = page
                     ? page(console, new JobPage.Shown(options.name(), invitation, job, units.count(), units::name))
                     : null) {
-                if (!session.await("results", () -> job.await(REACHED))) {
+                if (!session.await("results", () -> job.await(CONNECT_WARNING_DELAY))) {
                     company.tellIfAlone(session, console);
                     do {
                         if (options.cores() == 0) {
-                            session.await("progress", () -> job.picture(1)).ifPresent(units::tellIfStalled);
+                            session.await("progress", () -> job.picture(1)).ifPresent(units::warnIfStalled);
                         }
-                    } while (!session.await("results", () -> job.await(LOOK_EVERY)));
+                    } while (!session.await("results", () -> job.await(POLL_INTERVAL)));
                 }
             } catch (Stop.Stopped interrupted) {
                 job.suspend();
@@ -258,7 +258,7 @@ public final class ComputeCommand extends CliCommand {
             } catch (PeerException e) {
                 throw new CommandFailed(String.valueOf(e.getMessage()));
             }
-            ReturnAddress.delete(folder);
+            SavedJobAddress.delete(folder);
             return units.finish(job.status());
         }
     }
@@ -269,7 +269,7 @@ public final class ComputeCommand extends CliCommand {
 
     /** Opens the session. A resumed job reuses its identity and port, so that its volunteers find it again. */
     private HostSession session(Console console, Path folder) throws IOException {
-        ReturnAddress before = ReturnAddress.read(folder);
+        SavedJobAddress before = SavedJobAddress.read(folder);
         settings.identity(hasIdentity() ? null : before.identity());
         try {
             return HostSession.open(shell(), console, settings, peer -> company.applyAt(before.port(), peer));
@@ -329,7 +329,7 @@ public final class ComputeCommand extends CliCommand {
     }
 
     /** Returns a fingerprint of the program and its limits, which identifies the results that they produce. */
-    private String told(byte[] bytes) {
+    private String fingerprint(byte[] bytes) {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes);
             return HexFormat.of().formatHex(digest) + " " + memory + " " + fuel;
@@ -339,11 +339,11 @@ public final class ComputeCommand extends CliCommand {
     }
 
     /** Describes the folder entries that were skipped. */
-    private static String beside(List<String> others) {
+    private static String describeSkipped(List<String> others) {
         return others.isEmpty()
                 ? ""
                 : "; skipped hidden or special files: "
-                        + String.join(", ", others.subList(0, Math.min(others.size(), OTHERS_TOLD)))
-                        + (others.size() > OTHERS_TOLD ? " and " + (others.size() - OTHERS_TOLD) + " more" : "");
+                        + String.join(", ", others.subList(0, Math.min(others.size(), SKIPPED_NAMES_MAX)))
+                        + (others.size() > SKIPPED_NAMES_MAX ? " and " + (others.size() - SKIPPED_NAMES_MAX) + " more" : "");
     }
 }

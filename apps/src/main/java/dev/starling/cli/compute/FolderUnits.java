@@ -18,17 +18,17 @@ import java.util.concurrent.atomic.AtomicLong;
  * Work units from a folder: each file is one input, and its result gets the same name in the result folder.
  *
  * @param edition the names, sizes and modification times of the inputs
- * @param others the skipped entries: hidden files and anything that is not a regular file
+ * @param skipped the skipped entries: hidden files and anything that is not a regular file
  * @param undecodable the relative paths that are not valid UTF-8, by their percent-encoded names
  */
 record FolderUnits(
         Path inputs,
         Path results,
         List<String> names,
-        List<String> others,
+        List<String> skipped,
         String edition,
         Map<String, Path> undecodable)
-        implements Units {
+        implements WorkUnits {
     private static final long INPUT_MAX = 1L << 30;
     /** The prefix of temporary files. Hidden files are never inputs, so it cannot collide with a result. */
     private static final String PART = ".starling-part-";
@@ -107,7 +107,7 @@ record FolderUnits(
     }
 
     @Override
-    public void keep(String name, byte[] result) throws IOException {
+    public void store(String name, byte[] result) throws IOException {
         Path to = resolve(results, name, undecodable);
         Files.createDirectories(to.toAbsolutePath().getParent());
         Path part = results.resolve(PART + PARTS.getAndIncrement());

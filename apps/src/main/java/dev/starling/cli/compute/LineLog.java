@@ -11,7 +11,7 @@ import java.util.List;
 
 /** An append-only file of lines. A partial last line, left by a power failure or a full disk, is truncated. */
 final class LineLog {
-    private static final int LOOK = 8 << 10;
+    private static final int SCAN_BYTES = 8 << 10;
 
     private final Path file;
 
@@ -29,15 +29,15 @@ final class LineLog {
             return List.of();
         }
         try (FileChannel all = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            all.truncate(whole(all));
+            all.truncate(endOfLastLine(all));
         }
         return Files.readAllLines(file);
     }
 
     /** Returns the offset after the last complete line. */
-    private static long whole(FileChannel all) throws IOException {
+    private static long endOfLastLine(FileChannel all) throws IOException {
         for (long to = all.size(); to > 0; ) {
-            long from = Math.max(0, to - LOOK);
+            long from = Math.max(0, to - SCAN_BYTES);
             ByteBuffer some = ByteBuffer.allocate((int) (to - from));
             while (some.hasRemaining() && all.read(some, from + some.position()) >= 0) {
                 // A read may return fewer bytes than requested.

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  * file with the same name. Progress is logged in {@code NAME.part}, as a line number with its result, or as {@code -}
  * and a line number for a discarded result.
  */
-final class LineUnits implements Units {
+final class LineUnits implements WorkUnits {
     private static final String FORGOTTEN = "-";
     /** The placeholder for a missing result. */
     private static final String MISSING = "null";
@@ -114,7 +114,7 @@ final class LineUnits implements Units {
     }
 
     @Override
-    public synchronized void keep(String name, byte[] result) throws IOException {
+    public synchronized void store(String name, byte[] result) throws IOException {
         String text = new String(result, StandardCharsets.UTF_8);
         if (!Arrays.equals(text.getBytes(StandardCharsets.UTF_8), result)) {
             throw new IllegalArgumentException("its result is not UTF-8 text; use a folder with one file per input");

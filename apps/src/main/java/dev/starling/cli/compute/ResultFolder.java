@@ -33,11 +33,11 @@ final class ResultFolder implements AutoCloseable {
      * @param program the fingerprint of the program and its limits
      * @throws CommandFailed if the folder is in use or contains other results
      */
-    static ResultFolder open(Path folder, String program, Units units) throws IOException {
+    static ResultFolder open(Path folder, String program, WorkUnits units) throws IOException {
         Files.createDirectories(folder);
         Path file = folder.resolve(RECORD);
-        boolean goesOn = Files.exists(file);
-        if (!goesOn) {
+        boolean resumed = Files.exists(file);
+        if (!resumed) {
             units.names().stream().filter(units::has).findFirst().ifPresent(name -> {
                 throw new CommandFailed(folder + " has files that are not results of this program and would be"
                         + " overwritten (" + name + "): name another folder with --out");
@@ -46,7 +46,7 @@ final class ResultFolder implements AutoCloseable {
         FileChannel record =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         try {
-            if (!isOurs(record)) {
+            if (!tryLock(record)) {
                 throw new CommandFailed(
                         "another run writes to " + folder + ": wait for it, or name another folder with --out");
             }
@@ -81,7 +81,7 @@ final class ResultFolder implements AutoCloseable {
                 && new BigInteger(now.group(3)).compareTo(new BigInteger(before.group(3))) >= 0;
     }
 
-    private static boolean isOurs(FileChannel record) {
+    private static boolean tryLock(FileChannel record) {
         try {
             FileLock lock = record.tryLock();
             return lock != null;

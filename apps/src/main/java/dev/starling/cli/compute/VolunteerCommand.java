@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
 public final class VolunteerCommand extends CliCommand {
     private static final int CORES_MAX = 1_024;
     /** The number of samples after which a missing connection is reported. */
-    private static final int REACHED_LOOKS = 2;
+    private static final int CONNECT_WARNING_SAMPLES = 2;
 
     private static final long MEMORY_MIN = 64 << 10;
 
@@ -62,9 +62,9 @@ public final class VolunteerCommand extends CliCommand {
             names = "--hours",
             paramLabel = "FROM-TO",
             order = 3,
-            converter = Hours.Converter.class,
+            converter = DailyTimeRange.Converter.class,
             description = "Compute only during these hours (local time), such as 22:00-07:00. Default: all day.")
-    private @Nullable Hours hours;
+    private @Nullable DailyTimeRange hours;
 
     @Option(names = "--always", order = 4, description = "Do not pause while the computer is in use or on battery.")
     private boolean always;
@@ -82,9 +82,9 @@ public final class VolunteerCommand extends CliCommand {
     @Override
     public int run(Console console) {
         settings.check(this);
-        int many = cores == null ? Runtime.getRuntime().availableProcessors() : cores;
-        if (many < 1 || many > CORES_MAX) {
-            throw usage("--cores must be from 1 to " + CORES_MAX + ", not " + many);
+        int parallelism = cores == null ? Runtime.getRuntime().availableProcessors() : cores;
+        if (parallelism < 1 || parallelism > CORES_MAX) {
+            throw usage("--cores must be from 1 to " + CORES_MAX + ", not " + parallelism);
         }
         if (memory < MEMORY_MIN) {
             throw usage("--memory must be at least 64KiB, not " + ByteSize.text((double) memory));
@@ -92,13 +92,13 @@ public final class VolunteerCommand extends CliCommand {
         if (always && hours != null) {
             throw usage("--always and --hours cannot be combined");
         }
-        VolunteerOptions options = new VolunteerOptions(many, memory, VolunteerOptions.DEFAULT.time());
-        Told told = new Told(console);
+        VolunteerOptions options = new VolunteerOptions(parallelism, memory, VolunteerOptions.DEFAULT.time());
+        JobPrinter printer = new JobPrinter(console);
         try (HostSession session = HostSession.open(shell(), console, settings, company::apply);
-                Volunteer volunteer = Volunteer.on(session.peer(), options, told::news)) {
+                Volunteer volunteer = Volunteer.on(session.peer(), options, printer::onJob)) {
             console.note(
                     company.isExpected()
-                            ? "offering " + many + (many == 1 ? " core" : " cores") + "; press Ctrl-C to stop"
+                            ? "offering " + parallelism + (parallelism == 1 ? " core" : " cores") + "; press Ctrl-C to stop"
                             : "waiting for jobs; press Ctrl-C to stop");
             if (company.isIsolated()) {
                 console.note(
@@ -107,30 +107,30 @@ public final class VolunteerCommand extends CliCommand {
             }
             try {
                 if (always) {
-                    session.stop().within(OwnersUse.EVERY.multipliedBy(REACHED_LOOKS));
+                    session.stop().within(IdleMonitor.SAMPLE_INTERVAL.multipliedBy(CONNECT_WARNING_SAMPLES));
                     session.stop().check();
                     company.tellIfAlone(session, console);
                     session.stop().await();
                 }
-                mind(session, volunteer, many, console);
+                pauseWhileInUse(session, volunteer, parallelism, console);
             } finally {
-                told.summary(volunteer.employments());
+                printer.summary(volunteer.employments());
             }
         }
         return 0;
     }
 
     /** Pauses and resumes computing, so that the computer's owner has priority. */
-    private void mind(HostSession session, Volunteer volunteer, int many, Console console) {
-        OwnersUse use = new OwnersUse(OwnersUse.thisComputer(), hours);
+    private void pauseWhileInUse(HostSession session, Volunteer volunteer, int parallelism, Console console) {
+        IdleMonitor use = new IdleMonitor(IdleMonitor.thisComputer(), hours);
         String before = "";
-        for (long look = 0; ; look++) {
-            if (look == REACHED_LOOKS) {
+        for (long sample = 0; ; sample++) {
+            if (sample == CONNECT_WARNING_SAMPLES) {
                 company.tellIfAlone(session, console);
             }
-            String now = use.objection();
+            String now = use.pauseReason();
             if (!now.equals(before)) {
-                volunteer.cores(now.isEmpty() ? many : 0);
+                volunteer.cores(now.isEmpty() ? parallelism : 0);
                 if (console.json()) {
                     console.out()
                             .lineNow((now.isEmpty()
@@ -142,21 +142,21 @@ public final class VolunteerCommand extends CliCommand {
                 }
                 before = now;
             }
-            session.stop().within(OwnersUse.EVERY);
+            session.stop().within(IdleMonitor.SAMPLE_INTERVAL);
             session.stop().check();
         }
     }
 
     /** Prints the accepted and refused jobs, and the summary. */
-    private static final class Told {
+    private static final class JobPrinter {
         private final Console console;
         private final Map<String, Employment> known = new HashMap<>();
 
-        Told(Console console) {
+        JobPrinter(Console console) {
             this.console = console;
         }
 
-        synchronized void news(Employment now) {
+        synchronized void onJob(Employment now) {
             String key = now.submitter() + " " + now.name() + " " + now.refused();
             Employment before = known.put(key, now);
             if (before != null) {

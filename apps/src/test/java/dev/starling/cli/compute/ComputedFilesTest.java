@@ -37,12 +37,12 @@ class ComputedFilesTest {
     void notes_of_an_unsettled_unit_hold_only_for_the_same_input() throws IOException {
         Path inputs = Files.createDirectories(folder.resolve("in"));
         Files.writeString(inputs.resolve("a b c"), "10");
-        Units units = FolderUnits.of(inputs, folder.resolve("out"));
-        new Results(units, new Journal(units.journal())).unsettled("a b c", "lent");
-        assertThat(new Results(units, new Journal(units.journal())).notes("a b c"))
+        WorkUnits units = FolderUnits.of(inputs, folder.resolve("out"));
+        new ResultStore(units, new Journal(units.journal())).unsettled("a b c", "lent");
+        assertThat(new ResultStore(units, new Journal(units.journal())).notes("a b c"))
                 .containsExactly("lent");
         Files.writeString(inputs.resolve("a b c"), "11");
-        assertThat(new Results(units, new Journal(units.journal())).notes("a b c"))
+        assertThat(new ResultStore(units, new Journal(units.journal())).notes("a b c"))
                 .isEmpty();
     }
 
@@ -158,7 +158,7 @@ class ComputedFilesTest {
         Path inputs = Files.createDirectories(folder.resolve("in"));
         Files.writeString(inputs.resolve("a"), "10");
         Path out = folder.resolve("out");
-        Units units = FolderUnits.of(inputs, out);
+        WorkUnits units = FolderUnits.of(inputs, out);
         try (ResultFolder first = ResultFolder.open(out, "program", units)) {
             assertThatThrownBy(() -> ResultFolder.open(out, "program", units))
                     .isInstanceOf(CommandFailed.class)
@@ -181,12 +181,12 @@ class ComputedFilesTest {
     void a_result_from_before_a_restart_outlives_the_next_one_unless_its_worker_was_caught() throws IOException {
         Path inputs = Files.createDirectories(folder.resolve("in"));
         Files.writeString(inputs.resolve("a"), "10");
-        Units units = FolderUnits.of(inputs, folder.resolve("out"));
+        WorkUnits units = FolderUnits.of(inputs, folder.resolve("out"));
         Outcome four = new Outcome(Outcome.Kind.ENDED, 0, 1, new byte[] {'4'}, "");
-        new Results(units, new Journal(units.journal())).keep("a", new SettledUnit(0, four, List.of("worker")));
-        Results next = new Results(units, new Journal(units.journal()));
+        new ResultStore(units, new Journal(units.journal())).store("a", new SettledUnit(0, four, List.of("worker")));
+        ResultStore next = new ResultStore(units, new Journal(units.journal()));
         assertThat(next.known()).containsKey("a");
         next.caught("worker");
-        assertThat(new Results(units, new Journal(units.journal())).known()).isEmpty();
+        assertThat(new ResultStore(units, new Journal(units.journal())).known()).isEmpty();
     }
 }

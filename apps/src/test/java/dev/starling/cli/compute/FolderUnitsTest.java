@@ -27,7 +27,7 @@ class FolderUnitsTest {
 
         FolderUnits units = FolderUnits.of(inputs, results);
         for (String name : units.names()) {
-            units.keep(name, units.input(name));
+            units.store(name, units.input(name));
         }
 
         assertThat(units.names()).hasSize(3).allMatch(units::has);

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * Decides whether volunteering must pause for the computer's owner. The computer counts as in use once other processes
  * have taken a quarter of its CPU for ten seconds, and as idle once they have stayed below that for a minute.
  */
-final class OwnersUse {
-    static final Duration EVERY = Duration.ofSeconds(5);
-    private static final double SHARE = 0.25;
-    private static final int BUSY_LOOKS = 2;
-    private static final int FREE_LOOKS = 12;
+final class IdleMonitor {
+    static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(5);
+    private static final double BUSY_CPU_FRACTION = 0.25;
+    private static final int BUSY_SAMPLES = 2;
+    private static final int IDLE_SAMPLES = 12;
 
     /** The measurements that the decision is based on. */
     interface Computer {
@@ -32,9 +32,9 @@ final class OwnersUse {
     }
 
     private final Computer computer;
-    private final @Nullable Hours hours;
+    private final @Nullable DailyTimeRange hours;
     private int busy;
-    private int free = FREE_LOOKS;
+    private int free = IDLE_SAMPLES;
     private boolean used;
 
     /**
@@ -42,20 +42,20 @@ final class OwnersUse {
      *
      * @param hours the hours in which computing is allowed, or null for all day
      */
-    OwnersUse(Computer computer, @Nullable Hours hours) {
+    IdleMonitor(Computer computer, @Nullable DailyTimeRange hours) {
         this.computer = computer;
         this.hours = hours;
     }
 
     /**
      * Takes a sample and returns the reason to pause, or an empty string if there is no reason. Call it at intervals of
-     * {@link #EVERY}.
+     * {@link #SAMPLE_INTERVAL}.
      */
-    String objection() {
-        boolean now = computer.usedByOthers() > SHARE;
+    String pauseReason() {
+        boolean now = computer.usedByOthers() > BUSY_CPU_FRACTION;
         busy = now ? busy + 1 : 0;
         free = now ? 0 : free + 1;
-        used = used ? free < FREE_LOOKS : busy >= BUSY_LOOKS;
+        used = used ? free < IDLE_SAMPLES : busy >= BUSY_SAMPLES;
         if (hours != null && !hours.contains(computer.time())) {
             return "the time is outside " + hours;
         }
@@ -89,7 +89,7 @@ final class OwnersUse {
 
             @Override
             public boolean onBattery() {
-                return battery.isUsed();
+                return battery.isDischarging();
             }
 
             @Override

@@ -6,15 +6,15 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** A daily time range, such as 22:00-07:00, which may span midnight. */
-record Hours(LocalTime from, LocalTime to) {
+record DailyTimeRange(LocalTime from, LocalTime to) {
     /** Parses an option's value. */
-    static final class Converter implements ITypeConverter<Hours> {
+    static final class Converter implements ITypeConverter<DailyTimeRange> {
         @Override
-        public Hours convert(String text) {
+        public DailyTimeRange convert(String text) {
             String[] ends = text.split("-", -1);
             try {
                 if (ends.length == 2) {
-                    Hours hours = new Hours(LocalTime.parse(ends[0]), LocalTime.parse(ends[1]));
+                    DailyTimeRange hours = new DailyTimeRange(LocalTime.parse(ends[0]), LocalTime.parse(ends[1]));
                     if (!hours.from.equals(hours.to)) {
                         return hours;
                     }

@@ -16,17 +16,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Computes all units on this computer, on several threads that each drive one worker process. */
-final class LocalRound {
-    private final Results units;
+final class LocalComputation {
+    private final ResultStore units;
     private final Stop stop;
-    private final Report report;
+    private final JobReporter report;
     private final List<String> names;
     private final AtomicInteger next = new AtomicInteger();
     private volatile boolean over;
     private final AtomicInteger computations = new AtomicInteger();
     private final AtomicReference<@Nullable RuntimeException> broken = new AtomicReference<>();
 
-    LocalRound(Results units, Stop stop, Report report) {
+    LocalComputation(ResultStore units, Stop stop, JobReporter report) {
         this.units = units;
         this.stop = stop;
         this.report = report;
@@ -102,7 +102,7 @@ final class LocalRound {
                 return;
             }
             try {
-                units.keep(name, new SettledUnit(unit, outcome, List.of(Job.OWN)));
+                units.store(name, new SettledUnit(unit, outcome, List.of(Job.OWN)));
             } catch (IllegalArgumentException e) {
                 report.failed(name, String.valueOf(e.getMessage()));
                 return;

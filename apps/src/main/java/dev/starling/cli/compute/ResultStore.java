@@ -13,17 +13,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Combines the units with their journal. A stored result is valid only for the input that it was computed from. */
-final class Results {
+final class ResultStore {
     /** Enough to distinguish different contents of one input. */
     private static final int DIGEST_BYTES = 12;
 
-    private final Units units;
+    private final WorkUnits units;
     private final Journal journal;
     private final Map<String, Journal.Entry> known = new HashMap<>();
     private final Map<String, String> inputs = new ConcurrentHashMap<>();
 
     /** Loads the stored results, and deletes those that are no longer valid. */
-    Results(Units units, Journal journal) throws IOException {
+    ResultStore(WorkUnits units, Journal journal) throws IOException {
         this.units = units;
         this.journal = journal;
         for (String name : units.names()) {
@@ -70,8 +70,8 @@ final class Results {
      *
      * @throws IllegalArgumentException if the output format cannot hold the result
      */
-    void keep(String name, SettledUnit settled) throws IOException {
-        units.keep(name, settled.outcome().output());
+    void store(String name, SettledUnit settled) throws IOException {
+        units.store(name, settled.outcome().output());
         journal.settled(name, new Journal.Entry(settled.answer(), settled.workers(), digestOf(name)));
     }
 

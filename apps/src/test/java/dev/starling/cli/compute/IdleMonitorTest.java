@@ -12,12 +12,12 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.TypeConversionException;
 
 /** When a computer is lent, and when its owner comes first. */
-class OwnersUseTest {
+class IdleMonitorTest {
     @TempDir
     private Path folder;
 
     /** A computer played by hand. */
-    private static final class Played implements OwnersUse.Computer {
+    private static final class Played implements IdleMonitor.Computer {
         double used;
         boolean battery;
         LocalTime time = LocalTime.NOON;
@@ -41,40 +41,40 @@ class OwnersUseTest {
     @Test
     void it_stops_when_others_need_the_computer_for_ten_seconds_and_goes_on_after_a_quiet_minute() {
         Played computer = new Played();
-        OwnersUse use = new OwnersUse(computer, null);
-        assertThat(use.objection()).isEmpty();
+        IdleMonitor use = new IdleMonitor(computer, null);
+        assertThat(use.pauseReason()).isEmpty();
         computer.used = 0.9;
-        assertThat(use.objection()).as("a twitch").isEmpty();
-        assertThat(use.objection()).isEqualTo("the computer is in use");
+        assertThat(use.pauseReason()).as("a twitch").isEmpty();
+        assertThat(use.pauseReason()).isEqualTo("the computer is in use");
         computer.used = 0.1;
         for (int i = 0; i < 11; i++) {
-            assertThat(use.objection()).isEqualTo("the computer is in use");
+            assertThat(use.pauseReason()).isEqualTo("the computer is in use");
         }
-        assertThat(use.objection()).isEmpty();
+        assertThat(use.pauseReason()).isEmpty();
     }
 
     @Test
     void it_waits_on_battery_and_outside_of_the_hours() {
         Played computer = new Played();
-        OwnersUse use = new OwnersUse(computer, new Hours(LocalTime.of(22, 0), LocalTime.of(7, 0)));
-        assertThat(use.objection()).isEqualTo("the time is outside 22:00-07:00");
+        IdleMonitor use = new IdleMonitor(computer, new DailyTimeRange(LocalTime.of(22, 0), LocalTime.of(7, 0)));
+        assertThat(use.pauseReason()).isEqualTo("the time is outside 22:00-07:00");
         computer.time = LocalTime.of(6, 59);
-        assertThat(use.objection()).isEmpty();
+        assertThat(use.pauseReason()).isEmpty();
         computer.battery = true;
-        assertThat(use.objection()).isEqualTo("the computer is on battery");
+        assertThat(use.pauseReason()).isEqualTo("the computer is on battery");
     }
 
     @Test
     void hours_may_go_past_midnight() {
-        Hours night = new Hours.Converter().convert("22:00-07:00");
+        DailyTimeRange night = new DailyTimeRange.Converter().convert("22:00-07:00");
         assertThat(night.contains(LocalTime.of(22, 0))).isTrue();
         assertThat(night.contains(LocalTime.MIDNIGHT)).isTrue();
         assertThat(night.contains(LocalTime.of(7, 0))).isFalse();
-        Hours day = new Hours.Converter().convert("08:00-17:30");
+        DailyTimeRange day = new DailyTimeRange.Converter().convert("08:00-17:30");
         assertThat(day.contains(LocalTime.of(17, 29))).isTrue();
         assertThat(day.contains(LocalTime.of(7, 59))).isFalse();
         for (String wrong : new String[] {"", "8-17", "08:00", "08:00-08:00", "08:00-17:00-18:00", "25:00-07:00"}) {
-            assertThatThrownBy(() -> new Hours.Converter().convert(wrong))
+            assertThatThrownBy(() -> new DailyTimeRange.Converter().convert(wrong))
                     .isInstanceOf(TypeConversionException.class)
                     .hasMessageContaining("22:00-07:00");
         }
@@ -89,12 +89,12 @@ class OwnersUseTest {
 
     @Test
     void a_battery_that_gets_empty_counts_but_not_that_of_a_mouse() throws IOException {
-        assertThat(new Battery(folder).isUsed()).isFalse();
+        assertThat(new Battery(folder).isDischarging()).isFalse();
         supply("hidpp_battery_0", "Battery", "Discharging", "Device");
         supply("AC", "Mains", "Unknown", "System");
         supply("BAT0", "Battery", "Charging", "System");
-        assertThat(new Battery(folder).isUsed()).isFalse();
+        assertThat(new Battery(folder).isDischarging()).isFalse();
         supply("BAT0", "Battery", "Discharging", "System");
-        assertThat(new Battery(folder).isUsed()).isTrue();
+        assertThat(new Battery(folder).isDischarging()).isTrue();
     }
 }

@@ -17,21 +17,21 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Connects the inputs and results on disk to a job that volunteers help to compute. */
-final class Helped implements JobUnits {
+final class DistributedUnits implements JobUnits {
     /** A single poll may fall between two units, so idleness is reported only after this many. */
-    private static final int IDLE_LOOKS = 2;
+    private static final int IDLE_POLLS = 2;
 
-    private final Results units;
-    private final Report report;
+    private final ResultStore units;
+    private final JobReporter report;
     private final List<String> names;
     /** The units whose result comes from a single volunteer. */
     private final Set<Integer> unconfirmed = ConcurrentHashMap.newKeySet();
 
     private final Map<Integer, Set<String>> noted = new ConcurrentHashMap<>();
     private boolean stalled;
-    private long idleLooks;
+    private long idlePolls;
 
-    Helped(Results units, Report report) {
+    DistributedUnits(ResultStore units, JobReporter report) {
         this.units = units;
         this.report = report;
         names = units.names();
@@ -93,7 +93,7 @@ final class Helped implements JobUnits {
             return;
         }
         try {
-            units.keep(name, settled);
+            units.store(name, settled);
             restsOn(settled.unit(), settled.workers());
             report.done(name);
         } catch (IllegalArgumentException e) {
@@ -119,7 +119,7 @@ final class Helped implements JobUnits {
 
     @Override
     public void givenUp(int unit, String reason) {
-        report.failed(names.get(unit), Report.advised(reason));
+        report.failed(names.get(unit), JobReporter.withRemedy(reason));
     }
 
     @Override
@@ -134,7 +134,7 @@ final class Helped implements JobUnits {
     }
 
     /** Reports once, until the job moves again, that answers wait for confirmation or that no volunteer is computing. */
-    void tellIfStalled(JobPicture picture) {
+    void warnIfStalled(JobPicture picture) {
         boolean now = picture.lacksOpinions();
         if (now && !stalled) {
             report.note(
@@ -142,8 +142,8 @@ final class Helped implements JobUnits {
                             + " or restart with --cores 1, or with --copies 1 if you trust the volunteers");
         }
         stalled = now;
-        idleLooks = !now && picture.held().isEmpty() ? idleLooks + 1 : 0;
-        if (idleLooks == IDLE_LOOKS) {
+        idlePolls = !now && picture.held().isEmpty() ? idlePolls + 1 : 0;
+        if (idlePolls == IDLE_POLLS) {
             report.note(
                     "no volunteer is computing: none is connected, or each works on another job or pauses because its computer is in use, on"
                             + " battery or outside its --hours; 'starling volunteer --always' does not pause");

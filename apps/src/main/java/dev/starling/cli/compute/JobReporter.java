@@ -11,17 +11,17 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Prints the progress and the summary of a job. Thread-safe. */
-final class Report {
-    private static final int SAID_MAX = 300;
+final class JobReporter {
+    private static final int STDERR_CHARS_MAX = 300;
 
     private final Console console;
     private final Progress progress;
-    private final Results units;
+    private final ResultStore units;
     private final int all;
     private final Set<String> done = ConcurrentHashMap.newKeySet();
     private final Set<String> failed = ConcurrentHashMap.newKeySet();
 
-    Report(Console console, Progress progress, Results units) {
+    JobReporter(Console console, Progress progress, ResultStore units) {
         this.console = console;
         this.progress = progress;
         this.units = units;
@@ -97,28 +97,28 @@ final class Report {
     }
 
     /** Appends a remedy, if one is known, to the reason why a worker process ended. */
-    static String advised(String reason) {
+    static String withRemedy(String reason) {
         return reason.endsWith("too little memory") ? reason + "; allow more with --memory" : reason;
     }
 
     /** Returns the end of the text without splitting a surrogate pair. */
     private static String last(String text) {
-        int from = text.length() - SAID_MAX;
+        int from = text.length() - STDERR_CHARS_MAX;
         return text.substring(Character.isLowSurrogate(text.charAt(from)) ? from + 1 : from);
     }
 
     private static String reason(Outcome outcome) {
-        String said = outcome.said().strip();
+        String stderr = outcome.said().strip();
         // The cause of a failure is at the end of the program's stderr.
-        said = said.isEmpty() ? "" : ": " + (said.length() <= SAID_MAX ? said : "… " + last(said));
+        stderr = stderr.isEmpty() ? "" : ": " + (stderr.length() <= STDERR_CHARS_MAX ? stderr : "… " + last(stderr));
         return switch (outcome.kind()) {
-            case ENDED -> "the program exited with code " + outcome.code() + said;
-            case FAULT -> "the program crashed" + said;
-            case OUT_OF_FUEL -> "the program exceeded its step limit; allow more with --fuel" + said;
-            case TOO_DEEP -> "stack overflow: more than 10000 nested calls" + said;
-            case TOO_LONG -> "the result is larger than 16 MiB" + said;
-            case LATE, GONE -> advised(outcome.said());
-            case REFUSED -> "the program cannot be run" + said;
+            case ENDED -> "the program exited with code " + outcome.code() + stderr;
+            case FAULT -> "the program crashed" + stderr;
+            case OUT_OF_FUEL -> "the program exceeded its step limit; allow more with --fuel" + stderr;
+            case TOO_DEEP -> "stack overflow: more than 10000 nested calls" + stderr;
+            case TOO_LONG -> "the result is larger than 16 MiB" + stderr;
+            case LATE, GONE -> withRemedy(outcome.said());
+            case REFUSED -> "the program cannot be run" + stderr;
         };
     }
 }

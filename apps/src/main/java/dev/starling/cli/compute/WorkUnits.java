@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** The inputs of a job and the storage for their results. */
-interface Units {
+interface WorkUnits {
     /** Returns the names of the units, in order. */
     List<String> names();
 
@@ -19,7 +19,7 @@ interface Units {
      *
      * @throws IllegalArgumentException if the output format cannot hold the result
      */
-    void keep(String name, byte[] result) throws IOException;
+    void store(String name, byte[] result) throws IOException;
 
     /** Deletes a result that turned out to be invalid. */
     void forget(String name) throws IOException;
@@ -31,7 +31,7 @@ interface Units {
     Path journal();
 
     /** Returns the entries that were skipped because they are not inputs. */
-    default List<String> others() {
+    default List<String> skipped() {
         return List.of();
     }
 

@@ -18,25 +18,25 @@ import org.jspecify.annotations.Nullable;
  * @param identity the identity generated for this job, or null
  * @param port the port, or 0 for any
  */
-record ReturnAddress(@Nullable Identity identity, int port) {
+record SavedJobAddress(@Nullable Identity identity, int port) {
     private static final String FILE = ".starling-compute-peer";
     private static final Pattern FORM = Pattern.compile("([0-9]{1,5})(?: ([0-9a-f]{64}))?");
     private static final int PORT_MAX = 65_535;
 
     /** Reads the values of an earlier run. Without one, returns no identity and port 0. */
-    static ReturnAddress read(Path folder) throws IOException {
+    static SavedJobAddress read(Path folder) throws IOException {
         Path file = folder.resolve(FILE);
         if (!Files.exists(file)) {
-            return new ReturnAddress(null, 0);
+            return new SavedJobAddress(null, 0);
         }
-        Matcher kept =
+        Matcher stored =
                 FORM.matcher(Files.readString(file, StandardCharsets.ISO_8859_1).strip());
-        if (!kept.matches() || Integer.parseInt(kept.group(1)) > PORT_MAX) {
+        if (!stored.matches() || Integer.parseInt(stored.group(1)) > PORT_MAX) {
             throw new IOException(FILE + " is damaged: delete it, and give volunteers the new address");
         }
-        String seed = kept.group(2);
-        return new ReturnAddress(
-                seed == null ? null : Identity.ofSeed(Bytes.fromHex(seed)), Integer.parseInt(kept.group(1)));
+        String seed = stored.group(2);
+        return new SavedJobAddress(
+                seed == null ? null : Identity.ofSeed(Bytes.fromHex(seed)), Integer.parseInt(stored.group(1)));
     }
 
     void write(Path folder) throws IOException {
