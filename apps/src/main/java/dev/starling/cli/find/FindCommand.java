@@ -43,9 +43,9 @@ public final class FindCommand extends CliCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "PEER|CID|NAME",
-            converter = Wanted.Converter.class,
+            converter = LookupTarget.Converter.class,
             description = "The peer id, content id (CID) or IPNS name (/ipns/k51…) to look up.")
-    private @Nullable Wanted wanted;
+    private @Nullable LookupTarget wanted;
 
     @Option(
             names = {"-n", "--count"},
@@ -55,7 +55,7 @@ public final class FindCommand extends CliCommand {
     private @Nullable Integer count;
 
     @Mixin
-    private final NetworkOptions network = new NetworkOptions();
+    private final DhtJoinOptions network = new DhtJoinOptions();
 
     @Mixin
     private final HostSettings settings = new HostSettings();
@@ -66,25 +66,25 @@ public final class FindCommand extends CliCommand {
 
     @Override
     public int run(Console console) {
-        Wanted what = wanted;
+        LookupTarget what = wanted;
         if (what == null) {
             throw usage("missing argument: specify a peer id (12D3Koo…), a CID (bafy…) or a name (/ipns/k51…)");
         }
         if (count != null && count < 1) {
             throw usage("--count must be at least 1, not " + count);
         }
-        try (NetworkSession session =
-                NetworkSession.open(this, console, settings, network, Mode.CLIENT, options -> {})) {
+        try (DhtSession session =
+                DhtSession.open(this, console, settings, network, Mode.CLIENT, options -> {})) {
             switch (what) {
-                case Wanted.OfPeer(PeerId peer) -> peer(session, peer, console);
-                case Wanted.OfContent(Cid cid) -> content(session, cid, console);
-                case Wanted.OfName(PeerId name) -> NameLines.value(session, name, console);
+                case LookupTarget.OfPeer(PeerId peer) -> peer(session, peer, console);
+                case LookupTarget.OfContent(Cid cid) -> content(session, cid, console);
+                case LookupTarget.OfName(PeerId name) -> IpnsValuePrinter.value(session, name, console);
             }
             return ExitCode.DONE;
         }
     }
 
-    private static void peer(NetworkSession session, PeerId peer, Console console) {
+    private static void peer(DhtSession session, PeerId peer, Console console) {
         if (peer.equals(session.host().peer().peerId())) {
             throw new CommandFailed("cannot look up this peer id: it belongs to the key that this command uses");
         }
@@ -97,7 +97,7 @@ public final class FindCommand extends CliCommand {
                         + (reached ? "" : "\n  (the DHT lists these addresses, but the peer does not respond)"));
     }
 
-    private void content(NetworkSession session, Cid cid, Console console) {
+    private void content(DhtSession session, Cid cid, Console console) {
         Quest<List<KadPeer>> search = count == null
                 ? session.dht().providers(cid.hash())
                 : session.dht().providers(cid.hash(), count);
@@ -105,7 +105,7 @@ public final class FindCommand extends CliCommand {
         search.onNews(news -> {
             if (news instanceof KadNews.Provider(KadPeer provider)) {
                 any.set(true);
-                tell("provider", provider, console);
+                print("provider", provider, console);
             }
         });
         if (session.inTime(search).isEmpty()) {
@@ -117,7 +117,7 @@ public final class FindCommand extends CliCommand {
         }
     }
 
-    private static void tell(String event, KadPeer peer, Console console) {
+    private static void print(String event, KadPeer peer, Console console) {
         List<String> addresses = addresses(peer);
         console.result(() -> json(event, peer, addresses), () -> text(peer, addresses, console));
     }

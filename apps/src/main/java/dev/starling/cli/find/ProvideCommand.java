@@ -76,7 +76,7 @@ public final class ProvideCommand extends CliCommand {
     private List<Multiaddr> announce = new ArrayList<>();
 
     @Mixin
-    private final NetworkOptions network = new NetworkOptions();
+    private final DhtJoinOptions network = new DhtJoinOptions();
 
     @Mixin
     private final HostSettings settings = new HostSettings();
@@ -103,7 +103,7 @@ public final class ProvideCommand extends CliCommand {
             }
         }
         Mode mode = once ? Mode.CLIENT : Mode.AUTO;
-        try (NetworkSession session = NetworkSession.open(this, console, settings, network, mode, this::apply)) {
+        try (DhtSession session = DhtSession.open(this, console, settings, network, mode, this::apply)) {
             if (!session.host().await("reach", () -> session.dht().awaitReached(REACHED_WITHIN))) {
                 throw new CommandFailed("this peer is not publicly reachable, and no bootstrap peer relays for it;"
                         + " use --listen with a port that the router forwards");

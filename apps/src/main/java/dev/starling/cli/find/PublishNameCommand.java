@@ -33,7 +33,7 @@ public final class PublishNameCommand extends CliCommand {
     private @Nullable String value;
 
     @Mixin
-    private final NetworkOptions network = new NetworkOptions();
+    private final DhtJoinOptions network = new DhtJoinOptions();
 
     @Mixin
     private final HostSettings settings = new HostSettings();
@@ -49,8 +49,8 @@ public final class PublishNameCommand extends CliCommand {
             console.note("this name uses a temporary key, so it cannot be updated after the command ends."
                     + " To reuse a key, give --key FILE ('starling key generate') or --state DIR");
         }
-        try (NetworkSession session =
-                NetworkSession.open(this, console, settings, network, Mode.CLIENT, options -> {})) {
+        try (DhtSession session =
+                DhtSession.open(this, console, settings, network, Mode.CLIENT, options -> {})) {
             String name = IpnsName.text(session.host().peer().peerId());
             int holders = session.await(session.dht().publish(path)).size();
             console.result(

@@ -31,7 +31,7 @@ public final class ResolveNameCommand extends CliCommand {
     private @Nullable PeerId name;
 
     @Mixin
-    private final NetworkOptions network = new NetworkOptions();
+    private final DhtJoinOptions network = new DhtJoinOptions();
 
     @Mixin
     private final HostSettings settings = new HostSettings();
@@ -46,9 +46,9 @@ public final class ResolveNameCommand extends CliCommand {
         if (wanted == null) {
             throw usage("missing argument NAME: specify an IPNS name such as k51… or /ipns/12D3Koo…");
         }
-        try (NetworkSession session =
-                NetworkSession.open(this, console, settings, network, Mode.CLIENT, options -> {})) {
-            NameLines.value(session, wanted, console);
+        try (DhtSession session =
+                DhtSession.open(this, console, settings, network, Mode.CLIENT, options -> {})) {
+            IpnsValuePrinter.value(session, wanted, console);
             return ExitCode.DONE;
         }
     }

@@ -22,7 +22,7 @@ class ContentLinkTest {
             })
     void a_cid_is_found_in_the_links_that_people_paste(String pasted) {
         assertThat(new ProvideCommand.ContentId().convert(pasted)).isEqualTo(Cid.parse(CID));
-        assertThat(new Wanted.Converter().convert(pasted)).isEqualTo(new Wanted.OfContent(Cid.parse(CID)));
+        assertThat(new LookupTarget.Converter().convert(pasted)).isEqualTo(new LookupTarget.OfContent(Cid.parse(CID)));
     }
 
     @Test

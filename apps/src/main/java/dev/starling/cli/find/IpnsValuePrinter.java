@@ -6,10 +6,10 @@ import dev.starling.cli.frame.TerminalText;
 import dev.starling.encoding.PeerId;
 
 /** Resolves an IPNS name and prints its value. */
-final class NameLines {
-    private NameLines() {}
+final class IpnsValuePrinter {
+    private IpnsValuePrinter() {}
 
-    static void value(NetworkSession session, PeerId name, Console console) {
+    static void value(DhtSession session, PeerId name, Console console) {
         String value = session.await(session.dht().resolve(name));
         console.result(() -> JsonLine.event("value").with("value", value), () -> TerminalText.inline(value));
     }

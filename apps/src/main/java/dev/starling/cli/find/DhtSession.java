@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A command's host after it has joined the DHT. */
-final class NetworkSession implements AutoCloseable {
+final class DhtSession implements AutoCloseable {
     private static final Duration JOIN_WITHIN = Duration.ofSeconds(10);
     private static final Duration REACH_WITHIN = Duration.ofSeconds(5);
     private static final Duration SEARCH_WITHIN = Duration.ofMinutes(1);
@@ -28,7 +28,7 @@ final class NetworkSession implements AutoCloseable {
     private final Duration within;
     private final Dht dht;
 
-    private NetworkSession(HostSession session, HostSettings settings, Duration within, Dht dht) {
+    private DhtSession(HostSession session, HostSettings settings, Duration within, Dht dht) {
         this.session = session;
         this.settings = settings;
         this.within = within;
@@ -36,11 +36,11 @@ final class NetworkSession implements AutoCloseable {
     }
 
     /** Opens a host and joins the DHT. */
-    static NetworkSession open(
+    static DhtSession open(
             CliCommand command,
             Console console,
             HostSettings settings,
-            NetworkOptions network,
+            DhtJoinOptions network,
             DhtOptions.Mode mode,
             Consumer<PeerOptions> more) {
         settings.check(command);
@@ -52,8 +52,8 @@ final class NetworkSession implements AutoCloseable {
         });
         try {
             Dht dht = Dht.on(session.peer(), network.network().mode(mode));
-            NetworkSession joined =
-                    new NetworkSession(session, settings, limited ? settings.timeout() : SEARCH_WITHIN, dht);
+            DhtSession joined =
+                    new DhtSession(session, settings, limited ? settings.timeout() : SEARCH_WITHIN, dht);
             joined.join(network);
             return joined;
         } catch (RuntimeException | Error e) {
@@ -62,7 +62,7 @@ final class NetworkSession implements AutoCloseable {
         }
     }
 
-    private void join(NetworkOptions network) {
+    private void join(DhtJoinOptions network) {
         Duration wait = within.compareTo(JOIN_WITHIN) < 0 ? within : JOIN_WITHIN;
         if (session.await("join", () -> dht.awaitMembers(1, wait))) {
             return;
@@ -117,7 +117,7 @@ final class NetworkSession implements AutoCloseable {
         return session.await("reach", () -> {
             try {
                 return dht().connect(found, wait).isOpen();
-            } catch (PeerException nobody) {
+            } catch (PeerException unreachable) {
                 return false;
             }
         });

@@ -8,25 +8,25 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** The target of a DHT lookup. Its syntax determines its kind. */
-sealed interface Wanted {
+sealed interface LookupTarget {
     /** {@code 12D3Koo…}, {@code /p2p/…} */
-    record OfPeer(PeerId peer) implements Wanted {}
+    record OfPeer(PeerId peer) implements LookupTarget {}
 
     /** {@code bafy…}, {@code /ipfs/…}, {@code ipfs://…} */
-    record OfContent(Cid cid) implements Wanted {}
+    record OfContent(Cid cid) implements LookupTarget {}
 
     /** {@code /ipns/…}, {@code k51…} */
-    record OfName(PeerId name) implements Wanted {}
+    record OfName(PeerId name) implements LookupTarget {}
 
     /** Parses the argument. */
-    final class Converter implements ITypeConverter<Wanted> {
+    final class Converter implements ITypeConverter<LookupTarget> {
         private static final String PEER = "/p2p/";
         private static final String NAME = "/ipns/";
 
         Converter() {}
 
         @Override
-        public Wanted convert(String text) {
+        public LookupTarget convert(String text) {
             String bare = Texts.pasted(text);
             try {
                 return wanted(ContentLink.path(bare));
@@ -37,7 +37,7 @@ sealed interface Wanted {
             }
         }
 
-        private static Wanted wanted(String text) {
+        private static LookupTarget wanted(String text) {
             if (text.startsWith(NAME) || text.startsWith("k51") || text.startsWith("k2k")) {
                 return new OfName(IpnsName.parse(text));
             }

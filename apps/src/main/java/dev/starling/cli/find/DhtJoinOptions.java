@@ -14,7 +14,7 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The options that select a DHT and its bootstrap peers. */
-final class NetworkOptions {
+final class DhtJoinOptions {
     @Option(
             names = "--bootstrap",
             paramLabel = "MULTIADDR",
@@ -29,7 +29,7 @@ final class NetworkOptions {
             description = "Use a DHT whose nodes have private addresses, such as 127.0.0.1 or 10.0.0.7.")
     private boolean privateAddresses;
 
-    NetworkOptions() {}
+    DhtJoinOptions() {}
 
     List<Multiaddr> bootstrap() {
         return bootstrap;
