@@ -7,11 +7,11 @@ import dev.starling.cli.frame.Commands;
 import dev.starling.cli.frame.CommonOptions;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.GivenPath;
+import dev.starling.cli.frame.PathConverter;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.Suggestions;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.peer.PeerException;
@@ -56,7 +56,7 @@ final class CommandDispatcher {
             return usageProblem(e);
         } catch (Output.Closed quietly) {
             return ExitCode.DONE;
-        } catch (Stop.Stopped stopped) {
+        } catch (StopSignal.Stopped stopped) {
             return stopped.exitCode();
         } catch (CommandFailed | PeerException e) {
             return failure(String.valueOf(e.getMessage()));
@@ -90,11 +90,11 @@ final class CommandDispatcher {
         if (entry == null) {
             throw new ParameterException(
                     CommandModel.root(shell),
-                    "there is no command \"" + name + "\"" + CommandTable.COMMANDS.insteadOf(name));
+                    "there is no command \"" + name + "\"" + CommandTable.COMMANDS.suggestionFor(name));
         }
         String called = CommandModel.PROGRAM + " " + entry.name();
         CliCommand command = entry.make().apply(shell);
-        return command.parts().entries().isEmpty()
+        return command.subcommands().entries().isEmpty()
                 ? execute(CommandModel.of(called, command, shell), others)
                 : runSubcommand(new SubcommandSelector(called, command, shell), others);
     }
@@ -117,7 +117,7 @@ final class CommandDispatcher {
     }
 
     private int execute(CommandLine line, List<String> arguments) {
-        GivenPath.refuseDashes(line, parsed(line, arguments));
+        PathConverter.refuseDashes(line, parsed(line, arguments));
         CommonOptions common = CommandModel.common(line);
         if (line.isUsageHelpRequested()) {
             return help(line, common.color.on(shell, shell.outIsTerminal()));
@@ -148,7 +148,7 @@ final class CommandDispatcher {
 
     private int help(CommandLine line, boolean colored) {
         CliCommand command = line.getCommand();
-        command.narrow(line.getCommandSpec());
+        command.narrowHelp(line.getCommandSpec());
         ShortHelp help = new ShortHelp(line, colored ? Ansi.ON : Ansi.OFF);
         // The overview lists all commands, so it is never shortened.
         print(fullHelp || command instanceof RootCommand ? help.full() : help.shortened());

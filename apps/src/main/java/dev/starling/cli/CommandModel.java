@@ -4,8 +4,8 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Commands;
 import dev.starling.cli.frame.CommonOptions;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.GivenPath;
-import dev.starling.cli.frame.HelpLines;
+import dev.starling.cli.frame.PathConverter;
+import dev.starling.cli.frame.HelpLayout;
 import dev.starling.cli.frame.Shell;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -57,7 +57,7 @@ final class CommandModel {
     static CommandLine withSubcommands(String called, CliCommand command, Shell shell) {
         CommandLine line = of(called, command, shell);
         CommandSpec model = line.getCommandSpec();
-        for (Commands.Entry part : command.parts().entries()) {
+        for (Commands.Entry part : command.subcommands().entries()) {
             CommandLine below = withSubcommands(part.name(), part.make().apply(shell), shell);
             line.addSubcommand(part.name(), below);
             for (OptionSpec option : below.getCommandSpec().options()) {
@@ -142,11 +142,11 @@ final class CommandModel {
     }
 
     private static CommandLine configure(CommandLine line, Shell shell) {
-        line.registerConverter(Path.class, new GivenPath(shell));
+        line.registerConverter(Path.class, new PathConverter(shell));
         line.setCaseInsensitiveEnumValuesAllowed(true);
         // An argument that begins with @ is message text, not the name of an argument file.
         line.setExpandAtFiles(false);
-        line.setHelpFactory(HelpLines::new);
+        line.setHelpFactory(HelpLayout::new);
         line.setHelpSectionKeys(HELP_SECTIONS);
         UsageMessageSpec usage = line.getCommandSpec().usageMessage();
         usage.width(width(shell.environment().getOrDefault("COLUMNS", "")));

@@ -49,7 +49,7 @@ final class ManPages {
 
     private void add(CommandSpec command, Map<String, String> texts) {
         if (!command.subcommands().isEmpty() && command.userObject() instanceof CliCommand whole) {
-            whole.narrow(command);
+            whole.narrowHelp(command);
         }
         texts.put(name(command) + SECTION, page(command));
         subcommands(command).forEach(below -> add(below.getCommandSpec(), texts));

@@ -1,6 +1,6 @@
 package dev.starling.cli;
 
-import dev.starling.cli.frame.HelpLines;
+import dev.starling.cli.frame.HelpLayout;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Arrays;
@@ -49,7 +49,7 @@ final class ShortHelp {
     String full() {
         StringWriter text = new StringWriter();
         line.usage(new PrintWriter(text), ansi);
-        return HelpLines.restored(text.toString().stripTrailing());
+        return HelpLayout.restored(text.toString().stripTrailing());
     }
 
     String shortened() {

@@ -2,7 +2,7 @@ package dev.starling.cli;
 
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.NativeCurves;
-import dev.starling.cli.frame.RealWorlds;
+import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -32,7 +32,7 @@ public final class Starling {
         if (Boolean.getBoolean("starling.bulk")) {
             CipherWarmUp.begin();
         }
-        RealWorlds worlds = Boolean.getBoolean("starling.connects") ? RealWorlds.withHeadStart() : new RealWorlds();
+        RealEnvironment worlds = Boolean.getBoolean("starling.connects") ? RealEnvironment.withPreloading() : new RealEnvironment();
         Map<String, String> environment = System.getenv();
         if (args.length == 1 && args[0].equals("--train")) {
             Training.run(worlds);

@@ -43,9 +43,9 @@ final class SubcommandSelector {
 
     /** Finds the subcommand's name among the arguments. */
     Chosen choose(List<String> arguments) {
-        List<String> words = new ArrayList<>(command.respelled(arguments));
+        List<String> words = new ArrayList<>(command.rewriteLegacyArguments(arguments));
         int at = nameAt(words);
-        Commands.Entry part = at < words.size() ? command.parts().find(words.get(at)) : null;
+        Commands.Entry part = at < words.size() ? command.subcommands().find(words.get(at)) : null;
         if (part == null) {
             return new Chosen(whole(), words);
         }

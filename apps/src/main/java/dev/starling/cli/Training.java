@@ -1,12 +1,12 @@
 package dev.starling.cli;
 
-import dev.starling.cli.frame.Door;
+import dev.starling.cli.frame.WebServer;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileDoor;
-import dev.starling.cli.frame.RealWorlds;
+import dev.starling.cli.frame.FileAccess;
+import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
-import dev.starling.cli.frame.Worlds;
+import dev.starling.cli.frame.StopSignal;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.core.IpAddress;
 import dev.starling.identity.Identity;
 import dev.starling.identity.KeyFormat;
@@ -62,19 +62,19 @@ final class Training {
     private static final int BULK_BYTES = 64 << 20;
     private static final int SAMPLE_BYTES = 4 << 20;
 
-    private final BlockingQueue<Stop> stops = new LinkedBlockingQueue<>();
+    private final BlockingQueue<StopSignal> stops = new LinkedBlockingQueue<>();
 
-    private final RealWorlds real;
+    private final RealEnvironment real;
     /** Already triggered, so that any signal counts as the second one and ends the process. */
-    private final Stop alreadyStopped = new Stop();
+    private final StopSignal alreadyStopped = new StopSignal();
 
-    private Training(RealWorlds real) {
+    private Training(RealEnvironment real) {
         this.real = real;
         alreadyStopped.with(ExitCode.FAILED);
     }
 
     /** Runs the workload that {@code -Dstarling.train} names. There is one for each of the launcher's AOT caches. */
-    static void run(RealWorlds worlds) {
+    static void run(RealEnvironment worlds) {
         Training training = new Training(worlds);
         String part = System.getProperty("starling.train", "");
         try {
@@ -247,7 +247,7 @@ final class Training {
     }
 
     private void end(List<Thread> threads) throws InterruptedException {
-        for (Stop stop = stops.poll(); stop != null; stop = stops.poll()) {
+        for (StopSignal stop = stops.poll(); stop != null; stop = stops.poll()) {
             stop.with(ExitCode.DONE);
         }
         for (Thread thread : threads) {
@@ -280,7 +280,7 @@ final class Training {
     }
 
     /** Delegates to the real environment, and collects the commands' stop signals so that training can end them. */
-    private final class StoppableWorlds implements Worlds {
+    private final class StoppableWorlds implements CommandEnvironment {
         @Override
         public World open(Consumer<String> problems) {
             return real.open(problems);
@@ -302,13 +302,13 @@ final class Training {
         }
 
         @Override
-        public FileDoor files() {
+        public FileAccess files() {
             return real.files();
         }
 
         @Override
-        public Door door(Mailboxes mailboxes, String host, int port) {
-            return real.door(mailboxes, host, port);
+        public WebServer startServer(Mailboxes mailboxes, String host, int port) {
+            return real.startServer(mailboxes, host, port);
         }
 
         @Override
@@ -317,7 +317,7 @@ final class Training {
         }
 
         @Override
-        public void signalsTo(Stop stop) {
+        public void signalsTo(StopSignal stop) {
             real.signalsTo(alreadyStopped);
             stops.add(stop);
         }

@@ -1,14 +1,14 @@
 package dev.starling.cli;
 
-import dev.starling.cli.frame.Door;
+import dev.starling.cli.frame.WebServer;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileDoor;
-import dev.starling.cli.frame.FileTable;
-import dev.starling.cli.frame.RealWorlds;
+import dev.starling.cli.frame.FileAccess;
+import dev.starling.cli.frame.FilePageServer;
+import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
-import dev.starling.cli.frame.WebFiles;
-import dev.starling.cli.frame.Worlds;
+import dev.starling.cli.frame.StopSignal;
+import dev.starling.cli.frame.TlsFiles;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.core.IpAddress;
 import dev.starling.documents.BrowserRooms;
 import dev.starling.net.RealWorld;
@@ -41,7 +41,7 @@ public final class Cli {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private OutputStream stdout = out;
-    private final LinkedBlockingQueue<Stop> stops = new LinkedBlockingQueue<>();
+    private final LinkedBlockingQueue<StopSignal> stops = new LinkedBlockingQueue<>();
     private volatile Consumer<String> failed = any -> {};
     private volatile Runnable broken = () -> {};
 
@@ -196,7 +196,7 @@ public final class Cli {
 
         /** As Ctrl-C does. */
         public Result stop() throws InterruptedException {
-            Stop stop = cli.stops.poll(LIMIT_MS, TimeUnit.MILLISECONDS);
+            StopSignal stop = cli.stops.poll(LIMIT_MS, TimeUnit.MILLISECONDS);
             if (stop == null) {
                 throw new AssertionError("the command takes no signals");
             }
@@ -218,8 +218,8 @@ public final class Cli {
     }
 
     private Shell shell() {
-        return new Shell(in, stdout, err, environment, terminal, terminal, new Worlds() {
-            private final RealWorlds real = new RealWorlds();
+        return new Shell(in, stdout, err, environment, terminal, terminal, new CommandEnvironment() {
+            private final RealEnvironment real = new RealEnvironment();
 
             @Override
             public World open(Consumer<String> problems) {
@@ -227,24 +227,24 @@ public final class Cli {
             }
 
             @Override
-            public World open(Consumer<String> toTell, Runnable toEnd, WebFiles files) {
+            public World open(Consumer<String> toTell, Runnable toEnd, TlsFiles files) {
                 failed = toTell;
                 broken = toEnd;
                 return withLocalDns(real.open(toTell, toEnd, files));
             }
 
             @Override
-            public Door door(Mailboxes mailboxes, String host, int port) {
-                return real.door(mailboxes, host, port);
+            public WebServer startServer(Mailboxes mailboxes, String host, int port) {
+                return real.startServer(mailboxes, host, port);
             }
 
             @Override
-            public FileTable table(FileTable.Plan plan) {
-                return real.table(plan);
+            public FilePageServer startFilePage(FilePageServer.Settings plan) {
+                return real.startFilePage(plan);
             }
 
             @Override
-            public FileDoor files() {
+            public FileAccess files() {
                 return real.files();
             }
 
@@ -264,8 +264,8 @@ public final class Cli {
             }
 
             @Override
-            public Door door(BrowserRooms rooms, Door.Plan plan) {
-                return real.door(rooms, plan);
+            public WebServer startServer(BrowserRooms rooms, WebServer.Settings plan) {
+                return real.startServer(rooms, plan);
             }
 
             @Override
@@ -274,8 +274,8 @@ public final class Cli {
             }
 
             @Override
-            public Answering answer(Map<String, String> variables, @Nullable Path state, Supplier<String> status) {
-                return real.answer(variables, state, status);
+            public StatusRegistration serveStatus(Map<String, String> variables, @Nullable Path state, Supplier<String> status) {
+                return real.serveStatus(variables, state, status);
             }
 
             @Override
@@ -284,7 +284,7 @@ public final class Cli {
             }
 
             @Override
-            public void signalsTo(Stop stop) {
+            public void signalsTo(StopSignal stop) {
                 stops.add(stop);
             }
         });

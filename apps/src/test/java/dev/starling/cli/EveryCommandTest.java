@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.frame.Commands;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.RealWorlds;
+import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -46,7 +46,7 @@ class EveryCommandTest {
                 java.util.Map.of(),
                 false,
                 false,
-                new RealWorlds());
+                new RealEnvironment());
         Commands.Entry entry = Objects.requireNonNull(CommandTable.COMMANDS.find(command));
         return CommandModel.withSubcommands("starling " + command, entry.make().apply(shell), shell);
     }

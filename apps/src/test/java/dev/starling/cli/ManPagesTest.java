@@ -2,7 +2,7 @@ package dev.starling.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.cli.frame.RealWorlds;
+import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -18,7 +18,7 @@ class ManPagesTest {
             Map.of(),
             false,
             false,
-            new RealWorlds());
+            new RealEnvironment());
 
     private final Map<String, String> pages = ManPages.all(SHELL);
 
@@ -26,7 +26,7 @@ class ManPagesTest {
     void the_program_and_every_command_have_a_page() {
         int parts = CommandTable.COMMANDS.entries().stream()
                 .mapToInt(
-                        command -> command.make().apply(SHELL).parts().entries().size())
+                        command -> command.make().apply(SHELL).subcommands().entries().size())
                 .sum();
         assertThat(pages)
                 .hasSize(1 + CommandTable.COMMANDS.entries().size() + parts)

@@ -1,7 +1,7 @@
 package dev.starling.cli.address;
 
 import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.frame.Worlds;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.core.Endpoint;
 import dev.starling.peer.Addresses;
 import dev.starling.peer.PeerException;
@@ -107,7 +107,7 @@ public record UdpAddress(String text, @Nullable Endpoint known, String host, int
      *
      * @throws CommandFailed if the name cannot be resolved
      */
-    public Endpoint endpoint(Worlds worlds) {
+    public Endpoint endpoint(CommandEnvironment worlds) {
         if (known != null) {
             return known;
         }

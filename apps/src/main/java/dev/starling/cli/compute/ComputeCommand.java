@@ -6,10 +6,10 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.session.Company;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
@@ -182,7 +182,7 @@ public final class ComputeCommand extends CliCommand {
             throw new CommandFailed("cannot run " + module + ": " + refused.getMessage());
         } catch (IOException e) {
             String where = e instanceof FileSystemException at && at.getFile() != null ? at.getFile() : to.toString();
-            throw new CommandFailed(where + ": " + Problems.text(e));
+            throw new CommandFailed(where + ": " + FileErrors.text(e));
         }
     }
 
@@ -203,7 +203,7 @@ public final class ComputeCommand extends CliCommand {
     private int results(Console console, byte[] bytes, Worker first, int parallelism, ResultStore units) throws IOException {
         JobReporter report = new JobReporter(console, new Progress(shell(), console.json()), units);
         if (local) {
-            Stop stop = new Stop();
+            StopSignal stop = new StopSignal();
             shell().worlds().signalsTo(stop);
             int exitCode = new LocalComputation(units, stop, report).run(first, parallelism);
             SavedJobAddress.delete(given(out, ""));
@@ -251,7 +251,7 @@ public final class ComputeCommand extends CliCommand {
                         }
                     } while (!session.await("results", () -> job.await(POLL_INTERVAL)));
                 }
-            } catch (Stop.Stopped interrupted) {
+            } catch (StopSignal.Stopped interrupted) {
                 job.suspend();
                 units.interrupted(job.status());
                 throw interrupted;

@@ -1,7 +1,7 @@
 package dev.starling.cli.compute;
 
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.programs.jobs.Job;
 import dev.starling.programs.jobs.JobPicture;
 import dev.starling.programs.jobs.JobStatus;
@@ -80,7 +80,7 @@ final class DistributedUnits implements JobUnits {
         try {
             return units.input(names.get(unit));
         } catch (IOException unreadable) {
-            throw new IOException(Problems.text(unreadable), unreadable);
+            throw new IOException(FileErrors.text(unreadable), unreadable);
         }
     }
 

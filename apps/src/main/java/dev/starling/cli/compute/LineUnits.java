@@ -1,7 +1,7 @@
 package dev.starling.cli.compute;
 
 import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.frame.Lines;
+import dev.starling.cli.frame.LineInput;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,25 +56,25 @@ final class LineUnits implements WorkUnits {
         }
     }
 
-    private static List<Lines.Line> read(Path file) throws IOException {
-        List<Lines.Line> lines;
+    private static List<LineInput.Line> read(Path file) throws IOException {
+        List<LineInput.Line> lines;
         try (InputStream in = Files.newInputStream(file)) {
-            lines = all(new Lines(in));
+            lines = all(new LineInput(in));
         }
         // A CR ends a record only in a file that does not use LF for that. A pipe cannot be read twice.
         if (lines.size() != 1 || !Files.isRegularFile(file)) {
             return lines;
         }
         try (InputStream in = Files.newInputStream(file)) {
-            return all(Lines.withAnyEnding(in));
+            return all(LineInput.withAnyEnding(in));
         }
     }
 
-    private static List<Lines.Line> all(Lines input) throws IOException {
-        List<Lines.Line> lines = new ArrayList<>();
-        for (Lines.Line line = input.next(); line != null; line = input.next()) {
+    private static List<LineInput.Line> all(LineInput input) throws IOException {
+        List<LineInput.Line> lines = new ArrayList<>();
+        for (LineInput.Line line = input.next(); line != null; line = input.next()) {
             lines.add(line);
-            if (line.problem() != Lines.Problem.NONE) {
+            if (line.problem() != LineInput.Problem.NONE) {
                 break;
             }
         }
@@ -83,8 +83,8 @@ final class LineUnits implements WorkUnits {
 
     static LineUnits of(Path file, Path folder) throws IOException {
         List<String> lines = new ArrayList<>();
-        for (Lines.Line line : read(file)) {
-            if (line.problem() != Lines.Problem.NONE) {
+        for (LineInput.Line line : read(file)) {
+            if (line.problem() != LineInput.Problem.NONE) {
                 throw new CommandFailed(file + ", line " + (lines.size() + 1) + ": " + line.problem().text);
             }
             String text = line.text();

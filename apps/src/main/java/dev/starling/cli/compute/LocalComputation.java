@@ -1,8 +1,8 @@
 package dev.starling.cli.compute;
 
 import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.frame.Problems;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.FileErrors;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.compute.Outcome;
 import dev.starling.compute.Worker;
 import dev.starling.programs.jobs.Job;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Computes all units on this computer, on several threads that each drive one worker process. */
 final class LocalComputation {
     private final ResultStore units;
-    private final Stop stop;
+    private final StopSignal stop;
     private final JobReporter report;
     private final List<String> names;
     private final AtomicInteger next = new AtomicInteger();
@@ -26,7 +26,7 @@ final class LocalComputation {
     private final AtomicInteger computations = new AtomicInteger();
     private final AtomicReference<@Nullable RuntimeException> broken = new AtomicReference<>();
 
-    LocalComputation(ResultStore units, Stop stop, JobReporter report) {
+    LocalComputation(ResultStore units, StopSignal stop, JobReporter report) {
         this.units = units;
         this.stop = stop;
         this.report = report;
@@ -48,7 +48,7 @@ final class LocalComputation {
                     stop.check();
                 }
             }
-        } catch (Stop.Stopped interrupted) {
+        } catch (StopSignal.Stopped interrupted) {
             over = true;
             report.interrupted(computations.get());
             throw interrupted;
@@ -73,7 +73,7 @@ final class LocalComputation {
         } catch (RuntimeException e) {
             stopped(e);
         } catch (IOException e) {
-            stopped(new CommandFailed("cannot save a result: " + Problems.text(e)));
+            stopped(new CommandFailed("cannot save a result: " + FileErrors.text(e)));
         }
     }
 
@@ -89,7 +89,7 @@ final class LocalComputation {
             try {
                 input = units.input(name);
             } catch (IOException unreadable) {
-                report.failed(name, Problems.text(unreadable));
+                report.failed(name, FileErrors.text(unreadable));
                 return;
             }
             Outcome outcome = worker.run(input);

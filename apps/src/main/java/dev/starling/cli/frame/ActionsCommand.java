@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 /** A command that only groups subcommands. */
 public abstract class ActionsCommand extends CliCommand {
     private final Commands actions;
-    private final String question;
+    private final String missingActionMessage;
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "ACTION", description = "The action to run.")
     private String action = "";
@@ -17,28 +17,28 @@ public abstract class ActionsCommand extends CliCommand {
     /**
      * Creates the command.
      *
-     * @param question the error message for a missing action
+     * @param missingActionMessage the error message for a missing action
      */
-    public ActionsCommand(Shell shell, Commands actions, String question) {
+    public ActionsCommand(Shell shell, Commands actions, String missingActionMessage) {
         super(shell);
         this.actions = actions;
-        this.question = question;
+        this.missingActionMessage = missingActionMessage;
     }
 
     @Override
-    public final Commands parts() {
+    public final Commands subcommands() {
         return actions;
     }
 
     /** Reports a missing or unknown action. It is not called otherwise. */
     @Override
     public final int run(Console console) {
-        throw usage(action.isEmpty() ? question : "there is no action \"" + action + "\"" + actions.insteadOf(action));
+        throw usage(action.isEmpty() ? missingActionMessage : "there is no action \"" + action + "\"" + actions.suggestionFor(action));
     }
 
     /** Removes the actions' options, which their own help pages describe. */
     @Override
-    public final void narrow(CommandSpec whole) {
+    public final void narrowHelp(CommandSpec whole) {
         for (OptionSpec option : List.copyOf(whole.options())) {
             if (!isCommon(option)) {
                 whole.remove(option);

@@ -34,17 +34,17 @@ public abstract class CliCommand {
     public abstract int run(Console console);
 
     /** Returns the subcommands. Most commands have none. */
-    public Commands parts() {
+    public Commands subcommands() {
         return Commands.NONE;
     }
 
     /** Rewrites legacy spellings that picocli would misread, before a subcommand is selected. */
-    public List<String> respelled(List<String> arguments) {
+    public List<String> rewriteLegacyArguments(List<String> arguments) {
         return arguments;
     }
 
     /** Removes from the help whatever does not apply to the given arguments. */
-    public void narrow(CommandSpec whole) {}
+    public void narrowHelp(CommandSpec whole) {}
 
     public final Shell shell() {
         return shell;

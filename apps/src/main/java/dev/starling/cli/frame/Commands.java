@@ -43,7 +43,7 @@ public record Commands(List<Entry> entries) {
     }
 
     /** Returns the suggestion to append to the error about an unknown name. */
-    public String insteadOf(String name) {
+    public String suggestionFor(String name) {
         List<String> known = new ArrayList<>(names());
         entries.forEach(entry -> known.addAll(entry.aliases()));
         String suggestion = Suggestions.sentence(name, known);

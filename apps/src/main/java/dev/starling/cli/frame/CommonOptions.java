@@ -36,7 +36,7 @@ public final class CommonOptions {
             order = 103,
             description =
                     "When to use colour: always, never or auto (on a terminal, unless NO_COLOR is set). Default: auto.")
-    public ColorWhen color = ColorWhen.AUTO;
+    public ColorMode color = ColorMode.AUTO;
 
     CommonOptions() {}
 

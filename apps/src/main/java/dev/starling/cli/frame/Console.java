@@ -12,7 +12,7 @@ public final class Console {
     private final Shell shell;
     private final String commandName;
     private final boolean json;
-    private final Paint paint;
+    private final TextStyle paint;
     private final Output output;
     private volatile @Nullable Consumer<String> editor;
 
@@ -23,11 +23,11 @@ public final class Console {
      * @param json whether results are JSON lines
      * @param color when to use color
      */
-    public Console(Shell shell, String commandName, boolean json, ColorWhen color) {
+    public Console(Shell shell, String commandName, boolean json, ColorMode color) {
         this.shell = shell;
         this.commandName = commandName;
         this.json = json;
-        paint = color.on(shell, shell.outIsTerminal()) ? Paint.ANSI : Paint.PLAIN;
+        paint = color.on(shell, shell.outIsTerminal()) ? TextStyle.ANSI : TextStyle.PLAIN;
         output = new Output(shell.out());
     }
 
@@ -37,7 +37,7 @@ public final class Console {
     }
 
     /** Returns the text styles for stdout. */
-    public Paint paint() {
+    public TextStyle paint() {
         return paint;
     }
 
@@ -56,7 +56,7 @@ public final class Console {
     }
 
     /** Redirects terminal output to a line editor, or ends the redirection if {@code above} is null. */
-    void printBy(@Nullable Consumer<String> above) {
+    void redirectTo(@Nullable Consumer<String> above) {
         editor = above;
     }
 
@@ -81,7 +81,7 @@ public final class Console {
         try {
             shell.err().write(text.getBytes(StandardCharsets.UTF_8));
             shell.err().flush();
-        } catch (IOException nobodyListens) {
+        } catch (IOException ignored) {
             // There is nowhere left to report this.
         }
     }

@@ -87,7 +87,7 @@ public final class LineEditor implements AutoCloseable {
 
     /** Opens an editor, or returns empty if stdin is not a capable terminal. The caller then reads stdin directly. */
     public static Optional<LineEditor> open(Shell shell, Console console) {
-        if (!shell.worlds().isTyped()
+        if (!shell.worlds().isInteractive()
                 || console.json()
                 || shell.variable("TERM").matches("|dumb")) {
             return Optional.empty();
@@ -101,7 +101,7 @@ public final class LineEditor implements AutoCloseable {
                     .encoding(StandardCharsets.UTF_8)
                     .build();
             LineEditor editor = new LineEditor(terminal, console);
-            console.printBy(editor.reader::printAbove);
+            console.redirectTo(editor.reader::printAbove);
             return Optional.of(editor);
         } catch (IOException | IllegalStateException cannot) {
             console.note("lines cannot be edited in this terminal: " + cannot.getMessage());
@@ -113,7 +113,7 @@ public final class LineEditor implements AutoCloseable {
      * Waits for Enter.
      *
      * @return the input, or empty on Ctrl-D or if the terminal has closed
-     * @throws Stop.Stopped on Ctrl-C
+     * @throws StopSignal.Stopped on Ctrl-C
      */
     public Optional<Entered> next(String prompt) {
         try {
@@ -123,14 +123,14 @@ public final class LineEditor implements AutoCloseable {
         } catch (EndOfFileException | IOError over) {
             return Optional.empty();
         } catch (UserInterruptException stopped) {
-            throw new Stop.Stopped(ExitCode.SIGNAL + SIGINT);
+            throw new StopSignal.Stopped(ExitCode.SIGNAL + SIGINT);
         }
     }
 
     /** Restores the terminal's settings, also in the middle of a line. */
     @Override
     public void close() {
-        console.printBy(null);
+        console.redirectTo(null);
         try (terminal) {
             if (reader.isReading()) {
                 leaveLine();

@@ -12,7 +12,7 @@ public final class PageHost {
     private PageHost() {}
 
     /** Returns the hosts to put in URLs for a listen address, the most likely one first. */
-    public static List<String> reachedAt(Worlds worlds, String host) {
+    public static List<String> reachedAt(CommandEnvironment worlds, String host) {
         if (!host.equals(EVERYWHERE)) {
             return List.of(host.contains(":") ? "[" + host + "]" : host);
         }

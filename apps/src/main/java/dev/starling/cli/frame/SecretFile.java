@@ -25,7 +25,7 @@ public final class SecretFile {
             }
             text = Texts.decode(bytes);
         } catch (IOException e) {
-            throw new CommandFailed("cannot read the secret from " + file + ": " + Problems.text(e));
+            throw new CommandFailed("cannot read the secret from " + file + ": " + FileErrors.text(e));
         } catch (IllegalArgumentException e) {
             throw new CommandFailed("the secret in " + file + " cannot be read: " + e.getMessage());
         }

@@ -21,7 +21,7 @@ public record Shell(
         Map<String, String> environment,
         boolean outIsTerminal,
         boolean errIsTerminal,
-        Worlds worlds) {
+        CommandEnvironment worlds) {
     /** Returns an environment variable, or an empty string if it is not set. */
     public String variable(String name) {
         return environment.getOrDefault(name, "");

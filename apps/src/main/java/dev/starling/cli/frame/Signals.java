@@ -23,7 +23,7 @@ final class Signals {
      */
     private static final long ECHO_NS = 250_000_000L;
 
-    private final Stop stop;
+    private final StopSignal stop;
     private final IntConsumer halt;
     private OptionalLong firstNs = OptionalLong.empty();
 
@@ -32,13 +32,13 @@ final class Signals {
      *
      * @param halt ends the process with an exit code
      */
-    Signals(Stop stop, IntConsumer halt) {
+    Signals(StopSignal stop, IntConsumer halt) {
         this.stop = stop;
         this.halt = halt;
     }
 
     /** Installs handlers that forward signals to {@code stop}. */
-    static void goTo(Stop stop) {
+    static void install(StopSignal stop) {
         Signals signals = new Signals(stop, Runtime.getRuntime()::halt);
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
@@ -54,14 +54,14 @@ final class Signals {
                         return null;
                     });
             for (String name : ENDING) {
-                take(name, named, handle, ending);
+                register(name, named, handle, ending);
             }
         } catch (ReflectiveOperationException noSuchJdk) {
             // The JVM's default remains: signals end the process after its shutdown hooks.
         }
     }
 
-    private static void take(String name, Constructor<?> named, Method handle, Object ending)
+    private static void register(String name, Constructor<?> named, Method handle, Object ending)
             throws ReflectiveOperationException {
         try {
             handle.invoke(null, named.newInstance(name), ending);

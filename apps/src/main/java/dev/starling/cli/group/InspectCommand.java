@@ -5,9 +5,9 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.Lines;
+import dev.starling.cli.frame.LineInput;
 import dev.starling.cli.frame.Output;
-import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.VisibleEscapes;
 import dev.starling.srp.SrpInspector;
@@ -80,9 +80,9 @@ public final class InspectCommand extends CliCommand {
     }
 
     private void readAll(Output out) {
-        Lines lines = Lines.withAnyEnding(shell().in());
+        LineInput lines = LineInput.withAnyEnding(shell().in());
         try {
-            for (Lines.Line line = lines.next(); line != null; line = lines.next()) {
+            for (LineInput.Line line = lines.next(); line != null; line = lines.next()) {
                 switch (line.problem()) {
                     case NONE -> answer(line.text(), out);
                     case TOO_LONG -> refuse("line-too-long", line.problem().text, out);
@@ -94,7 +94,7 @@ public final class InspectCommand extends CliCommand {
                 }
             }
         } catch (IOException e) {
-            throw new CommandFailed("cannot read stdin: " + Problems.text(e));
+            throw new CommandFailed("cannot read stdin: " + FileErrors.text(e));
         }
     }
 

@@ -6,7 +6,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.NetworkOptions;
 import dev.starling.cli.session.PeerSession;
@@ -226,7 +226,7 @@ public final class PublishCommand extends CliCommand {
                         : Bytes.utf8(text).shared();
             }
         } catch (IOException e) {
-            throw new CommandFailed("cannot read " + (file == null ? "stdin" : file) + ": " + Problems.text(e));
+            throw new CommandFailed("cannot read " + (file == null ? "stdin" : file) + ": " + FileErrors.text(e));
         }
         if (message.length > BYTES_MAX) {
             throw usage("a message has at most " + BYTES_MAX + " bytes (1 MiB); publish it in parts");

@@ -1,7 +1,7 @@
 package dev.starling.cli.group;
 
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.Paint;
+import dev.starling.cli.frame.TextStyle;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.core.Bytes;
 import dev.starling.peer.Message;
@@ -39,7 +39,7 @@ final class Received {
     }
 
     /** Formats the message as one line that is safe for a terminal. */
-    static String line(Message message, Paint paint) {
+    static String line(Message message, TextStyle paint) {
         String sender = message.verified() && !message.signer().isEmpty()
                 ? paint.strong(message.signer().hex().substring(0, SENDER_DIGITS))
                 : paint.faint("unsigned");

@@ -5,10 +5,10 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.Paint;
+import dev.starling.cli.frame.TextStyle;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
-import dev.starling.cli.frame.Worlds;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.encoding.Multiaddr;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,7 +57,7 @@ public final class StatusCommand extends CliCommand {
 
     @Override
     public int run(Console console) {
-        Worlds.Statuses statuses = shell().worlds().running(shell().environment(), state, timeout);
+        CommandEnvironment.Statuses statuses = shell().worlds().running(shell().environment(), state, timeout);
         for (String answer : statuses.answers()) {
             console.out().lineNow(console.json() ? answer : text(new JsonMapper().readTree(answer), console.paint()));
         }
@@ -81,7 +81,7 @@ public final class StatusCommand extends CliCommand {
                 .allMatch(at -> at.filter(place -> place.ip().isLoopback()).isPresent());
     }
 
-    private static String text(JsonNode said, Paint paint) {
+    private static String text(JsonNode said, TextStyle paint) {
         List<String> lines = new ArrayList<>();
         lines.add(paint.strong(said.path("command").asString() + " "
                         + said.path("peerId").asString()) + ", process "

@@ -8,7 +8,7 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.session.NetworkOptions;
 import dev.starling.cli.session.PeerSession;
 import dev.starling.core.Endpoint;
@@ -141,7 +141,7 @@ public final class SubscribeCommand extends CliCommand {
     }
 
     private Consumer<Message> printer(PeerSession session, Console console, Pending<Subscription> open) {
-        Stop stop = session.stop();
+        StopSignal stop = session.stop();
         long most = count == null ? Long.MAX_VALUE : count;
         return new Consumer<>() {
             private long printed;

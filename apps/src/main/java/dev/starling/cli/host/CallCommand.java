@@ -6,7 +6,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.TerminalBytes;
+import dev.starling.cli.frame.TerminalSafeOutputStream;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.cli.session.MeetingOptions;
@@ -80,7 +80,7 @@ public final class CallCommand extends CliCommand {
             throw usage("PROTOCOL must be one line of 1 to " + ID_BYTES_MAX + " bytes, such as /echo/1.0.0, not \"" + id
                     + "\"");
         }
-        OutputStream out = shell().outIsTerminal() ? new TerminalBytes(shell().out()) : shell().out();
+        OutputStream out = shell().outIsTerminal() ? new TerminalSafeOutputStream(shell().out()) : shell().out();
         try (HostSession session = meeting.open(shell(), console, settings, to)) {
             StreamWire wire = new StreamWire(session.stop());
             session.peer().onConnection(wire::onEvent);

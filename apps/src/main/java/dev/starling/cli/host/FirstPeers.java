@@ -1,7 +1,7 @@
 package dev.starling.cli.host;
 
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Peer;
 import java.time.Duration;
@@ -16,7 +16,7 @@ final class FirstPeers {
     private FirstPeers() {}
 
     /** Blocks until a bootstrap peer is reached, all have been tried once, or the command is stopped. */
-    static void watch(Peer peer, List<Multiaddr> bootstrap, Stop stop, Console console) {
+    static void watch(Peer peer, List<Multiaddr> bootstrap, StopSignal stop, Console console) {
         while (!bootstrap.isEmpty() && !stop.within(LOOK_EVERY)) {
             Map<String, Long> counters = peer.status().counters();
             // A response from the wrong peer has already been reported.

@@ -7,8 +7,8 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.WebFiles;
-import dev.starling.cli.frame.Worlds;
+import dev.starling.cli.frame.TlsFiles;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.session.DhtMode;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
@@ -167,7 +167,7 @@ public final class HostCommand extends CliCommand {
             console.note("--announce without --listen: this host listens on a random port, to which "
                     + announced.getFirst() + " will not lead; name the port that is forwarded with --listen");
         }
-        WebFiles files = new WebFiles(certificate, certificateKey, settings.trust);
+        TlsFiles files = new TlsFiles(certificate, certificateKey, settings.trust);
         HostEvents events = new HostEvents(console);
         try (HostSession session = HostSession.serving(shell(), console, settings, files, o -> {
                     addresses.forEach(address -> o.listen(address.toString()));
@@ -194,7 +194,7 @@ public final class HostCommand extends CliCommand {
             dht.join(peer, privateNetwork || addresses.stream().allMatch(HostCommand::isHere));
             topics.forEach(name -> Gossip.on(peer).topic(name));
             PeerStatusLine status = new PeerStatusLine("host", session.world(), peer);
-            Worlds.Answering answering = shell().worlds().answer(shell().environment(), settings.state(), status::text);
+            CommandEnvironment.StatusRegistration answering = shell().worlds().serveStatus(shell().environment(), settings.state(), status::text);
             try {
                 begun(peer, console);
                 events.start(session.stop());

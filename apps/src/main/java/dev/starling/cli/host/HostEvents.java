@@ -2,7 +2,7 @@ package dev.starling.cli.host;
 
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Connection;
@@ -61,7 +61,7 @@ final class HostEvents implements AutoCloseable {
      *
      * @param stop is triggered if the output cannot be written
      */
-    void start(Stop stop) {
+    void start(StopSignal stop) {
         printer = Thread.ofPlatform().daemon().name("host events").start(() -> print(stop));
     }
 
@@ -85,7 +85,7 @@ final class HostEvents implements AutoCloseable {
         }
     }
 
-    private void print(Stop stop) {
+    private void print(StopSignal stop) {
         try {
             for (News event = next(); event != null; event = next()) {
                 tell(event);

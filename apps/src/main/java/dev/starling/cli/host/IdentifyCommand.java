@@ -7,7 +7,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.Paint;
+import dev.starling.cli.frame.TextStyle;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.HostSession;
@@ -113,7 +113,7 @@ public final class IdentifyCommand extends CliCommand {
     }
 
     /** Formats the identify message and the connection's properties as text. */
-    static String text(Paint paint, Connection connection, Connection.Identified identified) {
+    static String text(TextStyle paint, Connection connection, Connection.Identified identified) {
         IdentifyMessage message = identified.message();
         String record = message.record().isEmpty() ? "none" : identified.recordVerified() ? "verified" : "invalid";
         StringBuilder text = new StringBuilder(paint.strong(connection.remote().toString()));

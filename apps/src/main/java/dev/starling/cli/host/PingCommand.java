@@ -9,7 +9,7 @@ import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
@@ -98,7 +98,7 @@ public final class PingCommand extends CliCommand {
                 if (broken != null) {
                     throw new CommandFailed(broken);
                 }
-            } catch (Stop.Stopped e) {
+            } catch (StopSignal.Stopped e) {
                 summary(reached, paths, tally, console);
                 throw e;
             }

@@ -3,9 +3,9 @@ package dev.starling.cli.host;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Output;
-import dev.starling.cli.frame.Problems;
-import dev.starling.cli.frame.Stop;
-import dev.starling.cli.frame.TerminalBytes;
+import dev.starling.cli.frame.FileErrors;
+import dev.starling.cli.frame.StopSignal;
+import dev.starling.cli.frame.TerminalSafeOutputStream;
 import dev.starling.peer.ConnectionEvent;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
@@ -39,9 +39,9 @@ final class StreamWire {
     }
 
     private final BlockingQueue<News> news = new LinkedBlockingQueue<>();
-    private final Stop stop;
+    private final StopSignal stop;
 
-    StreamWire(Stop stop) {
+    StreamWire(StopSignal stop) {
         this.stop = stop;
     }
 
@@ -57,7 +57,7 @@ final class StreamWire {
      *
      * @throws PeerException or {@link CommandFailed} if the stream is aborted
      * @throws Output.Closed if the output's reader has closed the pipe
-     * @throws Stop.Stopped on Ctrl-C, which resets the stream
+     * @throws StopSignal.Stopped on Ctrl-C, which resets the stream
      */
     void run(Stream stream, InputStream in, OutputStream out) {
         Thread.ofPlatform().daemon().name("call stdin").start(() -> send(stream, in));
@@ -109,7 +109,7 @@ final class StreamWire {
             }
             stream.closeWrite();
         } catch (IOException e) {
-            news.add(new News.Failed(new CommandFailed("cannot read stdin: " + Problems.text(e))));
+            news.add(new News.Failed(new CommandFailed("cannot read stdin: " + FileErrors.text(e))));
         } catch (PeerException e) {
             // For all other errors, the stream's close event reports the reason.
             if (e.code() == PeerException.Code.LIMITED) {
@@ -125,7 +125,7 @@ final class StreamWire {
                 out.write(block, 0, bytes);
                 out.flush();
             }
-            if (out instanceof TerminalBytes terminal) {
+            if (out instanceof TerminalSafeOutputStream terminal) {
                 terminal.end();
             }
             news.add(new News.Received());

@@ -6,9 +6,9 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.Lines;
-import dev.starling.cli.frame.Paint;
-import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.LineInput;
+import dev.starling.cli.frame.TextStyle;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.encoding.PeerId;
@@ -131,7 +131,7 @@ public final class KeyCommand extends CliCommand {
     }
 
     @Override
-    public void narrow(CommandSpec whole) {
+    public void narrowHelp(CommandSpec whole) {
         ActionHelp.narrow(whole, String.valueOf(action), HELP);
     }
 
@@ -190,9 +190,9 @@ public final class KeyCommand extends CliCommand {
             return shell().worlds().keys().read(file, force);
         }
         try {
-            return shell().worlds().keys().decode(shell().in().readNBytes(Lines.BYTES_MAX), "stdin");
+            return shell().worlds().keys().decode(shell().in().readNBytes(LineInput.BYTES_MAX), "stdin");
         } catch (IOException e) {
-            throw new CommandFailed("cannot read stdin: " + Problems.text(e));
+            throw new CommandFailed("cannot read stdin: " + FileErrors.text(e));
         }
     }
 
@@ -220,7 +220,7 @@ public final class KeyCommand extends CliCommand {
                     return written == null ? line : line.with("file", written.toString());
                 },
                 () -> {
-                    Paint paint = console.paint();
+                    TextStyle paint = console.paint();
                     String text = "peer id     " + paint.strong(id.toString()) + "\n"
                             + "as a CID    " + cid + "\n"
                             + "SRP id      " + identity.srpId().hex() + "\n"

@@ -1,7 +1,7 @@
 package dev.starling.cli.netcheck;
 
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.Paint;
+import dev.starling.cli.frame.TextStyle;
 import dev.starling.core.IpAddress;
 import dev.starling.nat.Allocation;
 import dev.starling.nat.Filtering;
@@ -72,7 +72,7 @@ record NetcheckLines(
                 .with("answered", 0);
     }
 
-    static String textOfRouter(String portMapping, Paint paint) {
+    static String textOfRouter(String portMapping, TextStyle paint) {
         return "port mapping       " + portMapping + "\n"
                 + paint.faint("Only the router was tested; add --reflector or --bootstrap to detect the NAT type.");
     }
@@ -131,7 +131,7 @@ record NetcheckLines(
         };
     }
 
-    String text(Paint paint) {
+    String text(TextStyle paint) {
         List<String> lines = new ArrayList<>();
         boolean near = report.kind() == Kind.OPEN
                 && report.addresses().stream().allMatch(ip -> ip.isPrivate() || ip.isLoopback());

@@ -3,8 +3,8 @@ package dev.starling.cli.netcheck;
 import dev.starling.cli.address.TurnServerAddress;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
-import dev.starling.cli.frame.Worlds;
+import dev.starling.cli.frame.StopSignal;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
@@ -41,12 +41,12 @@ final class NetcheckSession implements AutoCloseable {
     private static final String MAPPED_BY = "host.mapped-by-";
     private static final int DATAGRAM_BYTES_MAX = 2048;
 
-    private final Stop stop;
-    private final Worlds worlds;
+    private final StopSignal stop;
+    private final CommandEnvironment worlds;
     private final World world;
     private final List<Endpoint> reflectors;
 
-    private NetcheckSession(Stop stop, Worlds worlds, World world, List<Endpoint> reflectors) {
+    private NetcheckSession(StopSignal stop, CommandEnvironment worlds, World world, List<Endpoint> reflectors) {
         this.stop = stop;
         this.worlds = worlds;
         this.world = world;
@@ -54,7 +54,7 @@ final class NetcheckSession implements AutoCloseable {
     }
 
     static NetcheckSession open(Shell shell, List<Endpoint> reflectors) {
-        Stop stop = new Stop();
+        StopSignal stop = new StopSignal();
         shell.worlds().signalsTo(stop);
         World world = shell.worlds().open(problem -> stop.because(new CommandFailed(problem)));
         return new NetcheckSession(stop, shell.worlds(), world, reflectors);

@@ -7,7 +7,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Worlds;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.session.DhtMode;
 import dev.starling.cli.session.NetworkOptions;
 import dev.starling.cli.session.PeerSession;
@@ -114,7 +114,7 @@ public final class SeedCommand extends CliCommand {
             SeedLines lines =
                     new SeedLines(session.peer(), relay.wanted(), reflectors, lending, files, announced, reachable);
             PeerStatusLine status = new PeerStatusLine("seed", session.world(), session.peer());
-            Worlds.Answering answering = shell().worlds().answer(shell().environment(), network.state, status::text);
+            CommandEnvironment.StatusRegistration answering = shell().worlds().serveStatus(shell().environment(), network.state, status::text);
             try {
                 console.result(lines::json, () -> lines.text(console.paint()));
                 if (announced.isEmpty() && Scope.of(reachable.getFirst().ip()) == Scope.LOCAL_NETWORK) {

@@ -2,8 +2,8 @@ package dev.starling.cli.seed;
 
 import dev.starling.cli.address.JoinAddresses.Scope;
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.Paint;
-import dev.starling.cli.frame.Worlds;
+import dev.starling.cli.frame.TextStyle;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
@@ -52,7 +52,7 @@ record SeedLines(
         return line;
     }
 
-    String text(Paint paint) {
+    String text(TextStyle paint) {
         StringBuilder text = new StringBuilder()
                 .append(paint.strong("seed " + peer.peerId() + " listens on " + peer.localEndpoint()))
                 .append('\n')
@@ -89,7 +89,7 @@ record SeedLines(
     }
 
     /** The announced address, the bound one, or for a wildcard this machine's addresses of the same family, public ones first. */
-    static List<Endpoint> reachable(Peer peer, Optional<IpAddress> announced, Worlds worlds) {
+    static List<Endpoint> reachable(Peer peer, Optional<IpAddress> announced, CommandEnvironment worlds) {
         Endpoint bound = peer.localEndpoint();
         if (announced.isPresent()) {
             return List.of(new Endpoint(announced.get(), bound.port()));

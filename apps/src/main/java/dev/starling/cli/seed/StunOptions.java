@@ -3,7 +3,7 @@ package dev.starling.cli.seed;
 import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.frame.Worlds;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.session.PeerSession;
 import dev.starling.core.DatagramInput;
 import dev.starling.core.DatagramOutput;
@@ -46,7 +46,7 @@ public final class StunOptions {
      * @param also whether another service needs them
      */
     List<Endpoint> sockets(CliCommand command, Endpoint seed, boolean also) {
-        Worlds worlds = command.shell().worlds();
+        CommandEnvironment worlds = command.shell().worlds();
         if (!wanted && !also && listen.isEmpty()) {
             return List.of();
         }

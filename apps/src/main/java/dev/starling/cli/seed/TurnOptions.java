@@ -3,7 +3,7 @@ package dev.starling.cli.seed;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.SecretFile;
-import dev.starling.cli.frame.Worlds;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
@@ -147,7 +147,7 @@ final class TurnOptions {
         if (!listen.ip().isAny()) {
             return listen.ip();
         }
-        Worlds worlds = command.shell().worlds();
+        CommandEnvironment worlds = command.shell().worlds();
         List<IpAddress> outer = worlds.ownAddresses().stream()
                 .filter(ip -> ip.v4() == listen.ip().v4() && !ip.isLoopback())
                 .toList();

@@ -1,7 +1,7 @@
 package dev.starling.cli.seed;
 
 import dev.starling.cli.frame.CliCommand;
-import dev.starling.cli.frame.Door;
+import dev.starling.cli.frame.WebServer;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.session.PeerSession;
 import dev.starling.core.Endpoint;
@@ -66,7 +66,7 @@ final class WormholeOptions {
 
     /** The running servers and their endpoints. */
     record Serving(
-            Optional<Endpoint> mailbox, Optional<Endpoint> transit, Optional<Door> door, Optional<TransitRelay> relay)
+            Optional<Endpoint> mailbox, Optional<Endpoint> transit, Optional<WebServer> door, Optional<TransitRelay> relay)
             implements AutoCloseable {
         void json(JsonLine line) {
             mailbox.ifPresent(at -> line.with("mailbox", "ws://" + at + "/v1"));
@@ -82,7 +82,7 @@ final class WormholeOptions {
 
         @Override
         public void close() {
-            door.ifPresent(Door::close);
+            door.ifPresent(WebServer::close);
             relay.ifPresent(TransitRelay::close);
         }
     }
@@ -93,10 +93,10 @@ final class WormholeOptions {
      * @param shown the address to print, because {@code listen} may be a wildcard
      */
     Serving serve(CliCommand command, PeerSession session, Endpoint listen, Endpoint shown, long bytesPerSecond) {
-        Optional<Door> door = Optional.ofNullable(mailbox)
+        Optional<WebServer> door = Optional.ofNullable(mailbox)
                 .map(port -> command.shell()
                         .worlds()
-                        .door(
+                        .startServer(
                                 Mailboxes.on(session.peer(), MailboxLimits.DEFAULT, ""),
                                 listen.ip().toString(),
                                 port));

@@ -1,9 +1,9 @@
 package dev.starling.cli.send;
 
 import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.frame.FileDoor;
-import dev.starling.cli.frame.GivenPath;
-import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.FileAccess;
+import dev.starling.cli.frame.PathConverter;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +31,7 @@ public record Destination(Path path, boolean folder) {
         }
         Path path;
         try {
-            path = given == null ? Path.of("") : new GivenPath(shell).convert(given);
+            path = given == null ? Path.of("") : new PathConverter(shell).convert(given);
         } catch (TypeConversionException e) {
             throw usage.apply("--output: " + e.getMessage());
         }
@@ -43,7 +43,7 @@ public record Destination(Path path, boolean folder) {
             try {
                 Files.createDirectories(whole);
             } catch (IOException e) {
-                throw new CommandFailed("cannot make the folder " + path + ": " + Problems.text(e));
+                throw new CommandFailed("cannot make the folder " + path + ": " + FileErrors.text(e));
             }
         }
         boolean folder = Files.isDirectory(whole);
@@ -59,7 +59,7 @@ public record Destination(Path path, boolean folder) {
      *
      * @param offered the name that the sender gave
      */
-    public FileDoor.Place place(FileDoor door, String offered) {
-        return folder ? door.place(path, offered) : door.place(path);
+    public FileAccess.DownloadTarget place(FileAccess door, String offered) {
+        return folder ? door.downloadTarget(path, offered) : door.downloadTarget(path);
     }
 }

@@ -5,11 +5,11 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileDoor;
+import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
@@ -184,16 +184,16 @@ public final class GetCommand extends CliCommand {
                     "the receiver expects a file, not a folder",
                     "the sender offers a folder, which cannot be written to stdout; name a place with --output.");
         }
-        FileDoor.Place named = destination.place(shell().worlds().files(), files.name());
+        FileAccess.DownloadTarget named = destination.place(shell().worlds().files(), files.name());
         boolean asks = shell().errIsTerminal() && !yes && !console.json();
         if (named.exists() && !asks) {
             throw postponed(
                     getting,
                     "the name is taken there",
                     named.target() + " already exists and is not overwritten; use --output "
-                            + TerminalText.word(named.beside().target().toString()));
+                            + TerminalText.word(named.withUnusedName().target().toString()));
         }
-        FileDoor.Place to = named.exists() ? named.beside() : named;
+        FileAccess.DownloadTarget to = named.exists() ? named.withUnusedName() : named;
         enough(getting, files, to);
         String what = TerminalText.inline(files.name())
                 + (files.folder() ? "/: " + files.files() + (files.files() == 1 ? " file, " : " files, ") : ": ")
@@ -206,13 +206,13 @@ public final class GetCommand extends CliCommand {
         if (!asks) {
             console.note(what);
         }
-        FileDoor.Place chosen = to;
+        FileAccess.DownloadTarget chosen = to;
         String where;
         try (TransferLine _ = TransferLine.begin(shell(), place.quiet() || console.json(), getting::progress)) {
             where = session.await("the transfer", () -> getting.take(chosen.store()));
         } catch (PeerException broken) {
             throw new CommandFailed(broken.getMessage() + (canGoOn(getting, files) ? "; " + KEPT : ""));
-        } catch (Stop.Stopped stopped) {
+        } catch (StopSignal.Stopped stopped) {
             if (canGoOn(getting, files)) {
                 console.note(KEPT);
             }
@@ -247,7 +247,7 @@ public final class GetCommand extends CliCommand {
                 why + (getting.postpone(told) ? " The code is still valid." : " The sender must create a new code."));
     }
 
-    private String question(FileDoor.Place named, FileDoor.Place to) {
+    private String question(FileAccess.DownloadTarget named, FileAccess.DownloadTarget to) {
         if (toStdout()) {
             return "Write it to stdout?";
         }
@@ -255,10 +255,10 @@ public final class GetCommand extends CliCommand {
             return TerminalText.inline(named.target().toString()) + " exists. Save as "
                     + TerminalText.inline(to.target().getFileName().toString()) + "?";
         }
-        return to.begun() ? "Resume the download here?" : "Save here?";
+        return to.hasPartialDownload() ? "Resume the download here?" : "Save here?";
     }
 
-    private static void enough(Getting getting, Offered.Files files, FileDoor.Place to) {
+    private static void enough(Getting getting, Offered.Files files, FileAccess.DownloadTarget to) {
         OptionalLong free = to.store().free();
         if (free.isPresent() && free.getAsLong() < files.bytes()) {
             throw postponed(

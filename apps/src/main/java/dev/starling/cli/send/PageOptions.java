@@ -4,11 +4,11 @@ import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileTable;
+import dev.starling.cli.frame.FilePageServer;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.PageHost;
-import dev.starling.cli.frame.QrPicture;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.QrCodeRenderer;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.transfer.Contents;
 import dev.starling.transfer.Listing;
@@ -91,10 +91,10 @@ final class PageOptions {
 
     /** Serves the page until {@code people} clients have downloaded everything. */
     int serve(CliCommand command, Console console, @Nullable Contents contents, String text, Code code, int people) {
-        Stop stop = new Stop();
+        StopSignal stop = new StopSignal();
         command.shell().worlds().signalsTo(stop);
         AtomicInteger done = new AtomicInteger();
-        FileTable.Plan plan = new FileTable.Plan(
+        FilePageServer.Settings plan = new FilePageServer.Settings(
                 PageHost.EVERYWHERE,
                 port == null ? PORT : port,
                 code.text(),
@@ -103,14 +103,14 @@ final class PageOptions {
                 into == null ? Path.of("") : into,
                 Set.copyOf(hostNames),
                 new Told(console, done));
-        try (FileTable table = command.shell().worlds().table(plan)) {
+        try (FilePageServer table = command.shell().worlds().startFilePage(plan)) {
             tell(command, console, table.port(), code);
             boolean ends = contents != null || !text.isEmpty();
             // A client that has downloaded everything may still be uploading.
             for (int quiet = 0; !ends || done.get() < people || quiet < QUIET_SLICES; ) {
                 stop.within(SLICE);
                 stop.check();
-                quiet = table.isTaking() ? 0 : Math.min(QUIET_SLICES, quiet + 1);
+                quiet = table.isUploading() ? 0 : Math.min(QUIET_SLICES, quiet + 1);
             }
         }
         Listing listing = contents == null ? null : contents.listing();
@@ -140,20 +140,20 @@ final class PageOptions {
                         .with("code", code.text()),
                 () -> "page: " + page + "\ncode: " + TerminalText.inline(code.text()));
         if (!console.json() && command.shell().outIsTerminal()) {
-            console.out().lineNow(QrPicture.lines(whole));
+            console.out().lineNow(QrCodeRenderer.lines(whole));
         }
         console.note("open this page in a browser on the same network; the transfer is not encrypted");
     }
 
     /** Prints one line for each event on the page. */
-    private record Told(Console console, AtomicInteger done) implements FileTable.Watch {
+    private record Told(Console console, AtomicInteger done) implements FilePageServer.Listener {
         @Override
-        public void entered(String who) {
+        public void onEntered(String who) {
             console.note(who + " has opened the page");
         }
 
         @Override
-        public void gave(String what, long bytes, String who) {
+        public void onDownloaded(String what, long bytes, String who) {
             if (console.json()) {
                 line("given", "name", what, bytes, who);
             } else {
@@ -162,12 +162,12 @@ final class PageOptions {
         }
 
         @Override
-        public void hasAll(String who) {
+        public void onDownloadedAll(String who) {
             done.incrementAndGet();
         }
 
         @Override
-        public void took(String where, long bytes, String who) {
+        public void onUploaded(String where, long bytes, String who) {
             if (console.json()) {
                 line("left", "path", where, bytes, who);
             } else {

@@ -5,7 +5,7 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileDoor;
+import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
@@ -141,7 +141,7 @@ public final class SendCommand extends CliCommand {
 
     private int send(List<Path> files, Console console) {
         // Read before anything is opened, so that an unreadable input is reported at once.
-        FileDoor.@Nullable Given given = files.isEmpty() ? null : read(files);
+        FileAccess.@Nullable Offer given = files.isEmpty() ? null : read(files);
         String message = text == null ? "" : said();
         if (page.wanted()) {
             return page.serve(
@@ -173,9 +173,9 @@ public final class SendCommand extends CliCommand {
         return Code.at(String.valueOf(1 + (random[0] & 7)), Arrays.copyOfRange(random, 1, random.length));
     }
 
-    private FileDoor.Given read(List<Path> files) {
+    private FileAccess.Offer read(List<Path> files) {
         try {
-            return shell().worlds().files().give(files);
+            return shell().worlds().files().offer(files);
         } catch (PeerException e) {
             throw new CommandFailed(String.valueOf(e.getMessage()));
         }
@@ -216,7 +216,7 @@ public final class SendCommand extends CliCommand {
         }
     }
 
-    private int follow(HostSession session, Sending sending, FileDoor.@Nullable Given given, Console console) {
+    private int follow(HostSession session, Sending sending, FileAccess.@Nullable Offer given, Console console) {
         String name = "a text";
         if (given != null) {
             Listing listing = given.contents().listing();
@@ -247,7 +247,7 @@ public final class SendCommand extends CliCommand {
         return ExitCode.DONE;
     }
 
-    private JsonLine json(FileDoor.@Nullable Given given, HostSession session) {
+    private JsonLine json(FileAccess.@Nullable Offer given, HostSession session) {
         JsonLine line = JsonLine.event("sent");
         if (given != null) {
             Listing listing = given.contents().listing();

@@ -2,7 +2,7 @@ package dev.starling.cli.send;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Output;
-import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Shell;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,7 +30,7 @@ final class Spool implements AutoCloseable {
         try {
             folder = Files.createTempDirectory(parent, "starling-");
         } catch (IOException e) {
-            throw new CommandFailed("cannot create a temporary folder in " + parent + ": " + Problems.text(e)
+            throw new CommandFailed("cannot create a temporary folder in " + parent + ": " + FileErrors.text(e)
                     + "; name another place with TMPDIR");
         }
     }
@@ -59,7 +59,7 @@ final class Spool implements AutoCloseable {
             }
             return file;
         } catch (IOException e) {
-            throw new CommandFailed("cannot copy " + (stdin ? STDIN : pipe) + " to " + file + ": " + Problems.text(e)
+            throw new CommandFailed("cannot copy " + (stdin ? STDIN : pipe) + " to " + file + ": " + FileErrors.text(e)
                     + "; TMPDIR names the folder for this copy");
         }
     }
@@ -90,7 +90,7 @@ final class Spool implements AutoCloseable {
             }
             Files.delete(folder);
         } catch (IOException e) {
-            throw new CommandFailed("cannot remove the temporary folder " + folder + ": " + Problems.text(e));
+            throw new CommandFailed("cannot remove the temporary folder " + folder + ": " + FileErrors.text(e));
         }
     }
 }

@@ -5,11 +5,11 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
-import dev.starling.cli.frame.Waiting;
-import dev.starling.cli.frame.WebFiles;
-import dev.starling.cli.frame.Worlds;
+import dev.starling.cli.frame.StoppableCall;
+import dev.starling.cli.frame.TlsFiles;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
 import dev.starling.peer.Connection;
@@ -36,14 +36,14 @@ public final class HostSession implements AutoCloseable {
     private static final Duration ATTEMPT_MIN = Duration.ofSeconds(5);
 
     private final Shell shell;
-    private final Stop stop;
+    private final StopSignal stop;
     private final World world;
-    private final Worlds.@Nullable State state;
+    private final CommandEnvironment.@Nullable State state;
     private final Peer peer;
     private final AtomicBoolean closing;
 
     private HostSession(
-            Shell shell, Stop stop, World world, Worlds.@Nullable State state, Peer peer, AtomicBoolean closing) {
+            Shell shell, StopSignal stop, World world, CommandEnvironment.@Nullable State state, Peer peer, AtomicBoolean closing) {
         this.shell = shell;
         this.stop = stop;
         this.world = world;
@@ -54,14 +54,14 @@ public final class HostSession implements AutoCloseable {
 
     /** Opens a host and installs the signal handlers. */
     public static HostSession open(Shell shell, Console console, HostSettings settings, Consumer<PeerOptions> more) {
-        return open(shell, console, settings, new WebFiles(null, null, settings.trust), /* serves= */ false, more);
+        return open(shell, console, settings, new TlsFiles(null, null, settings.trust), /* serves= */ false, more);
     }
 
     /**
      * Opens a host for a long-running server, with TLS files. A failure with one client is logged and does not stop it.
      */
     public static HostSession serving(
-            Shell shell, Console console, HostSettings settings, WebFiles files, Consumer<PeerOptions> more) {
+            Shell shell, Console console, HostSettings settings, TlsFiles files, Consumer<PeerOptions> more) {
         return open(shell, console, settings, files, /* serves= */ true, more);
     }
 
@@ -69,12 +69,12 @@ public final class HostSession implements AutoCloseable {
             Shell shell,
             Console console,
             HostSettings settings,
-            WebFiles files,
+            TlsFiles files,
             boolean serves,
             Consumer<PeerOptions> more) {
-        Stop stop = new Stop();
+        StopSignal stop = new StopSignal();
         shell.worlds().signalsTo(stop);
-        Worlds.State state = settings.state == null ? null : shell.worlds().state(settings.state, console::note);
+        CommandEnvironment.State state = settings.state == null ? null : shell.worlds().state(settings.state, console::note);
         AtomicBoolean closing = new AtomicBoolean();
         // A failed handler ends the command, unless it is a server. Failures during shutdown are only logged.
         World world = shell.worlds()
@@ -117,7 +117,7 @@ public final class HostSession implements AutoCloseable {
         return world;
     }
 
-    public Stop stop() {
+    public StopSignal stop() {
         return stop;
     }
 
@@ -128,7 +128,7 @@ public final class HostSession implements AutoCloseable {
      * Connects, and shows a status line on a terminal meanwhile.
      *
      * @throws CommandFailed with the reason of each attempt if all fail
-     * @throws Stop.Stopped on Ctrl-C
+     * @throws StopSignal.Stopped on Ctrl-C
      */
     public Reached connect(Multiaddr address, HostSettings settings) {
         boolean told = shell.errIsTerminal();
@@ -188,13 +188,13 @@ public final class HostSession implements AutoCloseable {
      * Runs a blocking call on its own thread and waits for its result. A stop request ends only the wait; the call ends
      * when this session is closed.
      *
-     * @throws Stop.Stopped on Ctrl-C
+     * @throws StopSignal.Stopped on Ctrl-C
      */
     public <T> T await(String name, Supplier<T> blocking) {
-        return Waiting.of(world, stop, name, blocking);
+        return StoppableCall.of(world, stop, name, blocking);
     }
 
-    private static void close(World world, Worlds.@Nullable State state) {
+    private static void close(World world, CommandEnvironment.@Nullable State state) {
         try {
             world.close();
         } finally {

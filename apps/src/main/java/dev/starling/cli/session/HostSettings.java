@@ -2,7 +2,7 @@ package dev.starling.cli.session;
 
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Durations;
-import dev.starling.cli.frame.Worlds;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
@@ -90,7 +90,7 @@ public final class HostSettings {
     }
 
     /** Returns the peer id of the key file, if one was given. */
-    public Optional<PeerId> ofKey(Worlds worlds) {
+    public Optional<PeerId> ofKey(CommandEnvironment worlds) {
         return Optional.ofNullable(key)
                 .map(file -> worlds.keys().read(file, false).peerId());
     }
@@ -110,7 +110,7 @@ public final class HostSettings {
     /** Validates the options' values and combinations. */
     public void check(CliCommand command) {
         if (key != null && state != null) {
-            throw command.usage(Worlds.ONE_IDENTITY);
+            throw command.usage(CommandEnvironment.ONE_IDENTITY);
         }
         if (security.isEmpty() || security.stream().distinct().count() != security.size()) {
             throw command.usage(

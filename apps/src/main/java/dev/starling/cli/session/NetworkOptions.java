@@ -3,7 +3,7 @@ package dev.starling.cli.session;
 import dev.starling.cli.address.UdpAddress;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Durations;
-import dev.starling.cli.frame.Worlds;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.text.Texts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,7 +67,7 @@ public final class NetworkOptions {
     /** Validates the combination of options. */
     public void check(CliCommand command) {
         if (key != null && state != null) {
-            throw command.usage(Worlds.ONE_IDENTITY);
+            throw command.usage(CommandEnvironment.ONE_IDENTITY);
         }
     }
 

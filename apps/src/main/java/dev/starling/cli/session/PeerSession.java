@@ -3,9 +3,9 @@ package dev.starling.cli.session;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
-import dev.starling.cli.frame.WebFiles;
-import dev.starling.cli.frame.Worlds;
+import dev.starling.cli.frame.StopSignal;
+import dev.starling.cli.frame.TlsFiles;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identity.Identity;
@@ -30,12 +30,12 @@ public final class PeerSession implements AutoCloseable {
 
     private static final Duration DAY = Duration.ofDays(1);
 
-    private final Stop stop;
+    private final StopSignal stop;
     private final World world;
-    private final Worlds.@Nullable State state;
+    private final CommandEnvironment.@Nullable State state;
     private final Peer peer;
 
-    private PeerSession(Stop stop, World world, Worlds.@Nullable State state, Peer peer) {
+    private PeerSession(StopSignal stop, World world, CommandEnvironment.@Nullable State state, Peer peer) {
         this.stop = stop;
         this.world = world;
         this.state = state;
@@ -71,15 +71,15 @@ public final class PeerSession implements AutoCloseable {
             Endpoint listen,
             boolean serves,
             Consumer<PeerOptions> more) {
-        Stop stop = new Stop();
+        StopSignal stop = new StopSignal();
         shell.worlds().signalsTo(stop);
         List<String> bootstrap = network.bootstrap.stream()
                 .map(a -> Multiaddr.of(a.endpoint(shell.worlds()), "udp").toString())
                 .toList();
-        Worlds.State state = network.state == null ? null : openState(network.state, shell, console);
+        CommandEnvironment.State state = network.state == null ? null : openState(network.state, shell, console);
         // A failed handler ends the command, unless it is a server.
         Consumer<String> problems = serves ? console::note : problem -> stop.because(new CommandFailed(problem));
-        World world = shell.worlds().open(problems, () -> stop.because(broken()), WebFiles.NONE);
+        World world = shell.worlds().open(problems, () -> stop.because(broken()), TlsFiles.NONE);
         try {
             Identity identity = shell.worlds().identity(network.key, state, world);
             Peer peer = world.peer(identity, options -> {
@@ -99,12 +99,12 @@ public final class PeerSession implements AutoCloseable {
         }
     }
 
-    private static Worlds.State openState(Path folder, Shell shell, Console console) {
+    private static CommandEnvironment.State openState(Path folder, Shell shell, Console console) {
         return shell.worlds().state(folder, console::note);
     }
 
     /** Returns the address to bind. The default is loopback if all bootstrap peers are on loopback. */
-    public static Endpoint listen(NetworkOptions network, Worlds worlds) {
+    public static Endpoint listen(NetworkOptions network, CommandEnvironment worlds) {
         if (network.listen != null) {
             return network.listen.endpoint(worlds);
         }
@@ -122,7 +122,7 @@ public final class PeerSession implements AutoCloseable {
         return world;
     }
 
-    public Stop stop() {
+    public StopSignal stop() {
         return stop;
     }
 
@@ -131,7 +131,7 @@ public final class PeerSession implements AutoCloseable {
      *
      * @param until the deadline, on the clock of {@link World#elapsed}
      * @return the result, or empty after the deadline
-     * @throws Stop.Stopped on Ctrl-C
+     * @throws StopSignal.Stopped on Ctrl-C
      */
     public <T> Optional<T> await(Pending<T> pending, Duration until) {
         while (true) {
@@ -189,7 +189,7 @@ public final class PeerSession implements AutoCloseable {
         close(world, state);
     }
 
-    private static void close(World world, Worlds.@Nullable State state) {
+    private static void close(World world, CommandEnvironment.@Nullable State state) {
         try {
             world.close();
         } finally {

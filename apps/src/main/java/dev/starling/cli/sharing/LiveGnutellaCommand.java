@@ -5,7 +5,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
@@ -94,7 +94,7 @@ public final class LiveGnutellaCommand extends CliCommand {
         List<Endpoint> first = connect.stream()
                 .map(one -> SharingOptions.other(this, shell(), "--connect", one))
                 .toList();
-        Stop stop = new Stop();
+        StopSignal stop = new StopSignal();
         shell().worlds().signalsTo(stop);
         try (World world = shell().worlds().open(console::note)) {
             SharingSession session = new SharingSession(shell(), console, stop, world, options);

@@ -5,7 +5,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
@@ -95,7 +95,7 @@ public final class LiveNapsterCommand extends CliCommand {
         if (nick != null && (nick.length() > NICK_CHARS || !nick.matches("[A-Za-z0-9_\\[\\]{}@^!$-]+"))) {
             throw usage("--nick must have 1 to " + NICK_CHARS + " letters, digits or _[]{}-@^!$, not \"" + nick + "\"");
         }
-        Stop stop = new Stop();
+        StopSignal stop = new StopSignal();
         shell().worlds().signalsTo(stop);
         try (World world = shell().worlds().open(console::note)) {
             return server == null ? serve(world, stop, console) : join(server, world, stop, console);
@@ -104,7 +104,7 @@ public final class LiveNapsterCommand extends CliCommand {
         }
     }
 
-    private int serve(World world, Stop stop, Console console) {
+    private int serve(World world, StopSignal stop, Console console) {
         Multiaddr at = SharingOptions.listen(this, listen == null ? SERVER : listen);
         try (NapsterHub hub = new NapsterHub(world, at, random(), new Traffic())) {
             String address = hub.address().toString();
@@ -118,7 +118,7 @@ public final class LiveNapsterCommand extends CliCommand {
         return new SplittableRandom(new SecureRandom().nextLong());
     }
 
-    private int join(String at, World world, Stop stop, Console console) {
+    private int join(String at, World world, StopSignal stop, Console console) {
         Endpoint to = SharingOptions.other(this, shell(), "--server", at);
         String name = nick == null ? "starling" + (1000 + new SecureRandom().nextInt(9000)) : nick;
         Multiaddr own = SharingOptions.listen(this, listen == null ? ANYWHERE : listen);

@@ -4,13 +4,13 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
-import dev.starling.cli.frame.Paint;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.TextStyle;
+import dev.starling.cli.frame.StopSignal;
 import java.util.function.Supplier;
 
 /** Prints results from network threads. A failed write stops the command instead of breaking a connection. */
-record Results(Console console, Stop stop) {
-    Paint paint() {
+record Results(Console console, StopSignal stop) {
+    TextStyle paint() {
         return console.paint();
     }
 

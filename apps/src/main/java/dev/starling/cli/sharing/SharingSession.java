@@ -4,14 +4,14 @@ import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileDoor;
+import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.Lines;
-import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.LineInput;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
-import dev.starling.cli.frame.Waiting;
+import dev.starling.cli.frame.StoppableCall;
 import dev.starling.cli.send.Destination;
 import dev.starling.cli.send.TransferLine;
 import dev.starling.peer.PeerException;
@@ -50,14 +50,14 @@ final class SharingSession {
 
     private final Shell shell;
     private final Console console;
-    private final Stop stop;
+    private final StopSignal stop;
     private final World world;
     private final SharingOptions options;
     private final Results results;
     private final Findings findings;
     private boolean failed;
 
-    SharingSession(Shell shell, Console console, Stop stop, World world, SharingOptions options) {
+    SharingSession(Shell shell, Console console, StopSignal stop, World world, SharingOptions options) {
         this.shell = shell;
         this.console = console;
         this.stop = stop;
@@ -86,7 +86,7 @@ final class SharingSession {
             return Optional.empty();
         }
         try {
-            FileDoor.Given given = shell.worlds().files().share(folder);
+            FileAccess.Offer given = shell.worlds().files().share(folder);
             SharedFiles files = sharing.of(world, given.contents(), this::noteLine);
             notShared(Stream.concat(given.leftOut().stream(), files.leftOut().stream())
                     .toList());
@@ -119,7 +119,7 @@ final class SharingSession {
         try {
             stop.await();
             return ExitCode.DONE;
-        } catch (Stop.Stopped stopped) {
+        } catch (StopSignal.Stopped stopped) {
             if (stopped.exitCode() == ExitCode.DONE && failed) {
                 return ExitCode.FAILED;
             }
@@ -142,7 +142,7 @@ final class SharingSession {
 
     /** Searches, and returns whether anything was found. */
     private boolean search(Network network, String words) {
-        boolean up = Waiting.of(world, stop, "company", () -> {
+        boolean up = StoppableCall.of(world, stop, "company", () -> {
             Duration until = world.elapsed().plus(COMPANY);
             while (!network.isUp() && world.elapsed().compareTo(until) < 0) {
                 world.sleep(TICK);
@@ -158,26 +158,26 @@ final class SharingSession {
         } catch (IllegalArgumentException unsayable) {
             throw new CommandFailed("cannot search for that: " + unsayable.getMessage());
         }
-        return Waiting.of(world, stop, "answers", () -> findings.settled(options.get ? Duration.ZERO : QUIET, ANSWERS));
+        return StoppableCall.of(world, stop, "answers", () -> findings.settled(options.get ? Duration.ZERO : QUIET, ANSWERS));
     }
 
     private void read(Network network, boolean shares) {
-        Lines input = Lines.withAnyEnding(shell.in());
+        LineInput input = LineInput.withAnyEnding(shell.in());
         boolean any = false;
         try {
-            for (Lines.Line line = input.next(); line != null; line = input.next()) {
+            for (LineInput.Line line = input.next(); line != null; line = input.next()) {
                 String text = Texts.stripped(line.text());
-                if (line.problem() != Lines.Problem.NONE) {
+                if (line.problem() != LineInput.Problem.NONE) {
                     console.note(line.problem().text);
                 } else if (!text.isEmpty()) {
                     any = true;
                     tryTo(network, text);
                 }
             }
-        } catch (Stop.Stopped over) {
+        } catch (StopSignal.Stopped over) {
             return;
         } catch (IOException e) {
-            console.note("cannot read stdin any more: " + Problems.text(e));
+            console.note("cannot read stdin any more: " + FileErrors.text(e));
         } catch (RuntimeException e) {
             stop.because(e);
         }
@@ -228,7 +228,7 @@ final class SharingSession {
     private void fetch(Network network, FoundFile found) {
         try {
             Listing listing = Listing.file(found.name(), found.bytes(), 0, 0);
-            FileDoor.Place to = place(found, listing);
+            FileAccess.DownloadTarget to = place(found, listing);
             Downloads.Wanted wanted = new Downloads.Wanted(0, found.name(), found.bytes());
             try (FileFetch fetch = FileFetch.begin(
                             world,
@@ -239,7 +239,7 @@ final class SharingSession {
                 if (fetch.kept() > 0) {
                     console.note("resuming: " + ByteSize.text((double) fetch.kept()) + " are already downloaded");
                 }
-                String where = Waiting.of(
+                String where = StoppableCall.of(
                         world,
                         stop,
                         found.name(),
@@ -259,17 +259,17 @@ final class SharingSession {
         }
     }
 
-    private FileDoor.Place place(FoundFile found, Listing listing) {
-        FileDoor door = shell.worlds().files();
+    private FileAccess.DownloadTarget place(FoundFile found, Listing listing) {
+        FileAccess door = shell.worlds().files();
         Destination destination = options.destination;
         boolean named = !destination.folder();
-        FileDoor.Place to = destination.place(door, found.name());
-        while (to.exists() || to.inTheWay(listing)) {
+        FileAccess.DownloadTarget to = destination.place(door, found.name());
+        while (to.exists() || to.wouldOverwrite(listing)) {
             if (named) {
                 throw new CommandFailed(to.target() + (to.exists() ? "" : ".part")
                         + " already exists and is not overwritten; choose another name with --output");
             }
-            to = to.beside();
+            to = to.withUnusedName();
         }
         OptionalLong free = to.store().free();
         if (free.isPresent() && free.getAsLong() < found.bytes()) {

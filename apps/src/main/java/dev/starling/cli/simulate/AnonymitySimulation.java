@@ -1,6 +1,6 @@
 package dev.starling.cli.simulate;
 
-import dev.starling.cli.frame.Share;
+import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.lab.Experiment;
 import dev.starling.testbed.lab.SearchSimulations;
@@ -23,7 +23,7 @@ final class AnonymitySimulation extends ExperimentSimulation {
     @Option(
             names = "--spies",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Fraction of the peers that are colluding spies. Default: 0.1.")
     private @Nullable Double spies;
 

@@ -1,6 +1,6 @@
 package dev.starling.cli.simulate;
 
-import dev.starling.cli.frame.Share;
+import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.lab.Experiment;
 import dev.starling.testbed.lab.Simulations;
@@ -23,7 +23,7 @@ final class AntiEntropySimulation extends ExperimentSimulation {
     @Option(
             names = "--informed",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Fraction of the peers that have the item at the start. Default: one peer.")
     private double informed;
 

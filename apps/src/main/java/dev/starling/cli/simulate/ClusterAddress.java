@@ -1,7 +1,7 @@
 package dev.starling.cli.simulate;
 
 import dev.starling.cli.address.UdpAddress;
-import dev.starling.cli.frame.Worlds;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.core.Endpoint;
 import dev.starling.peer.PeerException;
 import java.util.regex.Pattern;
@@ -29,7 +29,7 @@ record ClusterAddress(UdpAddress address) {
         }
     }
 
-    Endpoint endpoint(Worlds worlds) {
+    Endpoint endpoint(CommandEnvironment worlds) {
         return address.endpoint(worlds);
     }
 }

@@ -4,7 +4,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
-import dev.starling.cli.frame.Share;
+import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.DocumentsExperiment;
 import java.time.Duration;
@@ -29,14 +29,14 @@ final class DocumentsSimulation extends Simulation {
     @Option(
             names = "--loss",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Fraction of the packets that are lost. Default: ${DEFAULT-VALUE}.")
     private double loss = 0.01;
 
     @Option(
             names = "--crashing",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Fraction of the peers that crash and restart. Default: ${DEFAULT-VALUE}.")
     private double crashing = 0.1;
 

@@ -1,6 +1,6 @@
 package dev.starling.cli.simulate;
 
-import dev.starling.cli.frame.Share;
+import dev.starling.cli.frame.FractionConverter;
 import picocli.CommandLine.Option;
 
 /** The fault options of the dissemination simulations. */
@@ -8,14 +8,14 @@ final class Faults {
     @Option(
             names = "--dead",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Fraction of the peers that are dead from the start, without the others knowing. Default: 0.")
     double dead;
 
     @Option(
             names = "--loss",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Probability that a message is lost. Default: 0.")
     double loss;
 

@@ -1,6 +1,6 @@
 package dev.starling.cli.simulate;
 
-import dev.starling.cli.frame.Share;
+import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.lab.Experiment;
 import dev.starling.testbed.lab.SearchSimulations;
@@ -17,7 +17,7 @@ final class FreeRidersSimulation extends ExperimentSimulation {
     @Option(
             names = "--free-riders",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Fraction of the peers that upload nothing. Default: 0.3.")
     private @Nullable Double freeRiders;
 
@@ -51,7 +51,7 @@ final class FreeRidersSimulation extends ExperimentSimulation {
     @Option(
             names = "--head-start",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Fraction of the pieces, chosen at random, that each peer has at the start. Default: 0.5.")
     private @Nullable Double headStart;
 

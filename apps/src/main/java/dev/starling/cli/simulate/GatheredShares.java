@@ -3,8 +3,8 @@ package dev.starling.cli.simulate;
 import dev.starling.cli.frame.BuildInfo;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.Lines;
-import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.LineInput;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.lab.Crew;
 import dev.starling.testbed.lab.Outcome;
@@ -59,7 +59,7 @@ final class GatheredShares implements Crew.Hand {
                     }
                 }
             } catch (IOException e) {
-                throw new CommandFailed("cannot read " + place + ": " + Problems.text(e));
+                throw new CommandFailed("cannot read " + place + ": " + FileErrors.text(e));
             }
         }
         if (all.others > 0) {
@@ -78,11 +78,11 @@ final class GatheredShares implements Crew.Hand {
     }
 
     private void read(InputStream in) throws IOException {
-        Lines lines = Lines.withAnyEnding(in);
-        for (Lines.Line line = lines.next(); line != null; line = lines.next()) {
+        LineInput lines = LineInput.withAnyEnding(in);
+        for (LineInput.Line line = lines.next(); line != null; line = lines.next()) {
             try {
                 JsonNode node =
-                        line.problem() == Lines.Problem.NONE && line.text().startsWith("{")
+                        line.problem() == LineInput.Problem.NONE && line.text().startsWith("{")
                                 ? JSON.readTree(line.text())
                                 : JSON.createObjectNode();
                 switch (node.path("event").asString("")) {

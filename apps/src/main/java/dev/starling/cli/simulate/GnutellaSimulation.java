@@ -1,6 +1,6 @@
 package dev.starling.cli.simulate;
 
-import dev.starling.cli.frame.Share;
+import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.lab.Experiment;
 import dev.starling.testbed.lab.SearchSimulations;
@@ -65,14 +65,14 @@ final class GnutellaSimulation extends ExperimentSimulation {
     @Option(
             names = "--fit",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "For 0.6: fraction of the peers that can become ultrapeers. Default: 0.2.")
     private @Nullable Double fit;
 
     @Option(
             names = "--dead",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Fraction of the peers that are dead from the start, without the others knowing. Default: 0.")
     private double dead;
 

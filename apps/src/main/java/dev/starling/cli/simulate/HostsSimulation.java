@@ -4,7 +4,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
-import dev.starling.cli.frame.Share;
+import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.HostsExperiment;
 import java.time.Duration;
@@ -50,7 +50,7 @@ final class HostsSimulation extends Simulation {
 
     /** Accepted for compatibility. It has no effect, because streams are reliable. */
     @SuppressWarnings("UnusedVariable")
-    @Option(names = "--loss", hidden = true, converter = Share.class, description = "Has no effect.")
+    @Option(names = "--loss", hidden = true, converter = FractionConverter.class, description = "Has no effect.")
     private double loss;
 
     HostsSimulation(Shell shell) {

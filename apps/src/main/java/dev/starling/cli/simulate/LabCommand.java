@@ -7,7 +7,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
-import dev.starling.cli.frame.Share;
+import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
@@ -176,7 +176,7 @@ public final class LabCommand extends CliCommand {
     @Option(
             names = "--dead",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description =
                     "For compare: fraction of the peers that are dead without the others knowing. Default: ${DEFAULT-VALUE}.")
     private double dead;
@@ -192,7 +192,7 @@ public final class LabCommand extends CliCommand {
     }
 
     @Override
-    public void narrow(CommandSpec whole) {
+    public void narrowHelp(CommandSpec whole) {
         ActionHelp.narrow(whole, action, HELP);
     }
 

@@ -5,7 +5,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.cluster.ClusterMember;
 import dev.starling.cluster.Lender;
 import dev.starling.core.Endpoint;
@@ -18,7 +18,7 @@ final class LabMember {
 
     /** Runs the cluster member until it is stopped. */
     static void run(Shell shell, Console console, Endpoint listen, List<Endpoint> others, int threads) {
-        Stop stop = new Stop();
+        StopSignal stop = new StopSignal();
         shell.worlds().signalsTo(stop);
         Lender lender = new Lender(BuildInfo.load().name(), threads, new Experiments(shell)::of);
         try (ClusterMember member = ClusterMember.start(listen, others, lender)) {

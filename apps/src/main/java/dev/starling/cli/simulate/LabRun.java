@@ -3,7 +3,7 @@ package dev.starling.cli.simulate;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.testbed.lab.Catalogue;
@@ -71,7 +71,7 @@ record LabRun(@Nullable Claim claim, Path out, boolean fresh) implements Work {
         try {
             all(console, progress, crew);
         } catch (IOException e) {
-            throw new CommandFailed("cannot save the findings in " + out + ": " + Problems.text(e));
+            throw new CommandFailed("cannot save the findings in " + out + ": " + FileErrors.text(e));
         }
         return true;
     }

@@ -1,6 +1,6 @@
 package dev.starling.cli.simulate;
 
-import dev.starling.cli.frame.Share;
+import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.lab.Experiment;
 import dev.starling.testbed.lab.MembershipKnobs;
@@ -28,14 +28,14 @@ final class MembershipSimulation extends ExperimentSimulation {
     @Option(
             names = "--loss",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Probability that a message is lost. Default: 0.")
     private double loss;
 
     @Option(
             names = "--fail",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Fraction of the peers that crash at the same moment. Default: 0.")
     private @Nullable Double fail;
 
@@ -130,7 +130,7 @@ final class MembershipSimulation extends ExperimentSimulation {
     @Option(
             names = "--slow",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description =
                     "For swim: fraction of the members whose messages are delayed while their timers keep running. Default: 0.")
     private @Nullable Double slow;

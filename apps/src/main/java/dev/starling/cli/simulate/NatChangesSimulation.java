@@ -93,8 +93,8 @@ final class NatChangesSimulation extends Simulation {
 
     /** Removes {@code --peers}, because there are always two. */
     @Override
-    public void narrow(CommandSpec whole) {
-        super.narrow(whole);
+    public void narrowHelp(CommandSpec whole) {
+        super.narrowHelp(whole);
         whole.remove(whole.findOption("--peers"));
     }
 }

@@ -1,6 +1,6 @@
 package dev.starling.cli.simulate;
 
-import dev.starling.cli.frame.Share;
+import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.lab.Experiment;
 import dev.starling.testbed.lab.SearchSimulations;
@@ -24,7 +24,7 @@ final class ReputationSimulation extends ExperimentSimulation {
     @Option(
             names = "--polluters",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Fraction of the peers that serve bad files and rate each other well. Default: 0.3.")
     private @Nullable Double polluters;
 

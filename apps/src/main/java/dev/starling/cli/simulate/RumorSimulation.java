@@ -1,6 +1,6 @@
 package dev.starling.cli.simulate;
 
-import dev.starling.cli.frame.Share;
+import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.lab.Experiment;
 import dev.starling.testbed.lab.Simulations;
@@ -39,7 +39,7 @@ final class RumorSimulation extends ExperimentSimulation {
     @Option(
             names = "--loss",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Probability that a message is lost. Default: 0.")
     private double loss;
 

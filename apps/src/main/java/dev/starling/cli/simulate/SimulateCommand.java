@@ -66,7 +66,7 @@ public final class SimulateCommand extends CliCommand {
     }
 
     @Override
-    public Commands parts() {
+    public Commands subcommands() {
         return SIMULATIONS;
     }
 
@@ -75,7 +75,7 @@ public final class SimulateCommand extends CliCommand {
      * version.
      */
     @Override
-    public List<String> respelled(List<String> arguments) {
+    public List<String> rewriteLegacyArguments(List<String> arguments) {
         List<String> all = new ArrayList<>(arguments);
         for (int i = 0; i < all.size(); i++) {
             if (all.get(i).startsWith("--version=")
@@ -108,7 +108,7 @@ public final class SimulateCommand extends CliCommand {
                 .setCommandName("starling " + NAME + " " + entry.name())
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false)
-                .parseArgs(whole.respelled(words.subList(1, words.size())).toArray(String[]::new));
+                .parseArgs(whole.rewriteLegacyArguments(words.subList(1, words.size())).toArray(String[]::new));
         return simulation;
     }
 
@@ -118,12 +118,12 @@ public final class SimulateCommand extends CliCommand {
         throw usage(
                 name.isEmpty()
                         ? "missing simulation: specify one of " + String.join(", ", SIMULATIONS.names())
-                        : "there is no simulation \"" + name + "\"" + SIMULATIONS.insteadOf(name));
+                        : "there is no simulation \"" + name + "\"" + SIMULATIONS.suggestionFor(name));
     }
 
     /** Removes the simulations' options, which their own help pages describe. */
     @Override
-    public void narrow(CommandSpec whole) {
+    public void narrowHelp(CommandSpec whole) {
         for (OptionSpec option : List.copyOf(whole.options())) {
             if (!isCommon(option)) {
                 whole.remove(option);

@@ -89,7 +89,7 @@ abstract class Simulation extends CliCommand {
 
     /** Omits the exit codes, which are the usual ones, so that the help fits one screen. */
     @Override
-    public void narrow(CommandSpec whole) {
+    public void narrowHelp(CommandSpec whole) {
         whole.usageMessage().exitCodeListHeading("");
         whole.usageMessage().exitCodeList(null);
     }

@@ -1,6 +1,6 @@
 package dev.starling.cli.simulate;
 
-import dev.starling.cli.frame.Share;
+import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.lab.Experiment;
 import dev.starling.testbed.lab.Outcome;
@@ -59,7 +59,7 @@ final class SnapshotSimulation extends ExperimentSimulation {
     @Option(
             names = "--loss",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Probability that a message is lost. Default: ${DEFAULT-VALUE}.")
     private double loss = 0.02;
 

@@ -4,7 +4,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
-import dev.starling.cli.frame.Share;
+import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.SrpExperiment;
 import java.time.Duration;
@@ -33,7 +33,7 @@ final class SrpSimulation extends Simulation {
     @Option(
             names = "--nat-hard",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Fraction of the peers behind symmetric NATs. Default: 0.3.")
     private double natHard = 0.3;
 
@@ -52,14 +52,14 @@ final class SrpSimulation extends Simulation {
     @Option(
             names = "--subscribers",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Fraction of the peers that subscribe to the group. Default: 0.5.")
     private double subscribers = 0.5;
 
     @Option(
             names = "--loss",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Probability that a datagram is lost. Default: ${DEFAULT-VALUE}.")
     private double loss = 0.01;
 

@@ -4,7 +4,7 @@ import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
-import dev.starling.cli.frame.Share;
+import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.lab.topics.TopicsExperiment;
 import java.lang.management.ManagementFactory;
@@ -52,7 +52,7 @@ final class TopicsSimulation extends Simulation {
     @Option(
             names = "--silent",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Fraction of the hosts that receive messages but forward none. Default: ${DEFAULT-VALUE}.")
     private double silent;
 

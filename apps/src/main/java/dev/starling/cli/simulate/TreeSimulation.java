@@ -1,6 +1,6 @@
 package dev.starling.cli.simulate;
 
-import dev.starling.cli.frame.Share;
+import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.lab.Experiment;
 import dev.starling.testbed.lab.Simulations;
@@ -35,7 +35,7 @@ final class TreeSimulation extends ExperimentSimulation {
     @Option(
             names = "--dead",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Fraction of the peers that fail silently once the tree is built. Default: 0.")
     private double dead;
 

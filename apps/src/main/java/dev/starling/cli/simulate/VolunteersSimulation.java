@@ -1,6 +1,6 @@
 package dev.starling.cli.simulate;
 
-import dev.starling.cli.frame.Share;
+import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.lab.Experiment;
 import dev.starling.testbed.lab.VolunteersExperiment;
@@ -38,14 +38,14 @@ final class VolunteersSimulation extends ExperimentSimulation {
     @Option(
             names = "--liars",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Fraction of the peers that cheat, all with the same wrong results. Default: 0.")
     private @Nullable Double liars;
 
     @Option(
             names = "--lying",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Probability that a liar returns a wrong result when --lies allows it. Default: 1.")
     private @Nullable Double lying;
 

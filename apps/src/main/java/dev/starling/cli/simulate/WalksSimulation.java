@@ -1,6 +1,6 @@
 package dev.starling.cli.simulate;
 
-import dev.starling.cli.frame.Share;
+import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.lab.Experiment;
 import dev.starling.testbed.lab.SearchSimulations;
@@ -44,7 +44,7 @@ final class WalksSimulation extends ExperimentSimulation {
     @Option(
             names = "--copies",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Mean fraction of the peers that have a copy of an object. Default: 0.01.")
     private @Nullable Double copies;
 

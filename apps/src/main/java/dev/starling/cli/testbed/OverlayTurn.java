@@ -3,7 +3,7 @@ package dev.starling.cli.testbed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Progress;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.peer.World;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.overlay.LiveOverlay;
@@ -16,10 +16,10 @@ import java.util.Optional;
 /** Runs an overlay scenario that was chosen on the testbed's page, until another run is chosen. */
 final class OverlayTurn {
     private final Console console;
-    private final Stop stop;
+    private final StopSignal stop;
     private final Progress progress;
 
-    OverlayTurn(Console console, Stop stop, Progress progress) {
+    OverlayTurn(Console console, StopSignal stop, Progress progress) {
         this.console = console;
         this.stop = stop;
         this.progress = progress;

@@ -1,6 +1,6 @@
 package dev.starling.cli.testbed;
 
-import dev.starling.cli.frame.GivenPath;
+import dev.starling.cli.frame.PathConverter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ final class PageFile implements AutoCloseable {
         if (runtime != null && !runtime.isBlank()) {
             return Optional.of(Path.of(runtime, "starling", "testbed.url"));
         }
-        return GivenPath.home(System.getenv()).map(home -> home.resolve(".cache/starling/testbed.url"));
+        return PathConverter.home(System.getenv()).map(home -> home.resolve(".cache/starling/testbed.url"));
     }
 
     /** Stores the URL, replacing that of an earlier testbed. Does nothing if the file cannot be written. */

@@ -5,7 +5,7 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.testbed.check.Verdict;
 import java.util.Locale;
 import java.util.Map;
@@ -23,7 +23,7 @@ final class ScenarioTelling implements AutoCloseable {
 
     private final Console console;
     private final Progress progress;
-    private final Stop stop = new Stop();
+    private final StopSignal stop = new StopSignal();
 
     ScenarioTelling(Shell shell, Console console) {
         this.console = console;
@@ -32,7 +32,7 @@ final class ScenarioTelling implements AutoCloseable {
     }
 
     /** Returns a progress listener that also checks for a stop request, but only on the calling thread. */
-    static dev.starling.testbed.Progress watched(Progress progress, Stop stop) {
+    static dev.starling.testbed.Progress watched(Progress progress, StopSignal stop) {
         Thread driver = Thread.currentThread();
         return (step, done, of) -> {
             if (Thread.currentThread().equals(driver)) {

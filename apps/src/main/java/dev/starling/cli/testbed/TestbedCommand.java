@@ -6,10 +6,10 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
-import dev.starling.cli.frame.Paint;
+import dev.starling.cli.frame.TextStyle;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.peer.World;
 import dev.starling.testbed.JobTraces;
 import dev.starling.testbed.MainJob;
@@ -239,7 +239,7 @@ public final class TestbedCommand extends CliCommand {
     }
 
     @Override
-    public void narrow(CommandSpec whole) {
+    public void narrowHelp(CommandSpec whole) {
         ActionHelp.narrow(whole, action, HELP);
     }
 
@@ -329,7 +329,7 @@ public final class TestbedCommand extends CliCommand {
         Recording first = Recording.beginning(
                 simulated,
                 new MainJob.Settings(transport(), peers, shape(), simulated ? "0.0.0.0" : "127.0.0.1", seed, PATIENCE));
-        Stop stop = new Stop();
+        StopSignal stop = new StopSignal();
         shell().worlds().signalsTo(stop);
         Progress progress = new Progress(shell(), console.json());
         try (TestbedPage page = TestbedPage.of(console, !once && !noPage, port)) {
@@ -370,7 +370,7 @@ public final class TestbedCommand extends CliCommand {
     }
 
     private int run(
-            Console console, Recording file, Stop stop, Progress progress, TestbedPage page, TestbedConsole typed) {
+            Console console, Recording file, StopSignal stop, Progress progress, TestbedPage page, TestbedConsole typed) {
         ObservationLog log = new ObservationLog(OBSERVATIONS_MAX);
         page.watch(log);
         double traceRate = page.traceRate(tracing.rate());
@@ -405,7 +405,7 @@ public final class TestbedCommand extends CliCommand {
                 page.direct(testbed, file, world, job, started);
                 try {
                     typed.run(testbed, page::wantsNext);
-                } catch (Stop.Stopped byHand) {
+                } catch (StopSignal.Stopped byHand) {
                     recording.line(Recording.end(world));
                     throw byHand;
                 }
@@ -515,7 +515,7 @@ public final class TestbedCommand extends CliCommand {
                         summary.snapshot())
                 .within("traces", traces -> TestbedLines.traces(traces, summary.traces()))
                 .with("ok", summary.ok());
-        Paint paint = console.paint();
+        TextStyle paint = console.paint();
         Supplier<String> text = () -> String.format(
                 Locale.ROOT,
                 "%s world, %s: %d peers, %d links%s; pings %d of %d answered%s; %d published, %d delivered%s: %s",

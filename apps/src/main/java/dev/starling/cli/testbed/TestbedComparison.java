@@ -5,7 +5,7 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.peer.World;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.Topology;
@@ -30,7 +30,7 @@ final class TestbedComparison {
     }
 
     int run(int peers, MainJob.Transport transport, Topology topology, long seed) {
-        Stop stop = new Stop();
+        StopSignal stop = new StopSignal();
         shell.worlds().signalsTo(stop);
         Progress progress = new Progress(shell, console.json());
         MainJob.Settings settings = new MainJob.Settings(transport, peers, topology, "127.0.0.1", seed, PATIENCE);

@@ -2,11 +2,11 @@ package dev.starling.cli.testbed;
 
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.Lines;
-import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.LineInput;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.testbed.live.ControlAnswer;
 import dev.starling.testbed.live.ControlText;
 import dev.starling.testbed.live.LiveTestbed;
@@ -34,12 +34,12 @@ final class TestbedConsole {
     private volatile @Nullable LiveTestbed testbed;
     private boolean reading;
     private final Progress progress;
-    private final Stop stop;
+    private final StopSignal stop;
     private volatile boolean quit;
     /** The command handler of an overlay that has replaced the testbed, or null. */
     private volatile @Nullable Function<String, CompletableFuture<String>> overlay;
 
-    TestbedConsole(Shell shell, Console console, Progress progress, Stop stop) {
+    TestbedConsole(Shell shell, Console console, Progress progress, StopSignal stop) {
         this.shell = shell;
         this.console = console;
         this.progress = progress;
@@ -76,11 +76,11 @@ final class TestbedConsole {
     }
 
     private void read() {
-        Lines input = Lines.withAnyEnding(shell.in());
+        LineInput input = LineInput.withAnyEnding(shell.in());
         try {
-            for (Lines.Line line = input.next(); line != null && !quit; line = input.next()) {
+            for (LineInput.Line line = input.next(); line != null && !quit; line = input.next()) {
                 String text = Texts.stripped(line.text());
-                if (line.problem() != Lines.Problem.NONE) {
+                if (line.problem() != LineInput.Problem.NONE) {
                     console.note(line.problem().text);
                 } else if (!text.isEmpty()) {
                     obey(text);
@@ -90,7 +90,7 @@ final class TestbedConsole {
                 console.note("no more commands; end with Ctrl-C");
             }
         } catch (IOException e) {
-            console.note("cannot read stdin any more: " + Problems.text(e));
+            console.note("cannot read stdin any more: " + FileErrors.text(e));
         }
     }
 

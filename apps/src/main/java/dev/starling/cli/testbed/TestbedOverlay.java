@@ -3,11 +3,11 @@ package dev.starling.cli.testbed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.Lines;
-import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.LineInput;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.peer.World;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.overlay.OverlayControl;
@@ -53,7 +53,7 @@ final class TestbedOverlay {
     }
 
     int run() {
-        Stop stop = new Stop();
+        StopSignal stop = new StopSignal();
         shell.worlds().signalsTo(stop);
         Progress progress = new Progress(shell, console.json());
         try (World world = run.simulated()
@@ -70,7 +70,7 @@ final class TestbedOverlay {
             begin(world, started);
             try {
                 rounds(job);
-            } catch (Stop.Stopped stopped) {
+            } catch (StopSignal.Stopped stopped) {
                 // Ctrl-C is the normal end of an unlimited run.
                 summary(job.summary());
                 throw stopped;
@@ -134,11 +134,11 @@ final class TestbedOverlay {
     }
 
     private void read() {
-        Lines input = Lines.withAnyEnding(shell.in());
+        LineInput input = LineInput.withAnyEnding(shell.in());
         try {
-            for (Lines.Line line = input.next(); line != null; line = input.next()) {
+            for (LineInput.Line line = input.next(); line != null; line = input.next()) {
                 String text = Texts.stripped(line.text());
-                if (line.problem() != Lines.Problem.NONE) {
+                if (line.problem() != LineInput.Problem.NONE) {
                     console.note(line.problem().text);
                 } else if (!text.isEmpty()) {
                     ask(text).exceptionally(why -> {
@@ -148,7 +148,7 @@ final class TestbedOverlay {
                 }
             }
         } catch (IOException e) {
-            console.note("cannot read stdin any more: " + Problems.text(e));
+            console.note("cannot read stdin any more: " + FileErrors.text(e));
         }
     }
 

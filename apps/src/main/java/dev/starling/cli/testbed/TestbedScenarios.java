@@ -4,7 +4,7 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.testbed.ScenarioTelling.Ending;
 import dev.starling.peer.World;
@@ -257,7 +257,7 @@ final class TestbedScenarios {
         } catch (IllegalArgumentException e) {
             throw new CommandFailed(name + " cannot be read: " + e.getMessage());
         } catch (IOException e) {
-            throw new CommandFailed("cannot read " + name + ": " + Problems.text(e));
+            throw new CommandFailed("cannot read " + name + ": " + FileErrors.text(e));
         }
     }
 

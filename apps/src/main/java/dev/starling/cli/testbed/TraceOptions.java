@@ -2,8 +2,8 @@ package dev.starling.cli.testbed;
 
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.frame.Problems;
-import dev.starling.cli.frame.Share;
+import dev.starling.cli.frame.FileErrors;
+import dev.starling.cli.frame.FractionConverter;
 import dev.starling.cli.frame.Shell;
 import dev.starling.peer.World;
 import dev.starling.testbed.JobTraces;
@@ -47,7 +47,7 @@ final class TraceOptions {
     @Option(
             names = "--trace-rate",
             paramLabel = "SHARE",
-            converter = Share.class,
+            converter = FractionConverter.class,
             description = "Fraction of the traces to record, from 0 to 1. Default: ${DEFAULT-VALUE}.")
     private double rate = 1;
 
@@ -64,7 +64,7 @@ final class TraceOptions {
             try {
                 sinks.add(new JsonLinesExporter(Files.newBufferedWriter(file)));
             } catch (IOException e) {
-                throw new CommandFailed("cannot write " + file + ": " + Problems.text(e));
+                throw new CommandFailed("cannot write " + file + ": " + FileErrors.text(e));
             }
         }
         if (otlp != null) {

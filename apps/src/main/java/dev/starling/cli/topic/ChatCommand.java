@@ -7,9 +7,9 @@ import dev.starling.cli.frame.Durations;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.LineEditor;
-import dev.starling.cli.frame.Lines;
+import dev.starling.cli.frame.LineInput;
 import dev.starling.cli.frame.Output;
-import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.SecretFile;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.Company;
@@ -127,7 +127,7 @@ public final class ChatCommand extends CliCommand {
                     ChatFiles files = new ChatFiles(shell(), console, session, transfers)) {
                 ChatRoom chat = new ChatRoom(document, from, session.peer().peerId());
                 files.forwardFor(chat);
-                boolean obeys = commands || shell().worlds().isTyped();
+                boolean obeys = commands || shell().worlds().isInteractive();
                 join(session, document, from, !key.equals(roomName), console);
                 if (obeys) {
                     console.note(Conversation.COMMANDS);
@@ -251,14 +251,14 @@ public final class ChatCommand extends CliCommand {
 
     /** Reads lines until stdin ends. */
     private void read(HostSession session, Conversation talk) {
-        Lines lines = new Lines(shell().in());
+        LineInput lines = new LineInput(shell().in());
         while (!talk.isOver()) {
-            Lines.Line line = session.await("input", () -> Optional.ofNullable(next(lines)))
+            LineInput.Line line = session.await("input", () -> Optional.ofNullable(next(lines)))
                     .orElse(null);
             if (line == null) {
                 return;
             }
-            if (line.problem() != Lines.Problem.NONE) {
+            if (line.problem() != LineInput.Problem.NONE) {
                 talk.unreadable(line.problem().text);
             } else {
                 talk.typed(line.text().replaceFirst("\r\\z", ""));
@@ -296,11 +296,11 @@ public final class ChatCommand extends CliCommand {
                         : "They could not be stored in " + settings.state() + "."));
     }
 
-    private static Lines.@Nullable Line next(Lines lines) {
+    private static LineInput.@Nullable Line next(LineInput lines) {
         try {
             return lines.next();
         } catch (IOException e) {
-            throw new CommandFailed("cannot read stdin: " + Problems.text(e));
+            throw new CommandFailed("cannot read stdin: " + FileErrors.text(e));
         }
     }
 }

@@ -3,9 +3,9 @@ package dev.starling.cli.topic;
 import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.Door;
+import dev.starling.cli.frame.WebServer;
 import dev.starling.cli.frame.Durations;
-import dev.starling.cli.frame.FileDoor;
+import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.PageHost;
 import dev.starling.cli.frame.Shell;
@@ -69,7 +69,7 @@ final class ChatFiles implements AutoCloseable {
     private final List<Sending> giving = new ArrayList<>();
     private final List<Pending<Boolean>> taking = new ArrayList<>();
     private final Set<Offer> underWay = new CopyOnWriteArraySet<>();
-    private @Nullable Door door;
+    private @Nullable WebServer door;
     private volatile @Nullable MemberDialer dialer;
     private volatile boolean closed;
 
@@ -116,7 +116,7 @@ final class ChatFiles implements AutoCloseable {
         if (giving.size() >= GIVEN_MAX) {
             throw new CommandFailed(GIVEN_MAX + " files are already on offer; restart the chat to offer more");
         }
-        FileDoor.Given given = shell.worlds().files().give(List.of(path));
+        FileAccess.Offer given = shell.worlds().files().offer(List.of(path));
         given.notes().forEach(console::note);
         Listing listing = given.contents().listing();
         URI server = settings.server.orElseGet(this::ownServer);
@@ -159,7 +159,7 @@ final class ChatFiles implements AutoCloseable {
         String at = here ? "127.0.0.1" : PageHost.EVERYWHERE;
         if (door == null) {
             Mailboxes mailboxes = Mailboxes.on(session.peer(), MailboxLimits.DEFAULT, "");
-            door = shell.worlds().door(mailboxes, at, 0);
+            door = shell.worlds().startServer(mailboxes, at, 0);
             TextStreams.serve(host, MAILBOX_PROTOCOL, mailboxes);
         }
         return URI.create("ws://" + PageHost.reachedAt(shell.worlds(), at).getFirst() + ":" + door.port() + "/v1");
@@ -303,8 +303,8 @@ final class ChatFiles implements AutoCloseable {
             getting.refuse("not what was said");
             throw new CommandFailed("the sender offers something other than it announced: " + what);
         }
-        FileDoor.Place named = shell.worlds().files().place(settings.into, files.name());
-        FileDoor.Place to = named.exists() ? named.beside() : named;
+        FileAccess.DownloadTarget named = shell.worlds().files().downloadTarget(settings.into, files.name());
+        FileAccess.DownloadTarget to = named.exists() ? named.withUnusedName() : named;
         String size = ByteSize.text((double) files.bytes());
         if (to.store().free().orElse(Long.MAX_VALUE) < files.bytes()) {
             getting.refuse("not enough room");

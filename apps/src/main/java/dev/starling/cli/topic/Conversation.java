@@ -2,7 +2,7 @@ package dev.starling.cli.topic;
 
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.GivenPath;
+import dev.starling.cli.frame.PathConverter;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
@@ -137,7 +137,7 @@ final class Conversation {
 
     /** Parses a path literally, or with the quotes or backslashes that a terminal adds to a dragged file. */
     private Path path(String typed) {
-        GivenPath paths = new GivenPath(shell);
+        PathConverter paths = new PathConverter(shell);
         Path plain = paths.convert(typed);
         if (Files.exists(plain)) {
             return plain;

@@ -2,11 +2,11 @@ package dev.starling.cli.topic;
 
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.Door;
+import dev.starling.cli.frame.WebServer;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.PageHost;
-import dev.starling.cli.frame.QrPicture;
+import dev.starling.cli.frame.QrCodeRenderer;
 import dev.starling.cli.frame.SecretFile;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.Company;
@@ -145,17 +145,17 @@ public final class CursorsCommand extends CliCommand {
                             options -> options.opening((name, given) -> open(documents, name, given, password))
                                     .signalling(given -> isLetIn(given, password))
                                     .weightMax(Runtime.getRuntime().maxMemory() / MEMORY_SHARE));
-                    Door door = shell().worlds()
-                            .door(
+                    WebServer door = shell().worlds()
+                            .startServer(
                                     rooms,
-                                    new Door.Plan(
+                                    new WebServer.Settings(
                                             host,
                                             port,
                                             allowed(),
                                             why -> refused(why, console),
                                             at -> reachedAt(at).getFirst(),
                                             given -> isLetIn(given, password) ? ice.json() : "",
-                                            QrPicture::svg))) {
+                                            QrCodeRenderer::svg))) {
                 serve(session, rooms, door, password, console);
                 return ExitCode.DONE;
             }
@@ -245,7 +245,7 @@ public final class CursorsCommand extends CliCommand {
                 .toList();
     }
 
-    private void serve(HostSession session, BrowserRooms rooms, Door door, String password, Console console) {
+    private void serve(HostSession session, BrowserRooms rooms, WebServer door, String password, Console console) {
         List<String> doors = reachedAt(String.valueOf(door.port()));
         rooms.doors(doors);
         OpenDocument document = rooms.keep(room, password).orElseThrow();
@@ -258,7 +258,7 @@ public final class CursorsCommand extends CliCommand {
                         .with("peer", Invitation.address(session.peer()).toString()),
                 () -> console.paint().strong(url));
         if (!console.json() && shell().outIsTerminal()) {
-            console.out().lineNow(QrPicture.lines(url));
+            console.out().lineNow(QrCodeRenderer.lines(url));
         }
         console.note(
                 "others open this address; " + Invitation.of("cursors", room, !password.isEmpty(), session.peer()));

@@ -1,8 +1,8 @@
 package dev.starling.cli.topic;
 
 import dev.starling.cli.frame.CommandFailed;
-import dev.starling.cli.frame.Lines;
-import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.LineInput;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.session.HostSession;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection;
@@ -50,10 +50,10 @@ final class LineFeed {
 
     /** Publishes until the input ends. */
     void run(InputStream input) {
-        Lines in = new Lines(input);
-        for (Lines.Line line = read(in); line != null; line = read(in)) {
+        LineInput in = new LineInput(input);
+        for (LineInput.Line line = read(in); line != null; line = read(in)) {
             lines++;
-            if (line.problem() == Lines.Problem.NONE) {
+            if (line.problem() == LineInput.Problem.NONE) {
                 publish(line.text());
             } else {
                 unheard++;
@@ -62,15 +62,15 @@ final class LineFeed {
         }
     }
 
-    private Lines.@Nullable Line read(Lines in) {
+    private LineInput.@Nullable Line read(LineInput in) {
         return session.await("input", () -> Optional.ofNullable(next(in))).orElse(null);
     }
 
-    private static Lines.@Nullable Line next(Lines in) {
+    private static LineInput.@Nullable Line next(LineInput in) {
         try {
             return in.next();
         } catch (IOException e) {
-            throw new CommandFailed("cannot read stdin: " + Problems.text(e));
+            throw new CommandFailed("cannot read stdin: " + FileErrors.text(e));
         }
     }
 

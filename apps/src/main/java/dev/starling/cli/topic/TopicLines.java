@@ -1,7 +1,7 @@
 package dev.starling.cli.topic;
 
 import dev.starling.cli.frame.JsonLine;
-import dev.starling.cli.frame.Paint;
+import dev.starling.cli.frame.TextStyle;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
@@ -34,7 +34,7 @@ final class TopicLines {
     }
 
     /** Formats a message as one line that is safe for a terminal. */
-    static String line(TopicMessage message, Paint paint) {
+    static String line(TopicMessage message, TextStyle paint) {
         String sender = message.from().map(from -> paint.strong(brief(from))).orElse(paint.faint("unsigned"));
         return sender + "  "
                 + utf8(message.content())

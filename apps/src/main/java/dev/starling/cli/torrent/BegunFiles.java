@@ -4,7 +4,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import dev.starling.bittorrent.Metainfo;
 import dev.starling.bittorrent.PieceHash;
-import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Listing;
 import dev.starling.transfer.Store;
@@ -137,7 +137,7 @@ final class BegunFiles implements Store.Part {
 
     private static PeerException failure(String verb, Path file, IOException e) {
         return new PeerException(
-                PeerException.Code.STORAGE, "cannot " + verb + " " + file + ": " + Problems.text(e), e);
+                PeerException.Code.STORAGE, "cannot " + verb + " " + file + ": " + FileErrors.text(e), e);
     }
 
     /** Returns -1 for a missing file. */

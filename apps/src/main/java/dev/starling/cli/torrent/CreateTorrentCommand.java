@@ -6,8 +6,8 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileDoor;
-import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.FileAccess;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.peer.PeerException;
@@ -89,7 +89,7 @@ public final class CreateTorrentCommand extends CliCommand {
         check();
         Progress progress = new Progress(shell(), true);
         try {
-            FileDoor.Given given = shell().worlds().files().give(List.of(path));
+            FileAccess.Offer given = shell().worlds().files().offer(List.of(path));
             long bytes = given.contents().listing().bytes();
             int piece = pieceBytes == null ? TorrentMaker.pieceBytes(bytes) : pieceBytes.intValue();
             Metainfo made = TorrentMaker.make(
@@ -116,7 +116,7 @@ public final class CreateTorrentCommand extends CliCommand {
             throw new CommandFailed(
                     e.getFile() + " already exists and is not overwritten; choose another name with --output");
         } catch (IOException e) {
-            throw new CommandFailed("cannot write the torrent file: " + Problems.text(e));
+            throw new CommandFailed("cannot write the torrent file: " + FileErrors.text(e));
         } catch (PeerException | IllegalArgumentException e) {
             throw new CommandFailed(String.valueOf(e.getMessage()));
         } finally {

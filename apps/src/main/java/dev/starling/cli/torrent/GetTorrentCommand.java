@@ -6,10 +6,10 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileDoor;
+import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.send.Destination;
 import dev.starling.cli.send.TransferLine;
@@ -109,7 +109,7 @@ public final class GetTorrentCommand extends CliCommand {
                 String where = session.await("the torrent", fetched.complete());
                 Objects.requireNonNull(opened.get()).reportChanges(console::note);
                 received(client, fetched, bytes, kept, where, console);
-            } catch (Stop.Stopped stopped) {
+            } catch (StopSignal.Stopped stopped) {
                 if (fetched.progress().have() > 0) {
                     console.note("the downloaded part is kept: run the same command to resume");
                 }
@@ -178,8 +178,8 @@ public final class GetTorrentCommand extends CliCommand {
      */
     private Store.Part place(
             Metainfo known, FileSelection selection, Destination destination, AtomicReference<@Nullable Path> there) {
-        FileDoor door = shell().worlds().files();
-        FileDoor.Place to = destination.place(door, TorrentListing.name(known));
+        FileAccess door = shell().worlds().files();
+        FileAccess.DownloadTarget to = destination.place(door, TorrentListing.name(known));
         TorrentListing files = TorrentListing.of(known);
         Listing listing = selection.filter(known, files.listing());
         boolean partial = listing.entries().size() < files.listing().entries().size();
@@ -196,7 +196,7 @@ public final class GetTorrentCommand extends CliCommand {
             return existing(door, known, to.target(), files, there);
         }
         OptionalLong free = to.store().free();
-        if (free.isPresent() && free.getAsLong() < listing.bytes() && !to.begun()) {
+        if (free.isPresent() && free.getAsLong() < listing.bytes() && !to.hasPartialDownload()) {
             throw new PeerException(
                     PeerException.Code.STORAGE,
                     to.target() + " needs " + ByteSize.text((double) listing.bytes()) + ", but only "
@@ -207,7 +207,7 @@ public final class GetTorrentCommand extends CliCommand {
     }
 
     private static Store.Part existing(
-            FileDoor door, Metainfo known, Path target, TorrentListing files, AtomicReference<@Nullable Path> there) {
+            FileAccess door, Metainfo known, Path target, TorrentListing files, AtomicReference<@Nullable Path> there) {
         Listing listing = files.withoutLinks();
         if (Files.isDirectory(target) != listing.folder()) {
             throw new PeerException(
@@ -221,7 +221,7 @@ public final class GetTorrentCommand extends CliCommand {
         }
         there.set(target);
         try {
-            return door.there(target, listing, known.pieces());
+            return door.openExisting(target, listing, known.pieces());
         } catch (PeerException other) {
             throw new PeerException(other.code(), other.getMessage() + ELSEWHERE, other);
         }

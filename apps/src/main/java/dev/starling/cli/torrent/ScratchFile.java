@@ -1,6 +1,6 @@
 package dev.starling.cli.torrent;
 
-import dev.starling.cli.frame.Problems;
+import dev.starling.cli.frame.FileErrors;
 import dev.starling.peer.PeerException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -44,7 +44,7 @@ final class ScratchFile implements AutoCloseable {
     }
 
     private static PeerException failure(IOException e) {
-        return new PeerException(PeerException.Code.STORAGE, "cannot use a temporary file: " + Problems.text(e), e);
+        return new PeerException(PeerException.Code.STORAGE, "cannot use a temporary file: " + FileErrors.text(e), e);
     }
 
     @Override

@@ -6,7 +6,7 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.FileDoor;
+import dev.starling.cli.frame.FileAccess;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
@@ -74,7 +74,7 @@ public final class SeedTorrentCommand extends CliCommand {
         Path given = files == null ? byName(Path.of(""), torrent) : within(files, torrent, listing);
         try (TorrentSession session = TorrentSession.open(shell(), console, options, this)) {
             Torrent seeded = session.client()
-                    .add(torrent, known -> shell().worlds().files().there(given, listing, known.pieces()));
+                    .add(torrent, known -> shell().worlds().files().openExisting(given, listing, known.pieces()));
             int right = session.await("the files", seeded.checked());
             if (right < torrent.pieces()) {
                 throw new CommandFailed(torrent.pieces() - right + " of " + torrent.pieces() + " pieces of " + given
@@ -115,12 +115,12 @@ public final class SeedTorrentCommand extends CliCommand {
      * saves it.
      */
     private Path within(Path named, Metainfo torrent, Listing listing) {
-        FileDoor door = shell().worlds().files();
+        FileAccess door = shell().worlds().files();
         Path inside = byName(named, torrent);
         if (!Files.exists(inside)) {
             return named;
         }
-        try (Store.Part _ = door.there(named, listing, torrent.pieces())) {
+        try (Store.Part _ = door.openExisting(named, listing, torrent.pieces())) {
             return named;
         } catch (PeerException notThese) {
             return inside;
@@ -138,6 +138,6 @@ public final class SeedTorrentCommand extends CliCommand {
         } catch (InvalidPathException invalidHere) {
             // Then only the changed name can exist.
         }
-        return shell().worlds().files().place(folder, name).target();
+        return shell().worlds().files().downloadTarget(folder, name).target();
     }
 }

@@ -5,8 +5,8 @@ import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
-import dev.starling.cli.frame.Waiting;
+import dev.starling.cli.frame.StopSignal;
+import dev.starling.cli.frame.StoppableCall;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
@@ -30,18 +30,18 @@ final class TorrentSession implements AutoCloseable {
 
     private static final Duration NAMES_AGAIN = Duration.ofSeconds(30);
 
-    private final Stop stop;
+    private final StopSignal stop;
     private final World world;
     private final TorrentClient client;
 
-    private TorrentSession(Stop stop, World world, TorrentClient client) {
+    private TorrentSession(StopSignal stop, World world, TorrentClient client) {
         this.stop = stop;
         this.world = world;
         this.client = client;
     }
 
     static TorrentSession open(Shell shell, Console console, TorrentOptions options, CliCommand command) {
-        Stop stop = new Stop();
+        StopSignal stop = new StopSignal();
         shell.worlds().signalsTo(stop);
         World world = shell.worlds().open(console::note);
         try {
@@ -120,7 +120,7 @@ final class TorrentSession implements AutoCloseable {
         return client;
     }
 
-    Stop stop() {
+    StopSignal stop() {
         return stop;
     }
 
@@ -130,7 +130,7 @@ final class TorrentSession implements AutoCloseable {
     }
 
     <T> T await(String what, Supplier<T> blocking) {
-        return Waiting.of(world, stop, what, blocking);
+        return StoppableCall.of(world, stop, what, blocking);
     }
 
     @Override

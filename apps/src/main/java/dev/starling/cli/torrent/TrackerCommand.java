@@ -6,7 +6,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.core.Endpoint;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
@@ -44,7 +44,7 @@ public final class TrackerCommand extends CliCommand {
         } catch (IllegalArgumentException e) {
             throw usage("--listen: " + e.getMessage());
         }
-        Stop stop = new Stop();
+        StopSignal stop = new StopSignal();
         shell().worlds().signalsTo(stop);
         try (World world = shell().worlds().open(console::note);
                 TrackerServer server = TrackerServer.open(world, wanted)) {

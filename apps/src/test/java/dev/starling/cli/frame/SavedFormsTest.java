@@ -22,9 +22,9 @@ class SavedFormsTest {
                     List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
                 for (String mark : List.of("", "\ufeff")) {
                     String text = mark + String.join(ending, "10", "", "grün", "");
-                    Lines lines = Lines.withAnyEnding(new ByteArrayInputStream(text.getBytes(charset)));
+                    LineInput lines = LineInput.withAnyEnding(new ByteArrayInputStream(text.getBytes(charset)));
                     List<String> read = new ArrayList<>();
-                    for (Lines.Line line = lines.next(); line != null; line = lines.next()) {
+                    for (LineInput.Line line = lines.next(); line != null; line = lines.next()) {
                         read.add(line.text());
                     }
                     assertThat(read)
@@ -38,8 +38,8 @@ class SavedFormsTest {
     @Test
     void a_line_break_in_a_note_cannot_forge_another_line() {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        Shell shell = new Shell(InputStream.nullInputStream(), err, err, Map.of(), false, false, new RealWorlds());
-        Console console = new Console(shell, "starling get", false, ColorWhen.NEVER);
+        Shell shell = new Shell(InputStream.nullInputStream(), err, err, Map.of(), false, false, new RealEnvironment());
+        Console console = new Console(shell, "starling get", false, ColorMode.NEVER);
 
         console.note("the sender says: no\nsaved: holiday");
         console.note(List.of("first", "second\r\nthird"));

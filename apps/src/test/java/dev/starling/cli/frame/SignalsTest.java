@@ -12,7 +12,7 @@ class SignalsTest {
     private static final int TERM = 15;
     private static final long MS = 1_000_000L;
 
-    private final Stop stop = new Stop();
+    private final StopSignal stop = new StopSignal();
     private final List<Integer> halts = new ArrayList<>();
     private final Signals signals = new Signals(stop, halts::add);
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.Lines;
+import dev.starling.cli.frame.LineInput;
 import dev.starling.srp.SrpInspector;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +25,7 @@ class InspectTest {
     @Test
     void answers_keep_the_order_of_their_lines() {
         String input = PUBLISH + "\nzz\n\n  " + QUERY.toUpperCase(java.util.Locale.ROOT) + "\r\n03050b11\nabc\n"
-                + "0".repeat(Lines.BYTES_MAX + 2) + "\n" + PUBLISH;
+                + "0".repeat(LineInput.BYTES_MAX + 2) + "\n" + PUBLISH;
         Result result = new Cli().reads(input).call("inspect", "--srp", "-");
         assertThat(result.exitCode()).isEqualTo(ExitCode.FAILED);
         assertThat(result.err()).isEmpty();

@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.starling.cli.frame.CliCommand;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.GivenPath;
-import dev.starling.cli.frame.RealWorlds;
+import dev.starling.cli.frame.PathConverter;
+import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
 import dev.starling.srp.ClusterKeys;
 import java.io.ByteArrayOutputStream;
@@ -58,10 +58,10 @@ class SecretTest {
                 environment,
                 false,
                 false,
-                new RealWorlds());
+                new RealEnvironment());
         Joining command = new Joining(shell);
         CommandLine line = new CommandLine(command);
-        line.registerConverter(Path.class, new GivenPath(shell));
+        line.registerConverter(Path.class, new PathConverter(shell));
         line.parseArgs(arguments);
         return command.group.keys(command);
     }

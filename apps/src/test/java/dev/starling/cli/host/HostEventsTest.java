@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.starling.cli.Cli;
 import dev.starling.cli.Json;
-import dev.starling.cli.frame.ColorWhen;
+import dev.starling.cli.frame.ColorMode;
 import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
-import dev.starling.cli.frame.Paint;
-import dev.starling.cli.frame.RealWorlds;
+import dev.starling.cli.frame.TextStyle;
+import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.group.GroupOfProcessesTest;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
@@ -47,11 +47,11 @@ class HostEventsTest {
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-    private final Stop stop = new Stop();
+    private final StopSignal stop = new StopSignal();
 
     private HostEvents events(OutputStream to, boolean json) {
-        Shell shell = new Shell(InputStream.nullInputStream(), to, err, Map.of(), false, false, new RealWorlds());
-        return new HostEvents(new Console(shell, "starling host", json, ColorWhen.AUTO));
+        Shell shell = new Shell(InputStream.nullInputStream(), to, err, Map.of(), false, false, new RealEnvironment());
+        return new HostEvents(new Console(shell, "starling host", json, ColorMode.AUTO));
     }
 
     private static ConnectionEvent stream(String protocol) {
@@ -99,7 +99,7 @@ class HostEventsTest {
     void a_person_who_asks_who_it_is_sees_no_commands_either() {
         IdentifyMessage message =
                 ((ConnectionEvent.Told) everyKind(ATTACK).get(1)).identified().message();
-        String text = IdentifyCommand.text(Paint.PLAIN, SOMEBODY, new Connection.Identified(message, false));
+        String text = IdentifyCommand.text(TextStyle.PLAIN, SOMEBODY, new Connection.Identified(message, false));
         GroupOfProcessesTest.harmless(new Cli.Result(0, text, ""));
         assertThat(text.lines()).hasSize(9);
     }

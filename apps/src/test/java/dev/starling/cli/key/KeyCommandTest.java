@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.frame.ExitCode;
-import dev.starling.cli.frame.RealWorlds;
-import dev.starling.cli.frame.Worlds;
+import dev.starling.cli.frame.RealEnvironment;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.core.Bytes;
 import java.io.File;
 import java.io.IOException;
@@ -185,7 +185,7 @@ class KeyCommandTest {
                 "identity",
                 "--out",
                 state.resolve("identity").toString());
-        try (Worlds.State opened = new RealWorlds().state(state, warning -> {})) {
+        try (CommandEnvironment.State opened = new RealEnvironment().state(state, warning -> {})) {
             assertThat(opened.identity().peerId()).hasToString(PEER_ID);
         }
     }

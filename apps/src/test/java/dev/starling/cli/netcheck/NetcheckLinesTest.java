@@ -2,7 +2,7 @@ package dev.starling.cli.netcheck;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.cli.frame.Paint;
+import dev.starling.cli.frame.TextStyle;
 import dev.starling.core.IpAddress;
 import dev.starling.nat.Allocation;
 import dev.starling.nat.Filtering;
@@ -51,7 +51,7 @@ class NetcheckLinesTest {
     @ParameterizedTest
     @EnumSource
     void every_kind_has_a_name_and_a_meaning_in_lines_that_fit(Kind kind) {
-        String text = lines(kind, new Allocation.Random(), Optional.empty()).text(Paint.PLAIN);
+        String text = lines(kind, new Allocation.Random(), Optional.empty()).text(TextStyle.PLAIN);
         assertThat(text.lines().findFirst()).get().asString().endsWith("(" + kind.word() + ")");
         assertThat(text.lines()).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(120));
     }

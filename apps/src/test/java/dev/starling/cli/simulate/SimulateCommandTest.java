@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.cli.Cli;
 import dev.starling.cli.Cli.Result;
 import dev.starling.cli.frame.Commands;
-import dev.starling.cli.frame.RealWorlds;
+import dev.starling.cli.frame.RealEnvironment;
 import dev.starling.cli.frame.Shell;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -32,14 +32,14 @@ class SimulateCommandTest {
             Map.of(),
             false,
             false,
-            new RealWorlds());
+            new RealEnvironment());
 
     private static final SimulateCommand SIMULATE = new SimulateCommand(SHELL);
 
-    static final List<String> NAMES = SIMULATE.parts().names();
+    static final List<String> NAMES = SIMULATE.subcommands().names();
 
     private static CommandSpec model(String name) {
-        Commands.Entry entry = Objects.requireNonNull(SIMULATE.parts().find(name));
+        Commands.Entry entry = Objects.requireNonNull(SIMULATE.subcommands().find(name));
         return new CommandLine(entry.make().apply(SHELL)).getCommandSpec();
     }
 
@@ -87,7 +87,7 @@ class SimulateCommandTest {
             assertThat(words.subList(0, 3)).containsExactly("starling", "simulate", name);
             model.commandLine()
                     .parseArgs(
-                            SIMULATE.respelled(words.subList(3, words.size())).toArray(String[]::new));
+                            SIMULATE.rewriteLegacyArguments(words.subList(3, words.size())).toArray(String[]::new));
         });
         assertThat(model.options())
                 .allSatisfy(option -> assertThat(String.join(" ", option.description()))

@@ -30,7 +30,7 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     Forbidden.EXECUTORS,
                     "seals zeros for the JVM's compiler before there is a world; nobody waits for it"),
             new Exemption(
-                    "cli.frame.HeadStart",
+                    "cli.frame.NetworkPreloader",
                     Forbidden.EXECUTORS,
                     "has classes initialised on another core before there is a world"),
             new Exemption(

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.cli.frame.Commands;
 import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.frame.Stop;
+import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.Suggestions;
 import dev.starling.cli.frame.TerminalText;
-import dev.starling.cli.frame.Worlds;
+import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.core.IpAddress;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -26,7 +26,7 @@ public final class CommandLineScript {
     private static final int MESSAGE_CHARS_MAX = 20_000;
 
     /** Nothing is run, so there are no worlds. */
-    private static final Worlds NOWHERE = new Worlds() {
+    private static final CommandEnvironment NOWHERE = new CommandEnvironment() {
         @Override
         public dev.starling.peer.World open(Consumer<String> problems) {
             throw new AssertionError("a world");
@@ -48,7 +48,7 @@ public final class CommandLineScript {
         }
 
         @Override
-        public void signalsTo(Stop stop) {}
+        public void signalsTo(StopSignal stop) {}
 
         @Override
         public Keys keys() {
@@ -72,7 +72,7 @@ public final class CommandLineScript {
         List<String> words = List.of(new String(input, UTF_8).split("\n", -1));
         Commands.Entry entry = CommandTable.COMMANDS.find(words.getFirst());
         if (entry == null) {
-            assertThat(CommandTable.COMMANDS.insteadOf(words.getFirst()).length())
+            assertThat(CommandTable.COMMANDS.suggestionFor(words.getFirst()).length())
                     .isLessThan(MESSAGE_CHARS_MAX);
             int exit = new CommandDispatcher(SHELL).run(words.getFirst().startsWith("-") ? List.of("nothing") : words);
             assertThat(exit).isIn(ExitCode.USAGE, ExitCode.DONE);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Reads lines of limited length from a stream in UTF-8, with or without a byte-order mark, or in UTF-16, which
  * PowerShell writes. UTF-16 without a mark is recognized if it starts with two Latin-1 characters.
  */
-public final class Lines {
+public final class LineInput {
     public static final int BYTES_MAX = 1 << 20;
 
     /** The reason why a line is invalid. */
@@ -50,18 +50,18 @@ public final class Lines {
     private boolean afterCarriageReturn;
 
     /** Reads lines that end with LF. A CR before it stays in the line. */
-    public Lines(InputStream in) {
+    public LineInput(InputStream in) {
         this(in, false);
     }
 
-    private Lines(InputStream in, boolean splitsAtCarriageReturn) {
+    private LineInput(InputStream in, boolean splitsAtCarriageReturn) {
         this.in = in;
         this.splitsAtCarriageReturn = splitsAtCarriageReturn;
     }
 
     /** Reads records or commands, which may end with LF, CRLF or CR. */
-    public static Lines withAnyEnding(InputStream in) {
-        return new Lines(in, true);
+    public static LineInput withAnyEnding(InputStream in) {
+        return new LineInput(in, true);
     }
 
     /** Returns the next line, or null at the end of the stream. The last line needs no terminator. */

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The commands' access to the network, files and signals, so that tests can replace them. */
-public interface Worlds {
+public interface CommandEnvironment {
     String ONE_IDENTITY =
             "--key and --state both name an identity: leave out one, or put the key into the folder as its"
                     + " file \"identity\"";
@@ -31,7 +31,7 @@ public interface Worlds {
     World open(Consumer<String> problems);
 
     /** Opens a world with TLS certificates, which a simulated world ignores. */
-    default World open(Consumer<String> problems, WebFiles files) {
+    default World open(Consumer<String> problems, TlsFiles files) {
         return open(problems);
     }
 
@@ -41,7 +41,7 @@ public interface Worlds {
      * @param failed receives human-readable descriptions of such failures, on any thread
      * @param broken called if a peer terminates unexpectedly, on any thread
      */
-    default World open(Consumer<String> failed, Runnable broken, WebFiles files) {
+    default World open(Consumer<String> failed, Runnable broken, TlsFiles files) {
         return open(failed, files);
     }
 
@@ -65,12 +65,12 @@ public interface Worlds {
     }
 
     /** Returns whether stdin is an interactive terminal. */
-    default boolean isTyped() {
+    default boolean isInteractive() {
         return false;
     }
 
     /** Forwards the first termination signal to {@code stop}. A second one ends the process. */
-    void signalsTo(Stop stop);
+    void signalsTo(StopSignal stop);
 
     /** Returns the identity from the key file, or else from the state folder, or else a new one. */
     default Identity identity(@Nullable Path key, @Nullable State state, World world) {
@@ -85,7 +85,7 @@ public interface Worlds {
      *
      * @param state the state folder, through which other users with access to it can ask too; null for none
      */
-    default Answering answer(Map<String, String> environment, @Nullable Path state, Supplier<String> status) {
+    default StatusRegistration serveStatus(Map<String, String> environment, @Nullable Path state, Supplier<String> status) {
         return () -> {};
     }
 
@@ -103,12 +103,12 @@ public interface Worlds {
     record Statuses(List<String> answers, List<String> problems) {}
 
     /** Returns the access to this machine's files. */
-    default FileDoor files() {
+    default FileAccess files() {
         throw new PeerException(PeerException.Code.UNSUPPORTED, "this world has no files");
     }
 
     /** A registration for status requests, which closing cancels. */
-    interface Answering extends AutoCloseable {
+    interface StatusRegistration extends AutoCloseable {
         @Override
         void close();
     }
@@ -118,7 +118,7 @@ public interface Worlds {
      *
      * @throws CommandFailed if the address cannot be bound
      */
-    default Door door(BrowserRooms rooms, Door.Plan plan) {
+    default WebServer startServer(BrowserRooms rooms, WebServer.Settings plan) {
         throw new CommandFailed("there are no browsers in this world");
     }
 
@@ -127,7 +127,7 @@ public interface Worlds {
      *
      * @throws CommandFailed if the address cannot be bound
      */
-    default Door door(Mailboxes mailboxes, String host, int port) {
+    default WebServer startServer(Mailboxes mailboxes, String host, int port) {
         throw new CommandFailed("there are no WebSockets in this world");
     }
 
@@ -136,7 +136,7 @@ public interface Worlds {
      *
      * @throws CommandFailed if the address cannot be bound
      */
-    default FileTable table(FileTable.Plan plan) {
+    default FilePageServer startFilePage(FilePageServer.Settings plan) {
         throw new CommandFailed("there are no browsers in this world");
     }
 

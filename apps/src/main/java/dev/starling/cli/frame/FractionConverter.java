@@ -5,8 +5,8 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses a fraction or a percentage with {@link Shares}. */
-public final class Share implements ITypeConverter<Double> {
-    Share() {}
+public final class FractionConverter implements ITypeConverter<Double> {
+    FractionConverter() {}
 
     @Override
     public Double convert(String text) {

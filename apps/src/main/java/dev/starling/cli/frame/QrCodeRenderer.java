@@ -3,14 +3,14 @@ package dev.starling.cli.frame;
 import io.nayuki.qrcodegen.QrCode;
 
 /** Renders an address as a QR code. */
-public final class QrPicture {
+public final class QrCodeRenderer {
     /** The quiet zone that scanners need, in modules. */
     private static final int MARGIN = 2;
 
     private static final String BLACK_ON_WHITE = "\u001b[30;107m";
     private static final String PLAIN = "\u001b[0m";
 
-    private QrPicture() {}
+    private QrCodeRenderer() {}
 
     /** Renders for a terminal, with two rows per line, black on white regardless of the terminal's colors. */
     public static String lines(String text) {

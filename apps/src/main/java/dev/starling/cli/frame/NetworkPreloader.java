@@ -9,13 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Initializes Netty and the ciphers on another thread while the command line is being parsed. */
-final class HeadStart {
+final class NetworkPreloader {
     private final CompletableFuture<Boolean> sockets = new CompletableFuture<>();
 
-    private HeadStart() {}
+    private NetworkPreloader() {}
 
-    static HeadStart begin(Supplier<World> worlds) {
-        HeadStart start = new HeadStart();
+    static NetworkPreloader begin(Supplier<World> worlds) {
+        NetworkPreloader start = new NetworkPreloader();
         Thread.ofPlatform().daemon().name("head start").start(() -> start.run(worlds));
         return start;
     }

@@ -14,10 +14,10 @@ import picocli.CommandLine.TypeConversionException;
  * Parses a path argument. An empty path, such as an unset variable, is rejected because it would mean the current
  * folder. A leading tilde is expanded, because shells do not expand it in {@code --state=~/x}.
  */
-public final class GivenPath implements ITypeConverter<Path> {
+public final class PathConverter implements ITypeConverter<Path> {
     private final Shell shell;
 
-    public GivenPath(Shell shell) {
+    public PathConverter(Shell shell) {
         this.shell = shell;
     }
 

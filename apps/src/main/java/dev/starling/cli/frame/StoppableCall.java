@@ -8,18 +8,18 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /** Runs a blocking call so that Ctrl-C can end the wait. */
-public final class Waiting {
+public final class StoppableCall {
     private static final long SLICE_MS = 50;
 
-    private Waiting() {}
+    private StoppableCall() {}
 
     /**
      * Runs the call on its own thread and waits for its result. A stop request ends only the wait; the call ends when
      * the world is closed.
      *
-     * @throws Stop.Stopped on Ctrl-C
+     * @throws StopSignal.Stopped on Ctrl-C
      */
-    public static <T> T of(World world, Stop stop, String name, Supplier<T> blocking) {
+    public static <T> T of(World world, StopSignal stop, String name, Supplier<T> blocking) {
         stop.check();
         CompletableFuture<T> result = new CompletableFuture<>();
         world.spawn(name, () -> complete(result, blocking));

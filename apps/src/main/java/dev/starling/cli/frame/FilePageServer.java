@@ -6,25 +6,25 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A running web page from which browsers download files and to which they upload files. */
-public interface FileTable extends AutoCloseable {
+public interface FilePageServer extends AutoCloseable {
     int port();
 
     /** Returns whether an upload is in progress. */
-    boolean isTaking();
+    boolean isUploading();
 
     @Override
     void close();
 
     /** Receives the page's events, on many threads. {@code who} is the client's address. */
-    interface Watch {
-        void entered(String who);
+    interface Listener {
+        void onEntered(String who);
 
-        void gave(String what, long bytes, String who);
+        void onDownloaded(String what, long bytes, String who);
 
         /** Called when a client has downloaded everything. */
-        void hasAll(String who);
+        void onDownloadedAll(String who);
 
-        void took(String where, long bytes, String who);
+        void onUploaded(String where, long bytes, String who);
 
         /** Called with a human-readable description of a failure. */
         void problem(String what);
@@ -41,7 +41,7 @@ public interface FileTable extends AutoCloseable {
      * @param into the folder for uploads
      * @param hostNames the public DNS names that the page may be requested by
      */
-    record Plan(
+    record Settings(
             String host,
             int port,
             String code,
@@ -49,5 +49,5 @@ public interface FileTable extends AutoCloseable {
             String text,
             Path into,
             Set<String> hostNames,
-            Watch watch) {}
+            Listener watch) {}
 }

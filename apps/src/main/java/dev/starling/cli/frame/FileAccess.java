@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Access to the user's files and folders, for sending and receiving. */
-public interface FileDoor {
+public interface FileAccess {
     /**
      * The files to send.
      *
      * @param leftOut descriptions of the entries that cannot be sent
      */
-    record Given(Contents contents, List<String> leftOut) {
+    record Offer(Contents contents, List<String> leftOut) {
         /** Returns warnings about entries that are skipped or renamed. */
         public List<String> notes() {
             Listing listing = contents.listing();
@@ -37,14 +37,14 @@ public interface FileDoor {
      *
      * @throws dev.starling.peer.PeerException with STORAGE if a path cannot be read
      */
-    Given give(List<Path> paths);
+    Offer offer(List<Path> paths);
 
     /**
      * Lists the readable part of a folder or file for sharing.
      *
      * @throws dev.starling.peer.PeerException with STORAGE if nothing is readable
      */
-    Given share(Path path);
+    Offer share(Path path);
 
     /**
      * Opens existing files that should match a listing, read-only.
@@ -52,31 +52,31 @@ public interface FileDoor {
      * @param pieces the number of pieces that they are divided into
      * @throws dev.starling.peer.PeerException with STORAGE if a file is missing or has a different length
      */
-    Store.Part there(Path path, Listing listing, int pieces);
+    Store.Part openExisting(Path path, Listing listing, int pieces);
 
     /** Returns the path of each entry of a listing below {@code path}, whether it exists or not. */
     List<Path> locate(Path path, Listing listing);
 
     /** Returns the destination in a folder for a name that an untrusted peer chose. */
-    Place place(Path folder, String offered);
+    DownloadTarget downloadTarget(Path folder, String offered);
 
     /** Returns the destination at a path that the user chose. */
-    Place place(Path target);
+    DownloadTarget downloadTarget(Path target);
 
     /** The destination of a download. */
-    interface Place {
+    interface DownloadTarget {
         Path target();
 
         boolean exists();
 
         /** Returns whether an earlier attempt left a partial download. */
-        boolean begun();
+        boolean hasPartialDownload();
 
         /** Returns whether the download would overwrite something other than its own partial download. */
-        boolean inTheWay(Listing listing);
+        boolean wouldOverwrite(Listing listing);
 
         /** Returns a destination with an unused name in the same folder. */
-        Place beside();
+        DownloadTarget withUnusedName();
 
         Store store();
 

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** A request to end a command early, with an exit code or a failure. The first request wins. Thread-safe. */
-public final class Stop {
+public final class StopSignal {
     /** Thrown from a wait that a stop request has ended. */
     public static final class Stopped extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -33,7 +33,7 @@ public final class Stop {
     private final AtomicReference<@Nullable Reason> reason = new AtomicReference<>();
     private final CountDownLatch latch = new CountDownLatch(1);
 
-    public Stop() {}
+    public StopSignal() {}
 
     /** Requests an orderly exit with this code, and returns whether this was the first request. */
     public boolean with(int exitCode) {

@@ -35,34 +35,34 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The real environment: sockets, the wall clock, the disk and the process's signals. */
-public final class RealWorlds implements Worlds {
+public final class RealEnvironment implements CommandEnvironment {
     private final Runnable prepared;
 
-    public RealWorlds() {
+    public RealEnvironment() {
         this(() -> {});
     }
 
-    private RealWorlds(Runnable prepared) {
+    private RealEnvironment(Runnable prepared) {
         this.prepared = prepared;
     }
 
     /** Starts preloading the network stack, for a command that opens a host at once. */
-    public static RealWorlds withHeadStart() {
-        return new RealWorlds(HeadStart.begin(RealWorld::open)::await);
+    public static RealEnvironment withPreloading() {
+        return new RealEnvironment(NetworkPreloader.begin(RealWorld::open)::await);
     }
 
     @Override
     public World open(Consumer<String> problems) {
-        return open(problems, WebFiles.NONE);
+        return open(problems, TlsFiles.NONE);
     }
 
     @Override
-    public World open(Consumer<String> problems, WebFiles files) {
+    public World open(Consumer<String> problems, TlsFiles files) {
         return open(problems, () -> {}, files);
     }
 
     @Override
-    public World open(Consumer<String> problems, Runnable broken, WebFiles files) {
+    public World open(Consumer<String> problems, Runnable broken, TlsFiles files) {
         prepared.run();
         RealWorld world = RealWorld.open((text, cause) -> problems.accept(
                         text + " (" + (cause instanceof PeerException ? cause.getMessage() : cause) + ")"))
@@ -95,18 +95,18 @@ public final class RealWorlds implements Worlds {
 
     @Override
     @SuppressWarnings("SystemConsoleNull") // Since Java 25 the console is null without a terminal.
-    public boolean isTyped() {
+    public boolean isInteractive() {
         java.io.Console terminal = System.console();
         return terminal != null && terminal.isTerminal();
     }
 
     @Override
-    public void signalsTo(Stop stop) {
-        Signals.goTo(stop);
+    public void signalsTo(StopSignal stop) {
+        Signals.install(stop);
     }
 
     @Override
-    public Answering answer(Map<String, String> environment, @Nullable Path state, Supplier<String> status) {
+    public StatusRegistration serveStatus(Map<String, String> environment, @Nullable Path state, Supplier<String> status) {
         Optional<RunningPeers.Answering> ofUser = new RunningPeers(environment).answer(status);
         Optional<RunningPeers.Answering> ofState = Optional.ofNullable(state)
                 .flatMap(folder -> RunningPeers.inStateFolder(folder).answer(status));
@@ -117,22 +117,22 @@ public final class RealWorlds implements Worlds {
     }
 
     @Override
-    public FileDoor files() {
-        return new FileDoor() {
+    public FileAccess files() {
+        return new FileAccess() {
             @Override
-            public Given give(List<Path> paths) {
+            public Offer offer(List<Path> paths) {
                 FolderContents contents = FolderContents.of(paths);
-                return new Given(contents, contents.leftOut());
+                return new Offer(contents, contents.leftOut());
             }
 
             @Override
-            public Given share(Path path) {
+            public Offer share(Path path) {
                 FolderContents contents = FolderContents.readable(path);
-                return new Given(contents, contents.leftOut());
+                return new Offer(contents, contents.leftOut());
             }
 
             @Override
-            public Store.Part there(Path path, Listing listing, int pieces) {
+            public Store.Part openExisting(Path path, Listing listing, int pieces) {
                 return GivenPart.of(path, listing, pieces);
             }
 
@@ -142,18 +142,18 @@ public final class RealWorlds implements Worlds {
             }
 
             @Override
-            public Place place(Path folder, String offered) {
-                return new RealPlace(DownloadFolder.of(folder, offered));
+            public DownloadTarget downloadTarget(Path folder, String offered) {
+                return new RealDownloadTarget(DownloadFolder.of(folder, offered));
             }
 
             @Override
-            public Place place(Path target) {
-                return new RealPlace(DownloadFolder.at(target));
+            public DownloadTarget downloadTarget(Path target) {
+                return new RealDownloadTarget(DownloadFolder.at(target));
             }
         };
     }
 
-    private record RealPlace(DownloadFolder store) implements FileDoor.Place {
+    private record RealDownloadTarget(DownloadFolder store) implements FileAccess.DownloadTarget {
         @Override
         public Path target() {
             return store.target();
@@ -165,18 +165,18 @@ public final class RealWorlds implements Worlds {
         }
 
         @Override
-        public boolean begun() {
+        public boolean hasPartialDownload() {
             return store.begun();
         }
 
         @Override
-        public boolean inTheWay(Listing listing) {
+        public boolean wouldOverwrite(Listing listing) {
             return store.inTheWay(listing);
         }
 
         @Override
-        public FileDoor.Place beside() {
-            return new RealPlace(store.beside());
+        public FileAccess.DownloadTarget withUnusedName() {
+            return new RealDownloadTarget(store.beside());
         }
 
         @Override
@@ -193,10 +193,10 @@ public final class RealWorlds implements Worlds {
     }
 
     @Override
-    public Door door(Mailboxes mailboxes, String host, int port) {
+    public WebServer startServer(Mailboxes mailboxes, String host, int port) {
         try {
             MailboxDoor door = MailboxDoor.open(mailboxes, host, port);
-            return new Door() {
+            return new WebServer() {
                 @Override
                 public int port() {
                     return door.port();
@@ -213,7 +213,7 @@ public final class RealWorlds implements Worlds {
     }
 
     @Override
-    public Door door(BrowserRooms rooms, Door.Plan plan) {
+    public WebServer startServer(BrowserRooms rooms, WebServer.Settings plan) {
         AtomicInteger port = new AtomicInteger();
         Supplier<String> address = () -> plan.address().apply(String.valueOf(port.get()));
         try {
@@ -222,14 +222,14 @@ public final class RealWorlds implements Worlds {
                     new WebDoor.Settings(plan.host(), plan.port(), plan.origins(), plan.refused()),
                     new RoomPage(address, room -> plan.picture().apply(address.get() + "/" + room), plan.ice()));
             port.set(door.port());
-            return new OpenDoor(door);
+            return new OpenRoomServer(door);
         } catch (IOException e) {
             throw new CommandFailed("cannot listen on " + plan.host() + ", port " + plan.port() + ": " + e.getMessage()
                     + "; choose another with --port, or --port 0 for any free port");
         }
     }
 
-    private record OpenDoor(WebDoor door) implements Door {
+    private record OpenRoomServer(WebDoor door) implements WebServer {
         @Override
         public int port() {
             return door.port();
@@ -242,24 +242,24 @@ public final class RealWorlds implements Worlds {
     }
 
     @Override
-    public FileTable table(FileTable.Plan plan) {
+    public FilePageServer startFilePage(FilePageServer.Settings plan) {
         try {
             FilePage page = FilePage.open(
                     new FilePage.Settings(
-                            plan.host(), plan.port(), plan.code(), ownName(), plan.into(), new Watching(plan.watch())),
+                            plan.host(), plan.port(), plan.code(), ownName(), plan.into(), new ListenerAdapter(plan.watch())),
                     plan.contents(),
                     plan.text(),
                     plan.hostNames());
-            return new OpenTable(page);
+            return new OpenFilePage(page);
         } catch (IOException e) {
             throw new CommandFailed("cannot listen on " + plan.host() + ", port " + plan.port() + ": " + e.getMessage()
                     + "; choose another with --port, or --port 0 for any free port");
         }
     }
 
-    private record OpenTable(FilePage page) implements FileTable {
+    private record OpenFilePage(FilePage page) implements FilePageServer {
         @Override
-        public boolean isTaking() {
+        public boolean isUploading() {
             return page.isTaking();
         }
 
@@ -274,25 +274,25 @@ public final class RealWorlds implements Worlds {
         }
     }
 
-    private record Watching(FileTable.Watch watch) implements FilePage.Watch {
+    private record ListenerAdapter(FilePageServer.Listener watch) implements FilePage.Watch {
         @Override
         public void entered(String who) {
-            watch.entered(who);
+            watch.onEntered(who);
         }
 
         @Override
         public void gave(String what, long bytes, String who) {
-            watch.gave(what, bytes, who);
+            watch.onDownloaded(what, bytes, who);
         }
 
         @Override
         public void hasAll(String who) {
-            watch.hasAll(who);
+            watch.onDownloadedAll(who);
         }
 
         @Override
         public void took(String where, long bytes, String who) {
-            watch.took(where, bytes, who);
+            watch.onUploaded(where, bytes, who);
         }
 
         @Override

@@ -3,7 +3,7 @@ package dev.starling.cli.frame;
 import java.util.Locale;
 
 /** The values of {@code --color}. */
-public enum ColorWhen {
+public enum ColorMode {
     /** Uses color on a capable terminal, unless {@code NO_COLOR} is set (no-color.org). */
     AUTO,
     ALWAYS,

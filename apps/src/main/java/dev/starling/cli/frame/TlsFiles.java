@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * @param key its private key, or null if the certificate's file contains it
  * @param trusted certificates to trust when dialing, in addition to the system's
  */
-public record WebFiles(
+public record TlsFiles(
         @Nullable Path certificate,
         @Nullable Path key,
         @Nullable Path trusted) {
-    public static final WebFiles NONE = new WebFiles(null, null, null);
+    public static final TlsFiles NONE = new TlsFiles(null, null, null);
 }

@@ -1,7 +1,7 @@
 package dev.starling.cli.frame;
 
 /** Text styles, with or without ANSI colors. Color must never be the only carrier of a meaning. */
-public enum Paint {
+public enum TextStyle {
     PLAIN,
     ANSI;
 

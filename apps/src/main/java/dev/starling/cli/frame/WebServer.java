@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** A running HTTP or WebSocket server. */
-public interface Door extends AutoCloseable {
+public interface WebServer extends AutoCloseable {
     int port();
 
     @Override
@@ -23,7 +23,7 @@ public interface Door extends AutoCloseable {
      *     is refused
      * @param picture maps a room's URL to its QR code as SVG
      */
-    record Plan(
+    record Settings(
             String host,
             int port,
             Set<String> origins,

@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
  * picocli wraps wherever Unicode allows it, also after slashes and quotes. During layout these characters are replaced
  * by placeholders, which {@link #restored} converts back.
  */
-public final class HelpLines extends Help {
+public final class HelpLayout extends Help {
     /** The start of Unicode's private use area, whose characters never allow a line break. */
     private static final char PRIVATE = '\ue000';
     /** The placeholder for a comma between field names. It allows a line break, because these lists are long. */
@@ -19,7 +19,7 @@ public final class HelpLines extends Help {
 
     private static final Pattern INSIDE = Pattern.compile("[/\"?!|}\\].,:;](?=\\S)");
 
-    public HelpLines(CommandSpec command, ColorScheme colors) {
+    public HelpLayout(CommandSpec command, ColorScheme colors) {
         super(command, colors);
     }
 
@@ -27,7 +27,7 @@ public final class HelpLines extends Help {
     public String description(Object... params) {
         String[] lines = commandSpec().usageMessage().description().clone();
         for (int i = 0; i < lines.length; i++) {
-            lines[i] = whole(lines[i]);
+            lines[i] = protect(lines[i]);
         }
         return join(ansi(), commandSpec().usageMessage().width(), true, lines, new StringBuilder(), params)
                 .toString();
@@ -36,24 +36,24 @@ public final class HelpLines extends Help {
     @Override
     public IOptionRenderer createDefaultOptionRenderer() {
         IOptionRenderer usual = super.createDefaultOptionRenderer();
-        return (option, labels, colors) -> whole(usual.render(option, labels, colors));
+        return (option, labels, colors) -> protect(usual.render(option, labels, colors));
     }
 
     @Override
     public IParameterRenderer createDefaultParameterRenderer() {
         IParameterRenderer usual = super.createDefaultParameterRenderer();
-        return (parameter, labels, colors) -> whole(usual.render(parameter, labels, colors));
+        return (parameter, labels, colors) -> protect(usual.render(parameter, labels, colors));
     }
 
     /** Protects the descriptions, which are in the last column. */
-    private Text[][] whole(Text[][] rows) {
+    private Text[][] protect(Text[][] rows) {
         for (Text[] row : rows) {
-            row[row.length - 1] = ansi().text(whole(row[row.length - 1].plainString()));
+            row[row.length - 1] = ansi().text(protect(row[row.length - 1].plainString()));
         }
         return rows;
     }
 
-    private static String whole(String text) {
+    private static String protect(String text) {
         return INSIDE.matcher(text.replace(",\"", HYPHEN + "\""))
                 .replaceAll(
                         found -> String.valueOf((char) (PRIVATE + found.group().charAt(0))));

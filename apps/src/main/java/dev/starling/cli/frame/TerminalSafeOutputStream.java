@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
  * Makes a remote peer's bytes safe for a terminal. Control characters become visible escapes as in
  * {@link TerminalText}, and invalid UTF-8 becomes U+FFFD. A character may be split across writes.
  */
-public final class TerminalBytes extends OutputStream {
+public final class TerminalSafeOutputStream extends OutputStream {
     private static final int BYTES_MAX = 4;
 
     private final OutputStream terminal;
@@ -23,7 +23,7 @@ public final class TerminalBytes extends OutputStream {
     /** The bytes of an incomplete character. */
     private final ByteBuffer cut = ByteBuffer.allocate(BYTES_MAX);
 
-    public TerminalBytes(OutputStream terminal) {
+    public TerminalSafeOutputStream(OutputStream terminal) {
         this.terminal = terminal;
     }
 
@@ -40,7 +40,7 @@ public final class TerminalBytes extends OutputStream {
         CharBuffer text = CharBuffer.allocate(all.flip().remaining() + 1);
         decoder.reset().decode(all, text, false);
         cut.put(all);
-        say(text);
+        writeEscaped(text);
     }
 
     /** Writes an incomplete last character as U+FFFD. */
@@ -50,10 +50,10 @@ public final class TerminalBytes extends OutputStream {
         decoder.reset().decode(cut, text, true);
         decoder.flush(text);
         cut.clear();
-        say(text);
+        writeEscaped(text);
     }
 
-    private void say(CharBuffer text) throws IOException {
+    private void writeEscaped(CharBuffer text) throws IOException {
         terminal.write(TerminalText.block(text.flip().toString()).getBytes(StandardCharsets.UTF_8));
     }
 

@@ -3,10 +3,10 @@ package dev.starling.cli.frame;
 import java.io.IOException;
 
 /** Describes file errors in the same words as the state folder does. */
-public final class Problems {
-    private Problems() {}
+public final class FileErrors {
+    private FileErrors() {}
 
     public static String text(IOException e) {
-        return RealWorlds.problem(e);
+        return RealEnvironment.problem(e);
     }
 }
