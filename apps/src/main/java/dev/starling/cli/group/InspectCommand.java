@@ -74,7 +74,7 @@ public final class InspectCommand extends CliCommand {
         } else if (given.contains("-")) {
             throw usage("- (stdin) and lines given as arguments exclude each other");
         } else {
-            given.forEach(line -> answer(line, console.out()));
+            given.forEach(line -> convert(line, console.out()));
         }
         return refused ? ExitCode.FAILED : ExitCode.DONE;
     }
@@ -84,7 +84,7 @@ public final class InspectCommand extends CliCommand {
         try {
             for (LineInput.Line line = lines.next(); line != null; line = lines.next()) {
                 switch (line.problem()) {
-                    case NONE -> answer(line.text(), out);
+                    case NONE -> convert(line.text(), out);
                     case TOO_LONG -> refuse("line-too-long", line.problem().text, out);
                     case NOT_UTF_8 -> refuse("bad-text", line.problem().text, out);
                 }
@@ -98,7 +98,7 @@ public final class InspectCommand extends CliCommand {
         }
     }
 
-    private void answer(String line, Output out) {
+    private void convert(String line, Output out) {
         String text = line.strip();
         if (text.isEmpty()) {
             return;

@@ -52,10 +52,10 @@ public final class PublishCommand extends CliCommand {
     /** The time to wait for group members, which are introduced shortly after the first contact with the network. */
     private static final Duration MEMBERS_WAIT = Duration.ofSeconds(2);
 
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     @Mixin
-    private final ClusterOptions group = new ClusterOptions();
+    private final GroupOptions group = new GroupOptions();
 
     @Mixin
     private final NetworkOptions network = new NetworkOptions();
@@ -186,7 +186,7 @@ public final class PublishCommand extends CliCommand {
                     if (publication.members() > 0) {
                         return true;
                     }
-                    session.world().sleep(time.compareTo(LOOK_AGAIN) < 0 ? time : LOOK_AGAIN);
+                    session.world().sleep(time.compareTo(POLL_INTERVAL) < 0 ? time : POLL_INTERVAL);
                     return false;
                 },
                 wait.compareTo(until) < 0 ? wait : until);
@@ -194,7 +194,7 @@ public final class PublishCommand extends CliCommand {
     }
 
     private String notHeld(int held, Bytes packetId) {
-        String kept = network.state == null
+        String advice = network.state == null
                 ? "The message was discarded; try a longer --timeout, or store it with --state DIR."
                 : "The message is stored in " + network.state
                         + " and will be sent when a peer runs with that state folder.";
@@ -205,7 +205,7 @@ public final class PublishCommand extends CliCommand {
                 held,
                 holders,
                 packetId.hex(),
-                kept);
+                advice);
     }
 
     private byte[] message() {

@@ -74,34 +74,34 @@ public final class StatusCommand extends CliCommand {
         return ExitCode.DONE;
     }
 
-    private static boolean onlyHere(JsonNode addresses) {
+    private static boolean allLoopback(JsonNode addresses) {
         return addresses
                 .valueStream()
                 .map(address -> Multiaddr.parse(address.asString()).endpoint())
                 .allMatch(at -> at.filter(place -> place.ip().isLoopback()).isPresent());
     }
 
-    private static String text(JsonNode said, TextStyle paint) {
+    private static String text(JsonNode status, TextStyle paint) {
         List<String> lines = new ArrayList<>();
-        lines.add(paint.strong(said.path("command").asString() + " "
-                        + said.path("peerId").asString()) + ", process "
-                + said.path("pid").asLong() + ", for "
-                + Durations.text(Duration.ofSeconds(said.path("uptimeS").asLong())));
+        lines.add(paint.strong(status.path("command").asString() + " "
+                        + status.path("peerId").asString()) + ", process "
+                + status.path("pid").asLong() + ", for "
+                + Durations.text(Duration.ofSeconds(status.path("uptimeS").asLong())));
         lines.add("reached      "
-                + switch (said.path("reached").asString()) {
+                + switch (status.path("reached").asString()) {
                     case "directly" -> "publicly";
                     case "by-relay" -> "publicly, through a relay";
-                    default -> onlyHere(said.path("addrs")) ? "by this machine only" : "by the local network only";
+                    default -> allLoopback(status.path("addrs")) ? "by this machine only" : "by the local network only";
                 });
-        said.path("addrs").forEach(address -> lines.add("  " + address.asString()));
-        if (!said.path("nat").asString("").isEmpty()) {
-            lines.add("seen         " + said.path("nat").asString());
+        status.path("addrs").forEach(address -> lines.add("  " + address.asString()));
+        if (!status.path("nat").asString("").isEmpty()) {
+            lines.add("seen         " + status.path("nat").asString());
         }
-        if (said.path("links").asLong() > 0) {
-            lines.add("links        " + said.path("links").asLong() + " of the Stream Relay Protocol, NAT "
-                    + said.path("natType").asString());
+        if (status.path("links").asLong() > 0) {
+            lines.add("links        " + status.path("links").asLong() + " of the Stream Relay Protocol, NAT "
+                    + status.path("natType").asString());
         }
-        JsonNode connections = said.path("connections");
+        JsonNode connections = status.path("connections");
         lines.add("connections  " + connections.size());
         int shown = 0;
         for (JsonNode connection : connections) {

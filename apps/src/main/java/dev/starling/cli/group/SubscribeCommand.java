@@ -49,7 +49,7 @@ public final class SubscribeCommand extends CliCommand {
     private static final Duration LONG = Duration.ofDays(3650);
 
     @Mixin
-    private final ClusterOptions group = new ClusterOptions();
+    private final GroupOptions group = new GroupOptions();
 
     @Mixin
     private final NetworkOptions network = new NetworkOptions();
@@ -114,10 +114,10 @@ public final class SubscribeCommand extends CliCommand {
     }
 
     private Peer.Reachability awaitReady(PeerSession session, Console console, Duration until) {
-        Duration patience = session.world().elapsed().plus(SLOW);
+        Duration warningTime = session.world().elapsed().plus(SLOW);
         Pending<Peer.Reachability> ready = session.peer().ready();
-        Optional<Peer.Reachability> value = session.await(ready, patience.compareTo(until) < 0 ? patience : until);
-        if (value.isEmpty() && patience.compareTo(until) < 0) {
+        Optional<Peer.Reachability> value = session.await(ready, warningTime.compareTo(until) < 0 ? warningTime : until);
+        if (value.isEmpty() && warningTime.compareTo(until) < 0) {
             console.note(network.noAnswer(SLOW) + " Still trying.");
             value = session.await(ready, until);
         }
@@ -153,8 +153,8 @@ public final class SubscribeCommand extends CliCommand {
                 Subscription own = open.await(LONG).orElseThrow();
                 try {
                     console.result(
-                            () -> Received.json(message, String.valueOf(group.cluster)),
-                            () -> Received.line(message, console.paint()));
+                            () -> MessageFormatter.json(message, String.valueOf(group.cluster)),
+                            () -> MessageFormatter.line(message, console.paint()));
                 } catch (Output.Closed | CommandFailed e) {
                     own.close();
                     stop.because(e);

@@ -38,7 +38,7 @@ class SecretTest {
     @Command
     private static final class Joining extends CliCommand {
         @Mixin
-        private final ClusterOptions group = new ClusterOptions();
+        private final GroupOptions group = new GroupOptions();
 
         Joining(Shell shell) {
             super(shell);

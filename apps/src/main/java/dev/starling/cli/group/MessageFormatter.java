@@ -13,11 +13,11 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /** Formats a received group message. */
-final class Received {
+final class MessageFormatter {
     private static final int SENDER_DIGITS = 8;
     private static final int BYTES_SHOWN = 32;
 
-    private Received() {}
+    private MessageFormatter() {}
 
     /** Formats the message as JSON. */
     static JsonLine json(Message message, String cluster) {

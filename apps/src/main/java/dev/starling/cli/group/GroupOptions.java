@@ -9,7 +9,7 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
 /** The options that name a group and its secret. */
-final class ClusterOptions {
+final class GroupOptions {
     @Option(
             names = {"--cluster", "--group"},
             paramLabel = "NAME",
@@ -52,7 +52,7 @@ final class ClusterOptions {
         Secret() {}
     }
 
-    ClusterOptions() {}
+    GroupOptions() {}
 
     /** Derives the group's ids and keys as the reference implementation does. */
     ClusterKeys keys(CliCommand command) {
