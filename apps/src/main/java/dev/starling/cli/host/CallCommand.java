@@ -82,7 +82,7 @@ public final class CallCommand extends CliCommand {
         }
         OutputStream out = shell().outIsTerminal() ? new TerminalSafeOutputStream(shell().out()) : shell().out();
         try (HostSession session = meeting.open(shell(), console, settings, to)) {
-            StreamWire wire = new StreamWire(session.stop());
+            StreamPipe wire = new StreamPipe(session.stop());
             session.peer().onConnection(wire::onEvent);
             Connection connection = MeetingOptions.roomy(
                     session, console, session.connect(to, settings).connection());
@@ -91,7 +91,7 @@ public final class CallCommand extends CliCommand {
                 wire.run(stream, shell().in(), out);
             } catch (PeerException | CommandFailed e) {
                 if (!connection.isOpen()) {
-                    giveUp(session.peer(), connection.remote());
+                    abortConnections(session.peer(), connection.remote());
                 }
                 throw e;
             }
@@ -100,7 +100,7 @@ public final class CallCommand extends CliCommand {
     }
 
     /** Aborts the other connections to a lost peer. They may be dead too, and closing them gracefully would block. */
-    private static void giveUp(Peer peer, PeerId lost) {
+    private static void abortConnections(Peer peer, PeerId lost) {
         for (HostConnection other : ProtocolHost.of(peer).connections()) {
             if (other.remote().equals(lost)) {
                 other.loop().execute(() -> other.abort("closed", "the call has failed"));

@@ -54,17 +54,17 @@ import picocli.CommandLine.Option;
         })
 public final class HostCommand extends CliCommand {
     private static final String ECHO = "/echo/1.0.0";
-    private static final String HERE = "/ip4/127.0.0.1/tcp/0";
+    private static final String LOOPBACK = "/ip4/127.0.0.1/tcp/0";
     /** The default for a host that must be reachable from the local network or the internet. */
-    private static final String EVERYWHERE = "/ip4/0.0.0.0/tcp/0";
+    private static final String ALL_INTERFACES = "/ip4/0.0.0.0/tcp/0";
 
     @Option(
             names = "--listen",
             paramLabel = "MULTIADDR",
             converter = StreamAddressConverter.class,
             order = 10,
-            description = "Address to listen on; port 0 picks a free port; may be repeated. Default: " + HERE
-                    + ", with --mdns," + " --bootstrap or --map-ports " + EVERYWHERE + ".")
+            description = "Address to listen on; port 0 picks a free port; may be repeated. Default: " + LOOPBACK
+                    + ", with --mdns," + " --bootstrap or --map-ports " + ALL_INTERFACES + ".")
     private List<Multiaddr> listen = new ArrayList<>();
 
     @Option(
@@ -154,9 +154,9 @@ public final class HostCommand extends CliCommand {
     public int run(Console console) {
         settings.check(this);
         boolean everywhere =
-                mdns || !router.mapPorts.isZero() || bootstrap.stream().anyMatch(address -> !isHere(address));
+                mdns || !router.mapPorts.isZero() || bootstrap.stream().anyMatch(address -> !isLoopback(address));
         List<Multiaddr> addresses =
-                listen.isEmpty() ? List.of(Multiaddr.parse(everywhere ? EVERYWHERE : HERE)) : listen;
+                listen.isEmpty() ? List.of(Multiaddr.parse(everywhere ? ALL_INTERFACES : LOOPBACK)) : listen;
         if (certificateKey != null && certificate == null) {
             throw usage("--certificate-key requires --certificate");
         }
@@ -168,7 +168,7 @@ public final class HostCommand extends CliCommand {
                     + announced.getFirst() + " will not lead; name the port that is forwarded with --listen");
         }
         TlsFiles files = new TlsFiles(certificate, certificateKey, settings.trust);
-        HostEvents events = new HostEvents(console);
+        HostEventPrinter events = new HostEventPrinter(console);
         try (HostSession session = HostSession.serving(shell(), console, settings, files, o -> {
                     addresses.forEach(address -> o.listen(address.toString()));
                     announced.forEach(address -> o.announce(address.toString()));
@@ -191,14 +191,14 @@ public final class HostCommand extends CliCommand {
             if (perf) {
                 peer.handle(Perf.PROTOCOL, Perf.server());
             }
-            dht.join(peer, privateNetwork || addresses.stream().allMatch(HostCommand::isHere));
+            dht.join(peer, privateNetwork || addresses.stream().allMatch(HostCommand::isLoopback));
             topics.forEach(name -> Gossip.on(peer).topic(name));
             PeerStatusLine status = new PeerStatusLine("host", session.world(), peer);
             CommandEnvironment.StatusRegistration answering = shell().worlds().serveStatus(shell().environment(), settings.state(), status::text);
             try {
-                begun(peer, console);
+                printListening(peer, console);
                 events.start(session.stop());
-                FirstPeers.watch(peer, bootstrap, session.stop(), console);
+                BootstrapWatch.watch(peer, bootstrap, session.stop(), console);
                 session.stop().await();
             } finally {
                 answering.close();
@@ -207,7 +207,7 @@ public final class HostCommand extends CliCommand {
         }
     }
 
-    private static boolean isHere(Multiaddr address) {
+    private static boolean isLoopback(Multiaddr address) {
         return address.endpoint().map(endpoint -> endpoint.ip().isLoopback()).orElse(false);
     }
 
@@ -218,7 +218,7 @@ public final class HostCommand extends CliCommand {
         }
     }
 
-    private static void begun(Peer peer, Console console) {
+    private static void printListening(Peer peer, Console console) {
         List<String> addresses =
                 peer.addresses().stream().map(Multiaddr::toString).toList();
         console.result(

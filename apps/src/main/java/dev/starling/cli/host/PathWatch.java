@@ -34,7 +34,7 @@ final class PathWatch {
     HostSession.Reached first(HostSession.Reached reached) {
         Connection connection = reached.connection();
         (connection.relayed() ? relayed : direct)
-                .merge(connection.remote(), reached.took(), (told, took) -> told.compareTo(took) < 0 ? told : took);
+                .merge(connection.remote(), reached.took(), (recorded, took) -> recorded.compareTo(took) < 0 ? recorded : took);
         return reached;
     }
 

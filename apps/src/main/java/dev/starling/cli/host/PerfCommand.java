@@ -155,11 +155,11 @@ public final class PerfCommand extends CliCommand {
                                 connection.muxer()));
     }
 
-    private static String moved(String way, long bytes, double perSecond) {
+    private static String moved(String direction, long bytes, double perSecond) {
         return bytes == 0
                 ? ""
                 : String.format(
-                        Locale.ROOT, "%s %s at %s/s, ", way, ByteSize.text((double) bytes), ByteSize.text(perSecond));
+                        Locale.ROOT, "%s %s at %s/s, ", direction, ByteSize.text((double) bytes), ByteSize.text(perSecond));
     }
 
     private static double seconds(Duration time) {

@@ -42,11 +42,11 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     Forbidden.THREADS,
                     "all threads share a count and checked keys: no outcome depends on either"),
             new Exemption(
-                    "cli.host.StreamWire",
+                    "cli.host.StreamPipe",
                     Forbidden.EXECUTORS,
                     "a thread that reads stdin, or writes stdout, is held by the kernel as long as that takes"),
             new Exemption(
-                    "cli.host.HostEvents",
+                    "cli.host.HostEventPrinter",
                     Forbidden.EXECUTORS,
                     "writes to stdout, which may block, for loops that may not"),
             new Exemption(

@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Warns if no bootstrap peer is reachable. The host itself only counts the failures and retries. */
-final class FirstPeers {
-    private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+final class BootstrapWatch {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    private FirstPeers() {}
+    private BootstrapWatch() {}
 
     /** Blocks until a bootstrap peer is reached, all have been tried once, or the command is stopped. */
     static void watch(Peer peer, List<Multiaddr> bootstrap, StopSignal stop, Console console) {
-        while (!bootstrap.isEmpty() && !stop.within(LOOK_EVERY)) {
+        while (!bootstrap.isEmpty() && !stop.within(POLL_INTERVAL)) {
             Map<String, Long> counters = peer.status().counters();
             // A response from the wrong peer has already been reported.
             if (counters.getOrDefault("bootstrap.reached", 0L) > 0

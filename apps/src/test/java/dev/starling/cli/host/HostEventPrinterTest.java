@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The lines of {@code starling host}: their order, a reader that is slow or gone, and strangers' words in them. */
 @Timeout(60)
-class HostEventsTest {
+class HostEventPrinterTest {
     private static final String ATTACK =
             "a\u001b]0;owned\u0007b\u001b[2Jc\u009b2Jd\u202egnp.exe\r\n$ \u2066e\u2028\u0000";
     private static final Connection SOMEBODY = new Somebody();
@@ -49,9 +49,9 @@ class HostEventsTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final StopSignal stop = new StopSignal();
 
-    private HostEvents events(OutputStream to, boolean json) {
+    private HostEventPrinter events(OutputStream to, boolean json) {
         Shell shell = new Shell(InputStream.nullInputStream(), to, err, Map.of(), false, false, new RealEnvironment());
-        return new HostEvents(new Console(shell, "starling host", json, ColorMode.AUTO));
+        return new HostEventPrinter(new Console(shell, "starling host", json, ColorMode.AUTO));
     }
 
     private static ConnectionEvent stream(String protocol) {
@@ -80,7 +80,7 @@ class HostEventsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void words_of_strangers_cannot_command_a_terminal(boolean json) {
-        try (HostEvents events = events(out, json)) {
+        try (HostEventPrinter events = events(out, json)) {
             everyKind(ATTACK).forEach(events::add);
             events.start(stop);
         }
@@ -106,7 +106,7 @@ class HostEventsTest {
 
     @Test
     void events_keep_their_order_and_the_last_are_printed_before_the_end() {
-        try (HostEvents events = events(out, true)) {
+        try (HostEventPrinter events = events(out, true)) {
             events.start(stop);
             IntStream.range(0, 5_000).forEach(i -> events.add(stream("/" + i)));
         }
@@ -150,7 +150,7 @@ class HostEventsTest {
                 }
             }
         };
-        try (HostEvents events = events(slow, true)) {
+        try (HostEventPrinter events = events(slow, true)) {
             events.add(stream("/first"));
             events.start(stop);
             waits.await();
@@ -171,7 +171,7 @@ class HostEventsTest {
                 throw new IOException("No space left on device");
             }
         };
-        try (HostEvents events = events(full, true)) {
+        try (HostEventPrinter events = events(full, true)) {
             events.add(stream("/x"));
             events.start(stop);
             assertThatThrownBy(stop::await)

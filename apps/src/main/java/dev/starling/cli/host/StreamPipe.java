@@ -21,34 +21,34 @@ import org.jspecify.annotations.Nullable;
  * Connects a stream to an input and an output, with one thread for each direction. The end of the input closes only the
  * sending half, and the transfer ends when both halves are closed.
  */
-final class StreamWire {
+final class StreamPipe {
     private static final int BLOCK_BYTES = 64 << 10;
     /** The polling interval for stop requests. */
     private static final long SLICE_MS = 50;
     /** The time to wait, after an abnormal close, for an I/O thread to report the cause. */
     private static final long REASON_MS = 200;
 
-    private sealed interface News {
+    private sealed interface Event {
         /** All received data has been written to the output. */
-        record Received() implements News {}
+        record Received() implements Event {}
 
         /** The stream has ended. */
-        record Over(String code) implements News {}
+        record Closed(String code) implements Event {}
 
-        record Failed(RuntimeException cause) implements News {}
+        record Failed(RuntimeException cause) implements Event {}
     }
 
-    private final BlockingQueue<News> news = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
     private final StopSignal stop;
 
-    StreamWire(StopSignal stop) {
+    StreamPipe(StopSignal stop) {
         this.stop = stop;
     }
 
     /** Receives the host's events. The stream must be the only one that the host opens. */
     void onEvent(ConnectionEvent event) {
         if (event instanceof ConnectionEvent.StreamClosed closed && closed.outbound()) {
-            news.add(new News.Over(closed.code()));
+            events.add(new Event.Closed(closed.code()));
         }
     }
 
@@ -68,9 +68,9 @@ final class StreamWire {
             while (!received || !over) {
                 switch (next(SLICE_MS)) {
                     case null -> stop.check();
-                    case News.Received() -> received = true;
-                    case News.Over(String code) -> over = finished(code, stream);
-                    case News.Failed(RuntimeException cause) -> throw cause;
+                    case Event.Received() -> received = true;
+                    case Event.Closed(String code) -> over = finished(code, stream);
+                    case Event.Failed(RuntimeException cause) -> throw cause;
                 }
             }
         } catch (RuntimeException e) {
@@ -79,9 +79,9 @@ final class StreamWire {
         }
     }
 
-    private @Nullable News next(long waitMs) {
+    private @Nullable Event next(long waitMs) {
         try {
-            return news.poll(waitMs, TimeUnit.MILLISECONDS);
+            return events.poll(waitMs, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             stop.with(ExitCode.FAILED);
             return null;
@@ -92,8 +92,8 @@ final class StreamWire {
         if (code.equals("finished")) {
             return true;
         }
-        for (News more = next(REASON_MS); more != null; more = next(REASON_MS)) {
-            if (more instanceof News.Failed(RuntimeException cause)) {
+        for (Event more = next(REASON_MS); more != null; more = next(REASON_MS)) {
+            if (more instanceof Event.Failed(RuntimeException cause)) {
                 throw cause;
             }
         }
@@ -109,11 +109,11 @@ final class StreamWire {
             }
             stream.closeWrite();
         } catch (IOException e) {
-            news.add(new News.Failed(new CommandFailed("cannot read stdin: " + FileErrors.text(e))));
+            events.add(new Event.Failed(new CommandFailed("cannot read stdin: " + FileErrors.text(e))));
         } catch (PeerException e) {
             // For all other errors, the stream's close event reports the reason.
             if (e.code() == PeerException.Code.LIMITED) {
-                news.add(new News.Failed(e));
+                events.add(new Event.Failed(e));
             }
         }
     }
@@ -128,11 +128,11 @@ final class StreamWire {
             if (out instanceof TerminalSafeOutputStream terminal) {
                 terminal.end();
             }
-            news.add(new News.Received());
+            events.add(new Event.Received());
         } catch (IOException e) {
-            news.add(new News.Failed(Output.failure(e)));
+            events.add(new Event.Failed(Output.failure(e)));
         } catch (PeerException e) {
-            news.add(new News.Failed(e));
+            events.add(new Event.Failed(e));
         }
     }
 

@@ -17,41 +17,41 @@ import org.jspecify.annotations.Nullable;
  * Prints connection and stream events in order on its own thread, so that a slow reader never blocks an event loop.
  * Events that overflow the queue are counted and reported.
  */
-final class HostEvents implements AutoCloseable {
+final class HostEventPrinter implements AutoCloseable {
     private static final int WAITING_MAX = 10_000;
     /** On close, printing continues as long as an event is written within each such interval. */
     private static final long LAST_MS = 1_000;
 
     private final Console console;
-    private final BlockingQueue<News> waiting = new ArrayBlockingQueue<>(WAITING_MAX);
+    private final BlockingQueue<QueuedEvent> waiting = new ArrayBlockingQueue<>(WAITING_MAX);
     private final AtomicLong lost = new AtomicLong();
-    private final AtomicLong told = new AtomicLong();
+    private final AtomicLong printed = new AtomicLong();
     private @Nullable Thread printer;
     private volatile boolean ending;
 
-    HostEvents(Console console) {
+    HostEventPrinter(Console console) {
         this.console = console;
     }
 
     /** A queued event: a connection event or a change of addresses. */
-    private sealed interface News {
-        record Happened(ConnectionEvent event) implements News {}
+    private sealed interface QueuedEvent {
+        record OfConnection(ConnectionEvent event) implements QueuedEvent {}
 
-        record Reached(List<String> addresses) implements News {}
+        record Reached(List<String> addresses) implements QueuedEvent {}
     }
 
     /** Queues an event. Thread-safe and non-blocking. */
     void add(ConnectionEvent event) {
-        add(new News.Happened(event));
+        add(new QueuedEvent.OfConnection(event));
     }
 
     /** Queues a change of addresses. Thread-safe and non-blocking. */
     void reached(List<String> addresses) {
-        add(new News.Reached(addresses));
+        add(new QueuedEvent.Reached(addresses));
     }
 
-    private void add(News news) {
-        if (!waiting.offer(news)) {
+    private void add(QueuedEvent queued) {
+        if (!waiting.offer(queued)) {
             lost.incrementAndGet();
         }
     }
@@ -76,8 +76,8 @@ final class HostEvents implements AutoCloseable {
         started.interrupt();
         try {
             long before = -1;
-            while (started.isAlive() && before != told.get()) {
-                before = told.get();
+            while (started.isAlive() && before != printed.get()) {
+                before = printed.get();
                 started.join(LAST_MS);
             }
         } catch (InterruptedException e) {
@@ -87,9 +87,9 @@ final class HostEvents implements AutoCloseable {
 
     private void print(StopSignal stop) {
         try {
-            for (News event = next(); event != null; event = next()) {
-                tell(event);
-                told.incrementAndGet();
+            for (QueuedEvent event = next(); event != null; event = next()) {
+                printEvent(event);
+                printed.incrementAndGet();
                 long gone = lost.getAndSet(0);
                 if (gone > 0) {
                     console.note(gone + " events were lost because the output was not read fast enough.");
@@ -100,7 +100,7 @@ final class HostEvents implements AutoCloseable {
         }
     }
 
-    private @Nullable News next() {
+    private @Nullable QueuedEvent next() {
         try {
             return ending ? waiting.poll() : waiting.take();
         } catch (InterruptedException toEnd) {
@@ -108,10 +108,10 @@ final class HostEvents implements AutoCloseable {
         }
     }
 
-    private void tell(News news) {
-        switch (news) {
-            case News.Happened(ConnectionEvent event) -> console.result(() -> json(event), () -> text(event));
-            case News.Reached(List<String> addresses) ->
+    private void printEvent(QueuedEvent queued) {
+        switch (queued) {
+            case QueuedEvent.OfConnection(ConnectionEvent event) -> console.result(() -> json(event), () -> text(event));
+            case QueuedEvent.Reached(List<String> addresses) ->
                 console.result(
                         () -> JsonLine.event("reached").with("addrs", addresses),
                         () -> "reached    at " + String.join("\n           at ", addresses));
