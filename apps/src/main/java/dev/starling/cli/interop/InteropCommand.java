@@ -74,12 +74,12 @@ public final class InteropCommand extends CliCommand {
     @Override
     public int run(Console console) {
         if (test == Test.KAD_DHT) {
-            return member(console);
+            return runKadNode(console);
         }
         InteropSettings settings = InteropSettings.of(shell().environment());
         HostSettings host = new HostSettings();
         host.security = List.of(settings.security());
-        host.timeout = settings.patience();
+        host.timeout = settings.timeout();
         try (HostSession session = HostSession.open(shell(), console, host, options -> {
             if (!settings.dialer()) {
                 options.listen(settings.listenAddress());
@@ -91,8 +91,8 @@ public final class InteropCommand extends CliCommand {
             InteropRedis redis = new InteropRedis(settings);
             if (!settings.dialer()) {
                 listen(session, settings, redis, console);
-                if (settings.legacy() && !session.stop().within(settings.patience())) {
-                    throw new CommandFailed("the test was not stopped within " + Durations.text(settings.patience()));
+                if (settings.legacy() && !session.stop().within(settings.timeout())) {
+                    throw new CommandFailed("the test was not stopped within " + Durations.text(settings.timeout()));
                 }
                 session.stop().await();
                 return ExitCode.DONE;
@@ -104,11 +104,11 @@ public final class InteropCommand extends CliCommand {
         }
     }
 
-    private int member(Console console) {
+    private int runKadNode(Console console) {
         InteropKad.Role role = InteropKad.Role.of(shell().environment());
-        InteropSettings settings = InteropSettings.ofMember(shell().environment());
+        InteropSettings settings = InteropSettings.ofDhtNode(shell().environment());
         HostSettings host = new HostSettings();
-        host.timeout = settings.patience();
+        host.timeout = settings.timeout();
         try (HostSession session =
                 HostSession.open(shell(), console, host, options -> options.listen(settings.listenAddress()))) {
             return new InteropKad(role, settings, session, host, console).run();
@@ -159,7 +159,7 @@ public final class InteropCommand extends CliCommand {
         Duration began = session.world().elapsed();
         Connection connection = session.connect(address, host).connection();
         if (test == Test.TRANSPORT) {
-            Duration rtt = session.await("ping", () -> connection.ping(settings.patience()));
+            Duration rtt = session.await("ping", () -> connection.ping(settings.timeout()));
             Duration whole = session.world().elapsed().minus(began);
             console.out().lineNow(latency(ms(whole), ms(rtt), settings.legacy(), console.json()));
         } else {

@@ -61,40 +61,40 @@ final class InteropKad {
     }
 
     int run() {
-        InteropRedis begins = new InteropRedis(settings, settings.testKey() + "_bootstrap_addr");
+        InteropRedis bootstrapKey = new InteropRedis(settings, settings.testKey() + "_bootstrap_addr");
         InteropRedis done = new InteropRedis(settings, settings.testKey() + "_provider_done");
         Dht dht = Dht.on(
                 session.peer(),
                 DhtOptions.nearby()
                         .mode(role == Role.QUERIER ? Mode.CLIENT : Mode.SERVER)
-                        .validator("example", new Anything()));
+                        .validator("example", new AcceptAllValidator()));
         if (role == Role.BOOTSTRAP) {
             String address =
                     InteropCommand.published(session.peer().addresses()).toString();
             console.note("listens at " + address);
-            leave(begins, address);
+            publish(bootstrapKey, address);
             session.stop().await();
         }
-        Multiaddr first = InteropCommand.address(session.await("redis", begins::get));
+        Multiaddr first = InteropCommand.address(session.await("redis", bootstrapKey::get));
         if (role == Role.QUERIER) {
             session.await("redis", done::get);
         }
         session.connect(first, host);
-        session.await("join", () -> dht.awaitMembers(1, settings.patience()));
+        session.await("join", () -> dht.awaitMembers(1, settings.timeout()));
         if (role == Role.QUERIER) {
             return query(dht);
         }
-        int keep = session.await("provide", () -> dht.provide(provided()).await(settings.patience()))
+        int holders = session.await("provide", () -> dht.provide(provided()).await(settings.timeout()))
                 .size();
         Bytes greeting = Bytes.utf8(GREETING + "starling");
-        session.await("put", () -> dht.put(value(), greeting).await(settings.patience()));
-        console.note("nodes that store the provider record: " + keep);
-        leave(done, "done");
+        session.await("put", () -> dht.put(value(), greeting).await(settings.timeout()));
+        console.note("nodes that store the provider record: " + holders);
+        publish(done, "done");
         session.stop().await();
         return ExitCode.DONE;
     }
 
-    private void leave(InteropRedis redis, String value) {
+    private void publish(InteropRedis redis, String value) {
         session.await("redis", () -> {
             redis.set(value);
             return true;
@@ -112,18 +112,18 @@ final class InteropKad {
     private int query(Dht dht) {
         try {
             int providers = session.await(
-                            "find", () -> dht.providers(provided(), 1).await(settings.patience()))
+                            "find", () -> dht.providers(provided(), 1).await(settings.timeout()))
                     .size();
-            String value = session.await("get", () -> dht.get(value()).await(settings.patience()))
+            String value = session.await("get", () -> dht.get(value()).await(settings.timeout()))
                     .text();
             console.note(providers + " provides it; the value is \"" + value + '"');
-            return value.contains(GREETING) ? told("pass", List.of()) : told("fail", List.of("the value is " + value));
+            return value.contains(GREETING) ? printStatus("pass", List.of()) : printStatus("fail", List.of("the value is " + value));
         } catch (PeerException e) {
-            return told("fail", List.of(String.valueOf(e.getMessage())));
+            return printStatus("fail", List.of(String.valueOf(e.getMessage())));
         }
     }
 
-    private int told(String status, List<String> errors) {
+    private int printStatus(String status, List<String> errors) {
         console.result(() -> JsonLine.event("kad-dht").with("status", status).with("errors", errors), () -> {
             StringBuilder lines = new StringBuilder();
             errors.forEach(error -> lines.append("error: ").append(error).append('\n'));
@@ -133,7 +133,7 @@ final class InteropKad {
     }
 
     /** Accepts every value of the test's namespace. */
-    private static final class Anything implements Validator {
+    private static final class AcceptAllValidator implements Validator {
         @Override
         public void check(Bytes key, Bytes value, long epochMs) {}
 

@@ -19,11 +19,11 @@ import redis.clients.jedis.exceptions.JedisException;
  */
 public final class InteropRedis {
     private static final int CONNECT_MS = 5_000;
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     private final HostAndPort address;
     private final String key;
-    private final Duration patience;
+    private final Duration timeout;
     private final long beganNs = System.nanoTime();
 
     public InteropRedis(InteropSettings settings) {
@@ -34,12 +34,12 @@ public final class InteropRedis {
     public InteropRedis(InteropSettings settings, String key) {
         address = new HostAndPort(settings.redisHost(), settings.redisPort());
         this.key = key;
-        patience = settings.patience();
+        timeout = settings.timeout();
     }
 
     /** Pushes the listener's address for one dialer to pop, as transport tests require. */
     public void push(String listener, boolean clean) {
-        ask(redis -> {
+        execute(redis -> {
             if (clean) {
                 redis.del(key);
             }
@@ -49,12 +49,12 @@ public final class InteropRedis {
 
     /** Stores the listener's address for all readers, as perf tests require. */
     public void set(String listener) {
-        ask(redis -> redis.set(key, listener));
+        execute(redis -> redis.set(key, listener));
     }
 
     /** Waits for the listener's address and removes it. */
     public String pop() {
-        return ask(redis -> {
+        return execute(redis -> {
             // A timeout of type double would be sent as 3e1.
             var found = redis.blpop((int) Math.max(1, left().toSeconds()), key);
             return found == null ? null : found.getLast();
@@ -63,7 +63,7 @@ public final class InteropRedis {
 
     /** Waits for the listener's address and reads it. */
     public String get() {
-        return ask(redis -> {
+        return execute(redis -> {
             String found = redis.get(key);
             while (found == null && !left().isZero()) {
                 pause();
@@ -73,13 +73,13 @@ public final class InteropRedis {
         });
     }
 
-    private <T> T ask(Function<Jedis, @Nullable T> question) {
+    private <T> T execute(Function<Jedis, @Nullable T> request) {
         while (true) {
             try (Jedis redis = new Jedis(address, config())) {
-                T answer = question.apply(redis);
+                T answer = request.apply(redis);
                 if (answer == null) {
                     throw new CommandFailed("no address appeared in Redis at " + address + " under " + key + " within "
-                            + Durations.text(patience) + "; is the listener running?");
+                            + Durations.text(timeout) + "; is the listener running?");
                 }
                 return answer;
             } catch (JedisConnectionException e) {
@@ -108,13 +108,13 @@ public final class InteropRedis {
     }
 
     private Duration left() {
-        Duration left = patience.minusNanos(System.nanoTime() - beganNs);
+        Duration left = timeout.minusNanos(System.nanoTime() - beganNs);
         return left.isNegative() ? Duration.ZERO : left;
     }
 
     private static void pause() {
         try {
-            Thread.sleep(PAUSE);
+            Thread.sleep(RETRY_DELAY);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandFailed("interrupted while waiting for Redis");

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * @param security {@code noise} or {@code tls}
  * @param listenIp the listener's IP address
  * @param debug whether to log connection events on stderr
- * @param patience the time to wait for the other side
+ * @param timeout the time to wait for the other side
  * @param load the workload of the perf test
  */
 public record InteropSettings(
@@ -33,7 +33,7 @@ public record InteropSettings(
         String security,
         String listenIp,
         boolean debug,
-        Duration patience,
+        Duration timeout,
         Load load) {
     private static final String QUIC = "quic-v1";
     private static final String LISTENER = "_listener_multiaddr";
@@ -90,7 +90,7 @@ public record InteropSettings(
      *
      * @throws CommandFailed as {@link #of}
      */
-    public static InteropSettings ofMember(Map<String, String> environment) {
+    public static InteropSettings ofDhtNode(Map<String, String> environment) {
         Map<String, String> all = new HashMap<>(environment);
         Map.of("IS_DIALER", "false", "TRANSPORT", "tcp", "SECURE_CHANNEL", "noise", "MUXER", "yamux")
                 .forEach(all::putIfAbsent);
