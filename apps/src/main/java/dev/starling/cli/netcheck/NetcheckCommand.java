@@ -45,7 +45,7 @@ public final class NetcheckCommand extends CliCommand {
             names = "--reflector",
             paramLabel = "HOST:PORT",
             order = 10,
-            converter = Reflector.class,
+            converter = ReflectorConverter.class,
             description = "STUN server to query; may be repeated. Default port: 3478.")
     private List<UdpAddress> reflectors = new ArrayList<>();
 
@@ -80,7 +80,7 @@ public final class NetcheckCommand extends CliCommand {
     private @Nullable TurnServerAddress turn;
 
     /** Parses a STUN server's address, with 3478 as the default port. */
-    static final class Reflector implements ITypeConverter<UdpAddress> {
+    static final class ReflectorConverter implements ITypeConverter<UdpAddress> {
         @Override
         public UdpAddress convert(String text) {
             String whole = text.strip() + ":" + StunOptions.PORT;
@@ -98,10 +98,10 @@ public final class NetcheckCommand extends CliCommand {
         if (router && !lifetime && reflectors.isEmpty() && seeds.isEmpty() && turn == null) {
             return routerAlone(console);
         }
-        List<Endpoint> endpoints = whomToAsk(console);
+        List<Endpoint> endpoints = selectReflectors(console);
         try (NetcheckSession session = NetcheckSession.open(shell(), endpoints)) {
             NatReport report =
-                    session.ask(new NatCheckMachine(endpoints, shell().worlds().ownAddresses()));
+                    session.runMachine(new NatCheckMachine(endpoints, shell().worlds().ownAddresses()));
             if (!report.udp() && session.reachesByTcp(seeds, /* stun= */ false)) {
                 List<Endpoint> named = session.reflectorsOf(seeds);
                 if (named.isEmpty() || !endpoints.getFirst().ip().v4()) {
@@ -111,7 +111,7 @@ public final class NetcheckCommand extends CliCommand {
                 }
                 if (Collections.disjoint(named, endpoints)) {
                     endpoints = named;
-                    report = session.ask(
+                    report = session.runMachine(
                             new NatCheckMachine(named, shell().worlds().ownAddresses()));
                 }
             } else if (!report.udp()
@@ -129,17 +129,17 @@ public final class NetcheckCommand extends CliCommand {
             Optional<Lifetime> lives = Optional.empty();
             if (lifetime && report.udp()) {
                 console.note("measuring how long mappings live; this takes two minutes");
-                lives = session.ask(new LifetimeMachine(endpoints));
+                lives = session.runMachine(new LifetimeMachine(endpoints));
             }
-            NetcheckLines lines = new NetcheckLines(
+            NetcheckFormatter lines = new NetcheckFormatter(
                     report,
                     lifetime,
                     lives,
-                    router ? session.asksRouter() : NetcheckLines.UNKNOWN,
-                    Optional.ofNullable(turn).map(session::triesTurn));
+                    router ? session.testPortMapping() : NetcheckFormatter.UNKNOWN,
+                    Optional.ofNullable(turn).map(session::testTurn));
             console.result(lines::json, () -> lines.text(console.paint()));
             lines.turn()
-                    .map(TurnTrial.Result::problem)
+                    .map(TurnServerCheck.Result::problem)
                     .filter(why -> !why.isEmpty())
                     .ifPresent(why -> {
                         throw new CommandFailed("the TURN server does not work: " + why);
@@ -150,15 +150,15 @@ public final class NetcheckCommand extends CliCommand {
 
     private int routerAlone(Console console) {
         try (NetcheckSession session = NetcheckSession.open(shell(), List.of())) {
-            String portMapping = session.asksRouter();
+            String portMapping = session.testPortMapping();
             console.result(
-                    () -> NetcheckLines.jsonOfRouter(portMapping),
-                    () -> NetcheckLines.textOfRouter(portMapping, console.paint()));
+                    () -> NetcheckFormatter.jsonOfRouter(portMapping),
+                    () -> NetcheckFormatter.textOfRouter(portMapping, console.paint()));
             return ExitCode.DONE;
         }
     }
 
-    private List<Endpoint> whomToAsk(Console console) {
+    private List<Endpoint> selectReflectors(Console console) {
         seeds.forEach(seed -> reflectors.add(reflectorOf(seed)));
         if (reflectors.isEmpty() && turn != null) {
             // A TURN server also answers STUN.

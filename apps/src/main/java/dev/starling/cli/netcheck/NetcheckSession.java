@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
 /** Runs the network probes of one check. Ctrl-C ends every wait. */
 final class NetcheckSession implements AutoCloseable {
     private static final Duration SLICE = Duration.ofMillis(50);
-    private static final Duration TCP_MOST = Duration.ofSeconds(3);
-    private static final Duration ASKING_MOST = Duration.ofSeconds(10);
+    private static final Duration TCP_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration SEED_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration ROUTER_LEASE = Duration.ofMinutes(2);
-    private static final Duration ROUTER_MOST = Duration.ofSeconds(12);
+    private static final Duration ROUTER_TIMEOUT = Duration.ofSeconds(12);
     private static final String MAPPED_BY = "host.mapped-by-";
     private static final int DATAGRAM_BYTES_MAX = 2048;
 
@@ -61,8 +61,8 @@ final class NetcheckSession implements AutoCloseable {
     }
 
     /** Runs a state machine until it emits its single result. */
-    <E> E ask(Machine<DatagramInput<Void>, DatagramOutput<E>> machine) {
-        Pending<E> told = world.pending();
+    <E> E runMachine(Machine<DatagramInput<Void>, DatagramOutput<E>> machine) {
+        Pending<E> result = world.pending();
         boolean v4 = reflectors.getFirst().ip().v4();
         Endpoint any = Endpoint.parse(v4 ? "0.0.0.0:0" : "[::]:0");
         try (DatagramDriver datagrams = world.datagrams()) {
@@ -71,12 +71,12 @@ final class NetcheckSession implements AutoCloseable {
                     machine,
                     List.of(any),
                     DATAGRAM_BYTES_MAX,
-                    told::complete,
+                    result::complete,
                     broken -> stop.because(new IllegalStateException(broken))));
             run.begin();
             while (true) {
                 stop.check();
-                Optional<E> value = told.await(SLICE);
+                Optional<E> value = result.await(SLICE);
                 if (value.isPresent()) {
                     return value.get();
                 }
@@ -90,22 +90,22 @@ final class NetcheckSession implements AutoCloseable {
      * @param stun whether it must be a STUN server, so that any other response counts as a failure
      */
     boolean reachesByTcp(List<Multiaddr> servers, boolean stun) {
-        List<Knock> knocks = new ArrayList<>();
+        List<TcpProbe> probes = new ArrayList<>();
         try (LinkDriver links = world.links()) {
             for (Multiaddr server : servers) {
-                Knock knock = new Knock(stun);
-                knocks.add(knock);
+                TcpProbe probe = new TcpProbe(stun);
+                probes.add(probe);
                 links.dial(
-                        server.withoutPeerId().orElse(server), knock::opened, (code, reason) -> knock.verdict = false);
+                        server.withoutPeerId().orElse(server), probe::opened, (code, reason) -> probe.verdict = false);
             }
-            Duration until = world.elapsed().plus(TCP_MOST);
-            while (knocks.stream().noneMatch(Knock::isRight)
-                    && knocks.stream().anyMatch(knock -> knock.verdict == null)
+            Duration until = world.elapsed().plus(TCP_TIMEOUT);
+            while (probes.stream().noneMatch(TcpProbe::succeeded)
+                    && probes.stream().anyMatch(probe -> probe.verdict == null)
                     && world.elapsed().compareTo(until) < 0) {
                 stop.check();
                 world.sleep(SLICE);
             }
-            return knocks.stream().anyMatch(Knock::isRight);
+            return probes.stream().anyMatch(TcpProbe::succeeded);
         }
     }
 
@@ -117,7 +117,7 @@ final class NetcheckSession implements AutoCloseable {
             options.srp(false).listenByDefault(false);
             seeds.forEach(seed -> options.bootstrap(seed.toString()));
         })) {
-            Duration until = world.elapsed().plus(ASKING_MOST);
+            Duration until = world.elapsed().plus(SEED_TIMEOUT);
             while (Reach.reflectors(peer).isEmpty() && world.elapsed().compareTo(until) < 0) {
                 stop.check();
                 world.sleep(SLICE);
@@ -129,14 +129,14 @@ final class NetcheckSession implements AutoCloseable {
     }
 
     /** Creates and removes a port mapping, and returns the protocol that worked, or {@code none}. */
-    String asksRouter() {
-        Pending<String> told = world.pending();
+    String testPortMapping() {
+        Pending<String> result = world.pending();
         try (Peer peer = world.peer(options -> options.srp(false)
                 .listen("/ip4/0.0.0.0/tcp/0")
                 .mapPorts(ROUTER_LEASE)
-                .onPortMapping(told::complete))) {
-            Duration until = world.elapsed().plus(ROUTER_MOST);
-            while (told.await(SLICE).isEmpty() && world.elapsed().compareTo(until) < 0) {
+                .onPortMapping(result::complete))) {
+            Duration until = world.elapsed().plus(ROUTER_TIMEOUT);
+            while (result.await(SLICE).isEmpty() && world.elapsed().compareTo(until) < 0) {
                 stop.check();
             }
             return peer.status().counters().keySet().stream()
@@ -147,19 +147,19 @@ final class NetcheckSession implements AutoCloseable {
         }
     }
 
-    TurnTrial.Result triesTurn(TurnServerAddress server) {
-        return TurnTrial.of(world, server.at().endpoint(worlds), server.user(), server.password(), stop::check);
+    TurnServerCheck.Result testTurn(TurnServerAddress server) {
+        return TurnServerCheck.of(world, server.at().endpoint(worlds), server.user(), server.password(), stop::check);
     }
 
     /** A TCP connection that only tests reachability and, optionally, the first byte of a STUN response. */
-    private static final class Knock implements LinkHandler {
+    private static final class TcpProbe implements LinkHandler {
         /** Not every STUN server answers over TCP. */
         private static final long SILENCE_NS = 2_000_000_000L;
 
         private final boolean stun;
         private volatile @Nullable Boolean verdict;
 
-        Knock(boolean stun) {
+        TcpProbe(boolean stun) {
             this.stun = stun;
         }
 
@@ -175,7 +175,7 @@ final class NetcheckSession implements AutoCloseable {
             return this;
         }
 
-        boolean isRight() {
+        boolean succeeded() {
             return Boolean.TRUE.equals(verdict);
         }
 

@@ -109,8 +109,8 @@ class TurnCommandsTest {
     @Test
     void netcheck_warns_of_a_private_relayed_address_at_a_public_server() {
         Endpoint relayed = Endpoint.parse("10.0.5.2:45256");
-        assertThat(TurnTrial.warning(Endpoint.parse("192.0.2.7:3478"), relayed))
+        assertThat(TurnServerCheck.warning(Endpoint.parse("192.0.2.7:3478"), relayed))
                 .contains("10.0.5.2", "--announce 192.0.2.7");
-        assertThat(TurnTrial.warning(Endpoint.parse("10.0.5.2:3478"), relayed)).isEmpty();
+        assertThat(TurnServerCheck.warning(Endpoint.parse("10.0.5.2:3478"), relayed)).isEmpty();
     }
 }

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Tests a TURN server by allocating an address and sending a datagram from that address to itself. */
-final class TurnTrial {
+final class TurnServerCheck {
     /**
      * The test's result.
      *
@@ -50,12 +50,12 @@ final class TurnTrial {
     }
 
     /** The overall timeout, which allows for a slow server and a lost first datagram. */
-    private static final Duration MOST = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration SLICE = Duration.ofMillis(50);
     private static final int DATAGRAM_BYTES_MAX = 2048;
 
-    private TurnTrial() {}
+    private TurnServerCheck() {}
 
     /**
      * Runs the test.
@@ -64,7 +64,7 @@ final class TurnTrial {
      */
     static Result of(World world, Endpoint server, String user, String password, Runnable check) {
         Duration begun = world.elapsed();
-        Pending<Endpoint> lent = world.pending();
+        Pending<Endpoint> allocated = world.pending();
         Pending<String> problem = world.pending();
         try (DatagramDriver datagrams = world.datagrams()) {
             DatagramRun<Command> run = datagrams.open(new DatagramJob<Command, Event>(
@@ -74,7 +74,7 @@ final class TurnTrial {
                     DATAGRAM_BYTES_MAX,
                     event -> {
                         switch (event) {
-                            case Event.Borrowed(Endpoint at, Endpoint seen) -> lent.complete(at);
+                            case Event.Borrowed(Endpoint at, Endpoint seen) -> allocated.complete(at);
                             case Event.Came came -> problem.complete("");
                             case Event.Refused(Endpoint peer, int code, String reason) ->
                                 problem.complete("it refuses to relay to " + peer + ": " + reason);
@@ -84,14 +84,14 @@ final class TurnTrial {
                     broken -> problem.complete(String.valueOf(broken))));
             run.begin();
             Optional<Endpoint> relayed = Optional.empty();
-            Optional<String> told = Optional.empty();
-            while (told.isEmpty() && world.elapsed().minus(begun).compareTo(MOST) < 0) {
+            Optional<String> outcome = Optional.empty();
+            while (outcome.isEmpty() && world.elapsed().minus(begun).compareTo(TIMEOUT) < 0) {
                 check.run();
                 if (relayed.isEmpty()) {
-                    relayed = lent.await(SLICE);
+                    relayed = allocated.await(SLICE);
                     relayed.ifPresent(at -> run.command(new Command.Send(at, new byte[] {1})));
                 }
-                told = problem.await(relayed.isEmpty() ? Duration.ZERO : SLICE);
+                outcome = problem.await(relayed.isEmpty() ? Duration.ZERO : SLICE);
             }
             long tookMs = world.elapsed().minus(begun).toMillis();
             run.command(new Command.Leave());
@@ -99,7 +99,7 @@ final class TurnTrial {
             return new Result(
                     relayed,
                     tookMs,
-                    told.orElse(missing),
+                    outcome.orElse(missing),
                     relayed.map(at -> warning(server, at)).orElse(""));
         }
     }

@@ -22,12 +22,12 @@ import java.util.Optional;
  * @param portMapping the port mapping protocol that the router supports
  * @param turn the result of the TURN test
  */
-record NetcheckLines(
+record NetcheckFormatter(
         NatReport report,
         boolean measured,
         Optional<Lifetime> lifetime,
         String portMapping,
-        Optional<TurnTrial.Result> turn) {
+        Optional<TurnServerCheck.Result> turn) {
     static final String UNKNOWN = "unknown";
 
     JsonLine json() {
@@ -35,9 +35,9 @@ record NetcheckLines(
                 .with("kind", report.kind().word())
                 .with("confidence", word(report.confidence()))
                 .with("udp", report.udp())
-                .with("mapping", report.mapping().map(NetcheckLines::word).orElse(UNKNOWN))
-                .with("filtering", filtering().map(NetcheckLines::word).orElse(UNKNOWN))
-                .with("allocation", report.allocation().map(NetcheckLines::word).orElse(UNKNOWN));
+                .with("mapping", report.mapping().map(NetcheckFormatter::word).orElse(UNKNOWN))
+                .with("filtering", filtering().map(NetcheckFormatter::word).orElse(UNKNOWN))
+                .with("allocation", report.allocation().map(NetcheckFormatter::word).orElse(UNKNOWN));
         report.allocation().ifPresent(allocation -> numbers(line, allocation));
         if (report.hairpin().isPresent()) {
             line.with("hairpin", report.hairpin().get());
@@ -81,17 +81,17 @@ record NetcheckLines(
      * Returns whether unsolicited traffic was not tested. A reflector with one IP address can only respond from another
      * port.
      */
-    private boolean strangersUntried() {
+    private boolean unsolicitedUntested() {
         return report.confidence() == NatReport.Confidence.LOW
                 && report.filtering().equals(Optional.of(Filtering.ADDRESS_DEPENDENT));
     }
 
     private Optional<Filtering> filtering() {
-        return strangersUntried() ? Optional.empty() : report.filtering();
+        return unsolicitedUntested() ? Optional.empty() : report.filtering();
     }
 
     private String meaning() {
-        if (report.kind() == Kind.ARC && strangersUntried()) {
+        if (report.kind() == Kind.ARC && unsolicitedUntested()) {
             return "It may also be a full-cone NAT (full). Hole punching works with all peers.";
         }
         return meaning(report.kind());
@@ -145,16 +145,16 @@ record NetcheckLines(
         if (report.udp()) {
             lines.add("seen from outside  " + String.join(", ", addresses()));
             lines.add("external endpoint  "
-                    + report.mapping().map(NetcheckLines::said).orElse(UNKNOWN));
+                    + report.mapping().map(NetcheckFormatter::describe).orElse(UNKNOWN));
             lines.add("accepts inbound    "
                     + filtering()
-                            .map(NetcheckLines::said)
+                            .map(NetcheckFormatter::describe)
                             .orElse(
-                                    strangersUntried()
+                                    unsolicitedUntested()
                                             ? "from any port of addresses that were sent to; other addresses were not tested"
                                             : "unknown: no reflector could test it"));
             lines.add("external ports     "
-                    + report.allocation().map(NetcheckLines::said).orElse(UNKNOWN));
+                    + report.allocation().map(NetcheckFormatter::describe).orElse(UNKNOWN));
             lines.add("hairpin            "
                     + report.hairpin()
                             .map(turns -> turns
@@ -167,7 +167,7 @@ record NetcheckLines(
         turn.ifPresent(result -> lines.add("TURN server        " + result.text()));
         if (measured) {
             lines.add("idle mappings live "
-                    + lifetime.map(NetcheckLines::said).orElse("unknown: no reflector could test it"));
+                    + lifetime.map(NetcheckFormatter::describe).orElse("unknown: no reflector could test it"));
         }
         lines.add("reflectors         " + report.answered() + " of " + report.asked() + " answered; confidence "
                 + word(report.confidence()));
@@ -210,7 +210,7 @@ record NetcheckLines(
         };
     }
 
-    private static String said(Mapping mapping) {
+    private static String describe(Mapping mapping) {
         return switch (mapping) {
             case ENDPOINT_INDEPENDENT -> "the same for all destinations";
             case ADDRESS_DEPENDENT -> "another one for each remote address";
@@ -218,7 +218,7 @@ record NetcheckLines(
         };
     }
 
-    private static String said(Filtering filtering) {
+    private static String describe(Filtering filtering) {
         return switch (filtering) {
             case ENDPOINT_INDEPENDENT -> "from any address";
             case ADDRESS_DEPENDENT -> "from addresses that were sent to";
@@ -226,7 +226,7 @@ record NetcheckLines(
         };
     }
 
-    private static String said(Allocation allocation) {
+    private static String describe(Allocation allocation) {
         return switch (allocation) {
             case Allocation.Preserved preserved -> "the same as the local ports";
             case Allocation.Sequential(int step) -> "one after another, in steps of " + step;
@@ -235,7 +235,7 @@ record NetcheckLines(
         };
     }
 
-    private static String said(Lifetime lifetime) {
+    private static String describe(Lifetime lifetime) {
         return "at least " + lifetime.atLeast().toSeconds() + " s"
                 + lifetime.lessThan()
                         .map(time -> ", less than " + time.toSeconds() + " s")

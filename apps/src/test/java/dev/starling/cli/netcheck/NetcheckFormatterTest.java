@@ -18,8 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What {@code netcheck} prints of NATs that loopback does not have. */
-class NetcheckLinesTest {
-    private static NetcheckLines lines(Kind kind, Allocation allocation, Optional<Lifetime> lifetime) {
+class NetcheckFormatterTest {
+    private static NetcheckFormatter lines(Kind kind, Allocation allocation, Optional<Lifetime> lifetime) {
         NatReport report = new NatReport(
                 3,
                 3,
@@ -30,7 +30,7 @@ class NetcheckLinesTest {
                 Optional.empty(),
                 List.of(IpAddress.parse("203.0.113.9")),
                 NatReport.Confidence.HIGH);
-        return new NetcheckLines(report, true, lifetime, NetcheckLines.UNKNOWN, Optional.empty());
+        return new NetcheckFormatter(report, true, lifetime, NetcheckFormatter.UNKNOWN, Optional.empty());
     }
 
     @Test
