@@ -56,11 +56,11 @@ final class RelayOptions {
         }
     }
 
-    boolean wanted() {
+    boolean enabled() {
         return relay;
     }
 
-    void want() {
+    void enable() {
         relay = true;
     }
 

@@ -81,15 +81,15 @@ public final class SeedCommand extends CliCommand {
         wormhole.check(this);
         turn.check(this, all);
         if (all) {
-            relay.want();
-            wormhole.want();
+            relay.enable();
+            wormhole.enable();
         }
         Endpoint listen =
                 (network.listen == null ? UdpAddress.parse(LISTEN) : network.listen).endpoint(shell().worlds());
         List<Endpoint> reflecting = stun.sockets(this, listen, turn.wanted(all));
         Optional<IpAddress> announced = announce.address(this);
         try (PeerSession session = open(console, listen, reflecting)) {
-            if (announced.isPresent() && relay.wanted()) {
+            if (announced.isPresent() && relay.enabled()) {
                 ProtocolHost.of(session.peer())
                         .reachedAt("announced", AnnounceOption.listeners(session.peer(), announced.get()));
             }
@@ -97,22 +97,22 @@ public final class SeedCommand extends CliCommand {
                 IpAddress ip = announced.orElse(listen.ip());
                 DhtMode.SERVER.join(session.peer(), ip.isLoopback() || ip.isPrivate());
             }
-            Optional<TurnOptions.Ready> lending = turn.wanted(all)
-                    ? Optional.of(turn.ready(
+            Optional<TurnOptions.PreparedServer> turnServer = turn.wanted(all)
+                    ? Optional.of(turn.prepare(
                             this,
                             reflecting.getFirst(),
                             announced,
                             ProtocolHost.of(session.peer()).identity(),
                             relay.bytesPerSecond()))
                     : Optional.empty();
-            List<Endpoint> reflectors = lending.isPresent()
-                    ? StunOptions.serve(session, reflecting, lending.get().machine())
+            List<Endpoint> reflectors = turnServer.isPresent()
+                    ? StunOptions.serve(session, reflecting, turnServer.get().machine())
                     : StunOptions.serve(session, reflecting, new StunServerMachine(StunServerMachine.Config.DEFAULT));
-            List<Endpoint> reachable = SeedLines.reachable(session.peer(), announced, shell().worlds());
-            WormholeOptions.Serving files =
+            List<Endpoint> reachable = SeedBanner.reachable(session.peer(), announced, shell().worlds());
+            WormholeOptions.RunningServers files =
                     wormhole.serve(this, session, listen, reachable.getFirst(), relay.bytesPerSecond());
-            SeedLines lines =
-                    new SeedLines(session.peer(), relay.wanted(), reflectors, lending, files, announced, reachable);
+            SeedBanner lines =
+                    new SeedBanner(session.peer(), relay.enabled(), reflectors, turnServer, files, announced, reachable);
             PeerStatusLine status = new PeerStatusLine("seed", session.world(), session.peer());
             CommandEnvironment.StatusRegistration answering = shell().worlds().serveStatus(shell().environment(), network.state, status::text);
             try {

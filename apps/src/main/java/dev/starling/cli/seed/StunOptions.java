@@ -57,7 +57,7 @@ public final class StunOptions {
         if (first.port() == PORT_MAX) {
             throw command.usage("--stun-listen also needs the next port, so its port cannot be 65535");
         }
-        if (all.size() > 2 || (all.size() == 2 && !areTwo(first, all.getLast()))) {
+        if (all.size() > 2 || (all.size() == 2 && !isValidPair(first, all.getLast()))) {
             throw command.usage(
                     "--stun-listen must be given once, or twice with two addresses of one family and the same port,"
                             + " such as 192.0.2.1:3478 and 192.0.2.2:3478");
@@ -74,7 +74,7 @@ public final class StunOptions {
         return sockets;
     }
 
-    private static boolean areTwo(Endpoint one, Endpoint other) {
+    private static boolean isValidPair(Endpoint one, Endpoint other) {
         return one.port() == other.port()
                 && one.port() != 0
                 && one.ip().v4() == other.ip().v4()

@@ -80,7 +80,7 @@ final class TurnOptions {
     }
 
     /** A configured server that has not started yet, with the generated credentials to print. */
-    record Ready(TurnServerMachine machine, Endpoint at, Map<String, String> passwords) {
+    record PreparedServer(TurnServerMachine machine, Endpoint at, Map<String, String> passwords) {
         /** Adds the fields of a WebRTC {@code iceServers} entry. */
         void json(JsonLine line, int port) {
             line.within("turn", turn -> {
@@ -108,7 +108,7 @@ final class TurnOptions {
      *
      * @param identity the source of the generated password, which therefore lasts as long as the seed's key
      */
-    Ready ready(
+    PreparedServer prepare(
             CliCommand command,
             Endpoint listen,
             Optional<IpAddress> announced,
@@ -121,19 +121,19 @@ final class TurnOptions {
             passwords.put(user.substring(0, colon), user.substring(colon + 1));
         }
         Optional<String> shared = Optional.ofNullable(secret).map(file -> SecretFile.read(file, command));
-        Map<String, String> said = new LinkedHashMap<>();
+        Map<String, String> generated = new LinkedHashMap<>();
         if (passwords.isEmpty() && shared.isEmpty()) {
-            byte[] seal =
+            byte[] digest =
                     Hashes.sha256(identity.sign(Bytes.utf8("starling turn user").toArray()));
-            said.put(REALM, Base64.getUrlEncoder().encodeToString(Arrays.copyOf(seal, PASSWORD_BYTES)));
-            passwords.putAll(said);
+            generated.put(REALM, Base64.getUrlEncoder().encodeToString(Arrays.copyOf(digest, PASSWORD_BYTES)));
+            passwords.putAll(generated);
         }
         TurnServerMachine machine = new TurnServerMachine(
                 new TurnUsers(REALM, passwords, shared),
                 TurnLimits.DEFAULT.bytesPerSecond(bytesPerSecond),
                 own,
                 command.shell().worlds().ownAddresses());
-        return new Ready(machine, new Endpoint(own, listen.port()), said);
+        return new PreparedServer(machine, new Endpoint(own, listen.port()), generated);
     }
 
     private IpAddress own(CliCommand command, Endpoint listen) {

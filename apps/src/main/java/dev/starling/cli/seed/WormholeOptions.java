@@ -59,14 +59,14 @@ final class WormholeOptions {
         return transit != null;
     }
 
-    void want() {
+    void enable() {
         mailbox = mailbox == null ? Integer.valueOf(MAILBOX_PORT) : mailbox;
         transit = transit == null ? Integer.valueOf(TRANSIT_PORT) : transit;
     }
 
     /** The running servers and their endpoints. */
-    record Serving(
-            Optional<Endpoint> mailbox, Optional<Endpoint> transit, Optional<WebServer> door, Optional<TransitRelay> relay)
+    record RunningServers(
+            Optional<Endpoint> mailbox, Optional<Endpoint> transit, Optional<WebServer> server, Optional<TransitRelay> relay)
             implements AutoCloseable {
         void json(JsonLine line) {
             mailbox.ifPresent(at -> line.with("mailbox", "ws://" + at + "/v1"));
@@ -82,7 +82,7 @@ final class WormholeOptions {
 
         @Override
         public void close() {
-            door.ifPresent(WebServer::close);
+            server.ifPresent(WebServer::close);
             relay.ifPresent(TransitRelay::close);
         }
     }
@@ -92,8 +92,8 @@ final class WormholeOptions {
      *
      * @param shown the address to print, because {@code listen} may be a wildcard
      */
-    Serving serve(CliCommand command, PeerSession session, Endpoint listen, Endpoint shown, long bytesPerSecond) {
-        Optional<WebServer> door = Optional.ofNullable(mailbox)
+    RunningServers serve(CliCommand command, PeerSession session, Endpoint listen, Endpoint shown, long bytesPerSecond) {
+        Optional<WebServer> server = Optional.ofNullable(mailbox)
                 .map(port -> command.shell()
                         .worlds()
                         .startServer(
@@ -103,11 +103,11 @@ final class WormholeOptions {
         Optional<TransitRelay> relay = Optional.ofNullable(transit)
                 .map(port -> TransitRelay.on(
                         session.peer(), Multiaddr.of(new Endpoint(listen.ip(), port), "tcp"), bytesPerSecond));
-        return new Serving(
-                door.map(open -> new Endpoint(shown.ip(), open.port())),
+        return new RunningServers(
+                server.map(open -> new Endpoint(shown.ip(), open.port())),
                 relay.flatMap(open -> open.addresses().getFirst().endpoint())
                         .map(at -> new Endpoint(shown.ip(), at.port())),
-                door,
+                server,
                 relay);
     }
 }

@@ -16,17 +16,17 @@ import java.util.Optional;
  * Formats a seed's services and addresses as text and as JSON.
  *
  * @param reflectors the STUN endpoints; may be empty
- * @param lending the TURN server, if enabled
+ * @param turnServer the TURN server, if enabled
  * @param files the mailbox server and the transit relay
  * @param announced the address of {@code --announce}
  * @param reachable the seed's addresses for other peers, best first
  */
-record SeedLines(
+record SeedBanner(
         Peer peer,
         boolean relays,
         List<Endpoint> reflectors,
-        Optional<TurnOptions.Ready> lending,
-        WormholeOptions.Serving files,
+        Optional<TurnOptions.PreparedServer> turnServer,
+        WormholeOptions.RunningServers files,
         Optional<IpAddress> announced,
         List<Endpoint> reachable) {
     JsonLine json() {
@@ -48,7 +48,7 @@ record SeedLines(
             line.with("stun", texts(announcedReflectors()));
         }
         files.json(line);
-        lending.ifPresent(ready -> ready.json(line, reflectors.getFirst().port()));
+        turnServer.ifPresent(ready -> ready.json(line, reflectors.getFirst().port()));
         return line;
     }
 
@@ -64,7 +64,7 @@ record SeedLines(
         if (!reflectors.isEmpty()) {
             text.append("\nanswers STUN at ").append(String.join(", ", texts(announcedReflectors())));
         }
-        lending.ifPresent(ready -> text.append(ready.text(reflectors.getFirst().port())));
+        turnServer.ifPresent(ready -> text.append(ready.text(reflectors.getFirst().port())));
         return text.append(files.text()).toString();
     }
 
