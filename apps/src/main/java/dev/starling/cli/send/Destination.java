@@ -59,7 +59,7 @@ public record Destination(Path path, boolean folder) {
      *
      * @param offered the name that the sender gave
      */
-    public FileAccess.DownloadTarget place(FileAccess door, String offered) {
-        return folder ? door.downloadTarget(path, offered) : door.downloadTarget(path);
+    public FileAccess.DownloadTarget place(FileAccess files, String offered) {
+        return folder ? files.downloadTarget(path, offered) : files.downloadTarget(path);
     }
 }

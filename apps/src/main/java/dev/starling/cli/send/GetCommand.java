@@ -46,9 +46,9 @@ import picocli.CommandLine.Parameters;
         })
 public final class GetCommand extends CliCommand {
     /** The reason that magic-wormhole's clients send. */
-    private static final String UNWANTED = "transfer rejected";
+    private static final String REJECTED = "transfer rejected";
 
-    private static final String KEPT =
+    private static final String RESUME_HINT =
             "the received part is kept: run the same command to resume, also with a new code, as long as names and sizes are unchanged";
 
     @Parameters(
@@ -79,7 +79,7 @@ public final class GetCommand extends CliCommand {
     private boolean asTyped;
 
     @Mixin
-    private final MeetingPlace place = new MeetingPlace();
+    private final TransferServerOptions place = new TransferServerOptions();
 
     @Mixin
     private final HostSettings settings = HostSettings.forBulk();
@@ -119,7 +119,7 @@ public final class GetCommand extends CliCommand {
             Offered offered = session.await("the sender", getting::offered);
             switch (offered) {
                 case Offered.Text(String text) -> print(text, console);
-                case Offered.Files files -> take(session, getting, files, destination, console);
+                case Offered.Files files -> download(session, getting, files, destination, console);
             }
             return offered;
         } catch (PeerException e) {
@@ -151,7 +151,7 @@ public final class GetCommand extends CliCommand {
             if (!shell().errIsTerminal()) {
                 throw usage("missing argument CODE: ask the sender for it, and run starling get CODE");
             }
-            typed = Questions.ask(shell(), "code:").orElse("");
+            typed = Prompts.ask(shell(), "code:").orElse("");
         }
         Code given;
         try {
@@ -166,7 +166,7 @@ public final class GetCommand extends CliCommand {
         return given;
     }
 
-    private void take(
+    private void download(
             HostSession session, Getting getting, Offered.Files files, Destination destination, Console console) {
         if (console.json()) {
             console.out()
@@ -194,13 +194,13 @@ public final class GetCommand extends CliCommand {
                             + TerminalText.word(named.withUnusedName().target().toString()));
         }
         FileAccess.DownloadTarget to = named.exists() ? named.withUnusedName() : named;
-        enough(getting, files, to);
+        requireFreeSpace(getting, files, to);
         String what = TerminalText.inline(files.name())
                 + (files.folder() ? "/: " + files.files() + (files.files() == 1 ? " file, " : " files, ") : ": ")
                 + ByteSize.text((double) files.bytes())
                 + (files.from().isEmpty() ? "" : " from " + TerminalText.inline(files.from()));
-        if (asks && !Questions.agrees(shell(), what + ". " + question(named, to), true)) {
-            getting.refuse(UNWANTED);
+        if (asks && !Prompts.confirm(shell(), what + ". " + question(named, to), true)) {
+            getting.refuse(REJECTED);
             throw new CommandFailed("not saved");
         }
         if (!asks) {
@@ -208,13 +208,13 @@ public final class GetCommand extends CliCommand {
         }
         FileAccess.DownloadTarget chosen = to;
         String where;
-        try (TransferLine _ = TransferLine.begin(shell(), place.quiet() || console.json(), getting::progress)) {
+        try (TransferProgressLine _ = TransferProgressLine.begin(shell(), place.quiet() || console.json(), getting::progress)) {
             where = session.await("the transfer", () -> getting.take(chosen.store()));
         } catch (PeerException broken) {
-            throw new CommandFailed(broken.getMessage() + (canGoOn(getting, files) ? "; " + KEPT : ""));
+            throw new CommandFailed(broken.getMessage() + (canResume(getting, files) ? "; " + RESUME_HINT : ""));
         } catch (StopSignal.Stopped stopped) {
-            if (canGoOn(getting, files)) {
-                console.note(KEPT);
+            if (canResume(getting, files)) {
+                console.note(RESUME_HINT);
             }
             throw stopped;
         }
@@ -233,18 +233,18 @@ public final class GetCommand extends CliCommand {
                 () -> "saved: " + TerminalText.inline(where));
     }
 
-    private boolean canGoOn(Getting getting, Offered.Files files) {
+    private boolean canResume(Getting getting, Offered.Files files) {
         return !toStdout() && files.resumable() && getting.progress().done() > 0;
     }
 
     /**
      * Declines the offer for now, and returns the error for the user.
      *
-     * @param told the reason that the sender receives
+     * @param remoteReason the reason that the sender receives
      */
-    private static CommandFailed postponed(Getting getting, String told, String why) {
+    private static CommandFailed postponed(Getting getting, String remoteReason, String why) {
         return new CommandFailed(
-                why + (getting.postpone(told) ? " The code is still valid." : " The sender must create a new code."));
+                why + (getting.postpone(remoteReason) ? " The code is still valid." : " The sender must create a new code."));
     }
 
     private String question(FileAccess.DownloadTarget named, FileAccess.DownloadTarget to) {
@@ -258,7 +258,7 @@ public final class GetCommand extends CliCommand {
         return to.hasPartialDownload() ? "Resume the download here?" : "Save here?";
     }
 
-    private static void enough(Getting getting, Offered.Files files, FileAccess.DownloadTarget to) {
+    private static void requireFreeSpace(Getting getting, Offered.Files files, FileAccess.DownloadTarget to) {
         OptionalLong free = to.store().free();
         if (free.isPresent() && free.getAsLong() < files.bytes()) {
             throw postponed(

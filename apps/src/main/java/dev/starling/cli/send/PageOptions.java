@@ -102,9 +102,9 @@ final class PageOptions {
                 text,
                 into == null ? Path.of("") : into,
                 Set.copyOf(hostNames),
-                new Told(console, done));
+                new EventPrinter(console, done));
         try (FilePageServer table = command.shell().worlds().startFilePage(plan)) {
-            tell(command, console, table.port(), code);
+            printUrl(command, console, table.port(), code);
             boolean ends = contents != null || !text.isEmpty();
             // A client that has downloaded everything may still be uploading.
             for (int quiet = 0; !ends || done.get() < people || quiet < QUIET_SLICES; ) {
@@ -128,7 +128,7 @@ final class PageOptions {
         return ExitCode.DONE;
     }
 
-    private static void tell(CliCommand command, Console console, int port, Code code) {
+    private static void printUrl(CliCommand command, Console console, int port, Code code) {
         String page = "http://"
                 + PageHost.reachedAt(command.shell().worlds(), PageHost.EVERYWHERE)
                         .getFirst() + ":" + port + "/";
@@ -146,7 +146,7 @@ final class PageOptions {
     }
 
     /** Prints one line for each event on the page. */
-    private record Told(Console console, AtomicInteger done) implements FilePageServer.Listener {
+    private record EventPrinter(Console console, AtomicInteger done) implements FilePageServer.Listener {
         @Override
         public void onEntered(String who) {
             console.note(who + " has opened the page");

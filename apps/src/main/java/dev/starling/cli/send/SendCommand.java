@@ -98,7 +98,7 @@ public final class SendCommand extends CliCommand {
     private final PageOptions page = new PageOptions();
 
     @Mixin
-    private final MeetingPlace place = new MeetingPlace();
+    private final TransferServerOptions place = new TransferServerOptions();
 
     @Mixin
     private final HostSettings settings = HostSettings.forBulk();
@@ -142,7 +142,7 @@ public final class SendCommand extends CliCommand {
     private int send(List<Path> files, Console console) {
         // Read before anything is opened, so that an unreadable input is reported at once.
         FileAccess.@Nullable Offer given = files.isEmpty() ? null : read(files);
-        String message = text == null ? "" : said();
+        String message = text == null ? "" : readText();
         if (page.wanted()) {
             return page.serve(
                     this,
@@ -181,7 +181,7 @@ public final class SendCommand extends CliCommand {
         }
     }
 
-    private String said() {
+    private String readText() {
         if (text == null || !text.equals("-")) {
             String argument = String.valueOf(text);
             // The JVM has already replaced the bytes of an argument that it could not decode.
@@ -234,7 +234,7 @@ public final class SendCommand extends CliCommand {
             console.note(
                     "receivers that use magic-wormhole must start a few seconds apart, because it does not wait for its turn");
         }
-        try (TransferLine _ = TransferLine.begin(shell(), place.quiet() || console.json(), sending::progress)) {
+        try (TransferProgressLine _ = TransferProgressLine.begin(shell(), place.quiet() || console.json(), sending::progress)) {
             session.await("the transfer", () -> {
                 sending.await();
                 return true;

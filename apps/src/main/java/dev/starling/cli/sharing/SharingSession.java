@@ -13,7 +13,7 @@ import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.frame.StoppableCall;
 import dev.starling.cli.send.Destination;
-import dev.starling.cli.send.TransferLine;
+import dev.starling.cli.send.TransferProgressLine;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
 import dev.starling.programs.transfer.Downloads;
@@ -235,7 +235,7 @@ final class SharingSession {
                             new FileFetch.Plan(wanted, listing.pieceBytes(), found.sha1(), network.protocol()),
                             to.store().part(listing),
                             findings.sources(found));
-                    TransferLine _ = TransferLine.begin(shell, console.json(), fetch::progress)) {
+                    TransferProgressLine _ = TransferProgressLine.begin(shell, console.json(), fetch::progress)) {
                 if (fetch.kept() > 0) {
                     console.note("resuming: " + ByteSize.text((double) fetch.kept()) + " are already downloaded");
                 }

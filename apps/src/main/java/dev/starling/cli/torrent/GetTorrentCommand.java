@@ -12,7 +12,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.send.Destination;
-import dev.starling.cli.send.TransferLine;
+import dev.starling.cli.send.TransferProgressLine;
 import dev.starling.peer.PeerException;
 import dev.starling.programs.bittorrent.Torrent;
 import dev.starling.programs.bittorrent.TorrentClient;
@@ -92,7 +92,7 @@ public final class GetTorrentCommand extends CliCommand {
                 return part;
             });
             fetched.found(options.peers(this), true);
-            try (TransferLine _ = TransferLine.begin(
+            try (TransferProgressLine _ = TransferProgressLine.begin(
                             shell(), console.json(), () -> SwarmLine.progress(fetched, skippedBytes.get()));
                     SwarmNotes _ = SwarmNotes.begin(shell(), console, client, fetched)) {
                 Metainfo known = session.await("the torrent", fetched.described());

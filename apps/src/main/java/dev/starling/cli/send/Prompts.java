@@ -10,8 +10,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Prompts the user on the terminal. */
-final class Questions {
-    private Questions() {}
+final class Prompts {
+    private Prompts() {}
 
     /** Prints a prompt on stderr and reads a line from stdin. Returns empty at the end of the input. */
     static Optional<String> ask(Shell shell, String question) {
@@ -34,16 +34,16 @@ final class Questions {
     }
 
     /** Asks a yes-or-no question. An empty answer means {@code usual}, and the end of the input means no. */
-    static boolean agrees(Shell shell, String question, boolean usual) {
+    static boolean confirm(Shell shell, String question, boolean defaultAnswer) {
         while (true) {
             Optional<String> answer =
-                    ask(shell, question + (usual ? " [Y/n]" : " [y/N]")).map(String::strip);
+                    ask(shell, question + (defaultAnswer ? " [Y/n]" : " [y/N]")).map(String::strip);
             if (answer.isEmpty()) {
                 return false;
             }
             switch (answer.get().toLowerCase(Locale.ROOT)) {
                 case "" -> {
-                    return usual;
+                    return defaultAnswer;
                 }
                 case "y", "yes" -> {
                     return true;

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /** A terminal line that shows a transfer's progress, rate and remaining time. */
-public final class TransferLine implements AutoCloseable {
+public final class TransferProgressLine implements AutoCloseable {
     private static final long EVERY_MS = 200;
     /** The rate is computed from this many recent samples, because older ones do not predict the remaining time. */
     private static final int SAMPLES = 15;
@@ -21,7 +21,7 @@ public final class TransferLine implements AutoCloseable {
     private int count;
     private final Thread drawing;
 
-    private TransferLine(Shell shell, boolean shown, Supplier<dev.starling.transfer.Progress> progress) {
+    private TransferProgressLine(Shell shell, boolean shown, Supplier<dev.starling.transfer.Progress> progress) {
         this.shell = shell;
         this.progress = progress;
         drawing = Thread.ofVirtual().name("progress").unstarted(this::draw);
@@ -31,8 +31,8 @@ public final class TransferLine implements AutoCloseable {
     }
 
     /** Starts the display, unless it is quiet or stderr is not a terminal. */
-    public static TransferLine begin(Shell shell, boolean quiet, Supplier<dev.starling.transfer.Progress> progress) {
-        return new TransferLine(shell, shell.errIsTerminal() && !quiet, progress);
+    public static TransferProgressLine begin(Shell shell, boolean quiet, Supplier<dev.starling.transfer.Progress> progress) {
+        return new TransferProgressLine(shell, shell.errIsTerminal() && !quiet, progress);
     }
 
     private void draw() {

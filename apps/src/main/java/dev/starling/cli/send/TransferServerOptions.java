@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
  * The options for the mailbox server and the data path of a transfer. They have magic-wormhole's names where the
  * meaning is the same.
  */
-final class MeetingPlace {
+final class TransferServerOptions {
     private static final String SERVER_VARIABLE = "WORMHOLE_RELAY_URL";
     private static final String RELAY_VARIABLE = "WORMHOLE_TRANSIT_HELPER";
 
@@ -55,7 +55,7 @@ final class MeetingPlace {
             names = "--no-listen",
             order = 13,
             description = "Do not accept inbound connections; only dial the other side or a relay.")
-    private boolean closed;
+    private boolean noListen;
 
     @Option(
             names = "--verify",
@@ -67,7 +67,7 @@ final class MeetingPlace {
     @Option(names = "--hide-progress", order = 15, description = "Do not show the progress line.")
     private boolean quiet;
 
-    MeetingPlace() {}
+    TransferServerOptions() {}
 
     boolean quiet() {
         return quiet;
@@ -87,7 +87,7 @@ final class MeetingPlace {
 
     /** Configures the underlying host. */
     void apply(PeerOptions options) {
-        if (!closed) {
+        if (!noListen) {
             options.listen("/ip4/0.0.0.0/tcp/0");
         }
         if (!bootstrap.isEmpty()) {
@@ -116,7 +116,7 @@ final class MeetingPlace {
     void apply(TransferOptions options, CliCommand command, Console console) {
         Shell shell = command.shell();
         set(options, command);
-        options.listens(!closed).notes(note -> {
+        options.listens(!noListen).notes(note -> {
             if (shell.errIsTerminal()) {
                 // Erase the progress line first.
                 Console.write(shell, Progress.CLEAR);
@@ -125,7 +125,7 @@ final class MeetingPlace {
         });
         if (verify) {
             options.verified(verifier ->
-                    Questions.agrees(shell, "verifier: " + verifier + "\nDoes the other side show the same?", false));
+                    Prompts.confirm(shell, "verifier: " + verifier + "\nDoes the other side show the same?", false));
         }
     }
 
