@@ -10,7 +10,7 @@ import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
-import dev.starling.cli.session.Company;
+import dev.starling.cli.session.DiscoveryOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.compute.Limits;
@@ -111,7 +111,7 @@ public final class ComputeCommand extends CliCommand {
     private boolean page;
 
     @Mixin
-    private final Company company = new Company();
+    private final DiscoveryOptions company = new DiscoveryOptions();
 
     @Mixin
     private final HostSettings settings = new HostSettings();
@@ -244,7 +244,7 @@ public final class ComputeCommand extends CliCommand {
                     ? page(console, new JobPage.Shown(options.name(), invitation, job, units.count(), units::name))
                     : null) {
                 if (!session.await("results", () -> job.await(CONNECT_WARNING_DELAY))) {
-                    company.tellIfAlone(session, console);
+                    company.warnIfUnconnected(session, console);
                     do {
                         if (options.cores() == 0) {
                             session.await("progress", () -> job.picture(1)).ifPresent(units::warnIfStalled);

@@ -6,7 +6,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
-import dev.starling.cli.session.Company;
+import dev.starling.cli.session.DiscoveryOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.programs.jobs.Employment;
@@ -70,7 +70,7 @@ public final class VolunteerCommand extends CliCommand {
     private boolean always;
 
     @Mixin
-    private final Company company = new Company();
+    private final DiscoveryOptions company = new DiscoveryOptions();
 
     @Mixin
     private final HostSettings settings = new HostSettings();
@@ -97,7 +97,7 @@ public final class VolunteerCommand extends CliCommand {
         try (HostSession session = HostSession.open(shell(), console, settings, company::apply);
                 Volunteer volunteer = Volunteer.on(session.peer(), options, printer::onJob)) {
             console.note(
-                    company.isExpected()
+                    company.hasBootstrap()
                             ? "offering " + parallelism + (parallelism == 1 ? " core" : " cores") + "; press Ctrl-C to stop"
                             : "waiting for jobs; press Ctrl-C to stop");
             if (company.isIsolated()) {
@@ -109,7 +109,7 @@ public final class VolunteerCommand extends CliCommand {
                 if (always) {
                     session.stop().within(IdleMonitor.SAMPLE_INTERVAL.multipliedBy(CONNECT_WARNING_SAMPLES));
                     session.stop().check();
-                    company.tellIfAlone(session, console);
+                    company.warnIfUnconnected(session, console);
                     session.stop().await();
                 }
                 pauseWhileInUse(session, volunteer, parallelism, console);
@@ -126,7 +126,7 @@ public final class VolunteerCommand extends CliCommand {
         String before = "";
         for (long sample = 0; ; sample++) {
             if (sample == CONNECT_WARNING_SAMPLES) {
-                company.tellIfAlone(session, console);
+                company.warnIfUnconnected(session, console);
             }
             String now = use.pauseReason();
             if (!now.equals(before)) {

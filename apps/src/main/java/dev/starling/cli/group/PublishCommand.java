@@ -8,7 +8,7 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.session.NetworkOptions;
+import dev.starling.cli.session.SrpNetworkOptions;
 import dev.starling.cli.session.PeerSession;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
@@ -58,7 +58,7 @@ public final class PublishCommand extends CliCommand {
     private final GroupOptions group = new GroupOptions();
 
     @Mixin
-    private final NetworkOptions network = new NetworkOptions();
+    private final SrpNetworkOptions network = new SrpNetworkOptions();
 
     @Parameters(arity = "0..1", paramLabel = "TEXT|-", description = "The message as text, or - to read it from stdin.")
     private @Nullable String text;
@@ -111,7 +111,7 @@ public final class PublishCommand extends CliCommand {
         if (text == null && file == null) {
             text = network.lastAddressMeantAsText();
         }
-        network.requireBeginning(this);
+        network.requireBootstrap(this);
         if (holders < 1) {
             throw usage("--wait must be at least 1, not " + holders);
         }

@@ -9,7 +9,7 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.StopSignal;
-import dev.starling.cli.session.NetworkOptions;
+import dev.starling.cli.session.SrpNetworkOptions;
 import dev.starling.cli.session.PeerSession;
 import dev.starling.core.Endpoint;
 import dev.starling.peer.Cluster;
@@ -52,7 +52,7 @@ public final class SubscribeCommand extends CliCommand {
     private final GroupOptions group = new GroupOptions();
 
     @Mixin
-    private final NetworkOptions network = new NetworkOptions();
+    private final SrpNetworkOptions network = new SrpNetworkOptions();
 
     @Option(
             names = "--event",
@@ -85,7 +85,7 @@ public final class SubscribeCommand extends CliCommand {
     @Override
     public int run(Console console) {
         ClusterKeys keys = group.keys(this);
-        network.requireBeginning(this);
+        network.requireBootstrap(this);
         if (count != null && count < 1) {
             throw usage("--count must be at least 1, not " + count);
         }
@@ -105,7 +105,7 @@ public final class SubscribeCommand extends CliCommand {
             announce(reachability, console);
             open.complete(subscription);
             try {
-                session.rest(until);
+                session.sleepUntil(until);
             } finally {
                 noteDropped(subscription, console);
             }

@@ -9,7 +9,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalSafeOutputStream;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
-import dev.starling.cli.session.MeetingOptions;
+import dev.starling.cli.session.PeerLookupOptions;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.identify.IdentifyMessage;
@@ -59,7 +59,7 @@ public final class CallCommand extends CliCommand {
     private @Nullable String protocol;
 
     @Mixin
-    private final MeetingOptions meeting = new MeetingOptions();
+    private final PeerLookupOptions meeting = new PeerLookupOptions();
 
     @Mixin
     private final HostSettings settings = new HostSettings();
@@ -84,7 +84,7 @@ public final class CallCommand extends CliCommand {
         try (HostSession session = meeting.open(shell(), console, settings, to)) {
             StreamPipe wire = new StreamPipe(session.stop());
             session.peer().onConnection(wire::onEvent);
-            Connection connection = MeetingOptions.roomy(
+            Connection connection = PeerLookupOptions.preferUnlimited(
                     session, console, session.connect(to, settings).connection());
             Stream stream = session.await("open", () -> connection.open(id));
             try {

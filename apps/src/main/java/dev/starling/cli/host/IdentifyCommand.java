@@ -12,7 +12,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
-import dev.starling.cli.session.MeetingOptions;
+import dev.starling.cli.session.PeerLookupOptions;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.identify.IdentifyMessage;
 import dev.starling.peer.Connection;
@@ -47,7 +47,7 @@ public final class IdentifyCommand extends CliCommand {
     private @Nullable Multiaddr address;
 
     @Mixin
-    private final MeetingOptions meeting = new MeetingOptions();
+    private final PeerLookupOptions meeting = new PeerLookupOptions();
 
     @Mixin
     private final HostSettings settings = new HostSettings();

@@ -31,7 +31,7 @@ final class PathWatch {
     }
 
     /** Records the first connection, whose event may arrive later. */
-    HostSession.Reached first(HostSession.Reached reached) {
+    HostSession.TimedConnection first(HostSession.TimedConnection reached) {
         Connection connection = reached.connection();
         (connection.relayed() ? relayed : direct)
                 .merge(connection.remote(), reached.took(), (recorded, took) -> recorded.compareTo(took) < 0 ? recorded : took);

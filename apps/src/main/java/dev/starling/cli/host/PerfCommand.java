@@ -10,7 +10,7 @@ import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
-import dev.starling.cli.session.MeetingOptions;
+import dev.starling.cli.session.PeerLookupOptions;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Perf;
@@ -74,7 +74,7 @@ public final class PerfCommand extends CliCommand {
     private int runs = 1;
 
     @Mixin
-    private final MeetingOptions meeting = new MeetingOptions();
+    private final PeerLookupOptions meeting = new PeerLookupOptions();
 
     @Mixin
     private final HostSettings settings = HostSettings.forBulk();
@@ -92,8 +92,8 @@ public final class PerfCommand extends CliCommand {
         Multiaddr to = meeting.required(address, this);
         Progress progress = new Progress(shell(), true);
         try (HostSession session = meeting.open(shell(), console, settings, to)) {
-            HostSession.Reached reached = session.connect(to, settings);
-            Connection connection = MeetingOptions.roomy(session, console, reached.connection());
+            HostSession.TimedConnection reached = session.connect(to, settings);
+            Connection connection = PeerLookupOptions.preferUnlimited(session, console, reached.connection());
             for (int run = 1; run <= runs; run++) {
                 Measured measured = measure(session, connection, progress);
                 progress.clear();
@@ -127,7 +127,7 @@ public final class PerfCommand extends CliCommand {
         return (int) Math.min(Integer.MAX_VALUE, bytes >> 20);
     }
 
-    private static void print(int run, Measured measured, HostSession.Reached reached, Console console) {
+    private static void print(int run, Measured measured, HostSession.TimedConnection reached, Console console) {
         Connection connection = reached.connection();
         Perf.Result result = measured.result();
         double up = perSecond(result.uploadBytes(), result.upload());

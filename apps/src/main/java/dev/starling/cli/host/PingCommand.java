@@ -13,7 +13,7 @@ import dev.starling.cli.frame.StopSignal;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
-import dev.starling.cli.session.MeetingOptions;
+import dev.starling.cli.session.PeerLookupOptions;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
@@ -72,7 +72,7 @@ public final class PingCommand extends CliCommand {
     private Duration interval = Duration.ofSeconds(1);
 
     @Mixin
-    private final MeetingOptions meeting = new MeetingOptions();
+    private final PeerLookupOptions meeting = new PeerLookupOptions();
 
     @Mixin
     private final HostSettings settings = new HostSettings();
@@ -90,7 +90,7 @@ public final class PingCommand extends CliCommand {
         Multiaddr to = meeting.required(address, this);
         try (HostSession session = meeting.open(shell(), console, settings, to)) {
             PathWatch paths = new PathWatch(session);
-            HostSession.Reached reached = paths.first(session.connect(to, settings));
+            HostSession.TimedConnection reached = paths.first(session.connect(to, settings));
             Tally tally = new Tally();
             try {
                 String broken = pings(session, paths, reached.connection(), tally, console);
@@ -158,7 +158,7 @@ public final class PingCommand extends CliCommand {
                 () -> console.paint().bad("lost " + sequence + ": ") + TerminalText.inline(reason));
     }
 
-    private static void summary(HostSession.Reached reached, PathWatch paths, Tally tally, Console console) {
+    private static void summary(HostSession.TimedConnection reached, PathWatch paths, Tally tally, Console console) {
         double min = tally.rtts().min().orElse(Double.NaN);
         double mean = tally.rtts().average().orElse(Double.NaN);
         double max = tally.rtts().max().orElse(Double.NaN);

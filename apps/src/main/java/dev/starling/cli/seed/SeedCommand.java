@@ -9,7 +9,7 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.Shell;
 import dev.starling.cli.frame.CommandEnvironment;
 import dev.starling.cli.session.DhtMode;
-import dev.starling.cli.session.NetworkOptions;
+import dev.starling.cli.session.SrpNetworkOptions;
 import dev.starling.cli.session.PeerSession;
 import dev.starling.cli.session.PeerStatusLine;
 import dev.starling.core.Endpoint;
@@ -46,7 +46,7 @@ public final class SeedCommand extends CliCommand {
     private static final String LISTEN = "127.0.0.1:9001";
 
     @Mixin
-    private final NetworkOptions network = new NetworkOptions();
+    private final SrpNetworkOptions network = new SrpNetworkOptions();
 
     @Mixin
     private final AnnounceOption announce = new AnnounceOption();

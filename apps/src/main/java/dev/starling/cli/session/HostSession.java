@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
 /** A command's libp2p host, with waits that Ctrl-C ends. Closing it shuts streams and connections down gracefully. */
 public final class HostSession implements AutoCloseable {
     /** Phrases in an error message that indicate a timeout. */
-    private static final List<String> LATE = List.of("in time", "too long", " yet");
+    private static final List<String> TIMEOUT_PHRASES = List.of("in time", "too long", " yet");
 
     /** Phrases in an error message that already give a remedy. */
-    private static final List<String> ADVISED = List.of("--bootstrap", "bootstrap peer");
+    private static final List<String> REMEDY_PHRASES = List.of("--bootstrap", "bootstrap peer");
 
     /** An attempt that fails sooner was refused, and with less time left no new attempt is made. */
     private static final Duration ATTEMPT_MIN = Duration.ofSeconds(5);
@@ -122,7 +122,7 @@ public final class HostSession implements AutoCloseable {
     }
 
     /** An established connection and the time that it took. */
-    public record Reached(Connection connection, Duration took) {}
+    public record TimedConnection(Connection connection, Duration took) {}
 
     /**
      * Connects, and shows a status line on a terminal meanwhile.
@@ -130,15 +130,15 @@ public final class HostSession implements AutoCloseable {
      * @throws CommandFailed with the reason of each attempt if all fail
      * @throws StopSignal.Stopped on Ctrl-C
      */
-    public Reached connect(Multiaddr address, HostSettings settings) {
-        boolean told = shell.errIsTerminal();
-        if (told) {
+    public TimedConnection connect(Multiaddr address, HostSettings settings) {
+        boolean showStatus = shell.errIsTerminal();
+        if (showStatus) {
             Console.write(shell, "connecting to " + TerminalText.inline(address.toString()) + " …");
         }
         Duration began = world.elapsed();
         try {
-            Connection connection = await("connect", () -> persistently(world, peer, address, settings.timeout));
-            return new Reached(connection, world.elapsed().minus(began));
+            Connection connection = await("connect", () -> connectWithRetries(world, peer, address, settings.timeout));
+            return new TimedConnection(connection, world.elapsed().minus(began));
         } catch (PeerException e) {
             if (e.code() != PeerException.Code.UNREACHABLE) {
                 throw e;
@@ -146,14 +146,14 @@ public final class HostSession implements AutoCloseable {
             String reason = String.valueOf(e.getMessage());
             throw new CommandFailed(reason + advice(reason, settings.timeout));
         } finally {
-            if (told) {
+            if (showStatus) {
                 Console.write(shell, Progress.CLEAR);
             }
         }
     }
 
     /** Repeats connection attempts, each with its own timeout, until the overall timeout. */
-    static Connection persistently(World world, Peer peer, Multiaddr address, Duration timeout) {
+    static Connection connectWithRetries(World world, Peer peer, Multiaddr address, Duration timeout) {
         Duration end = world.elapsed().plus(timeout);
         PeerException late = null;
         for (Duration left = timeout; ; left = end.minus(world.elapsed())) {
@@ -175,10 +175,10 @@ public final class HostSession implements AutoCloseable {
 
     /** Returns a remedy, unless the reason already contains one. */
     private static String advice(String reason, Duration limit) {
-        if (ADVISED.stream().anyMatch(reason::contains)) {
+        if (REMEDY_PHRASES.stream().anyMatch(reason::contains)) {
             return "";
         }
-        if (LATE.stream().anyMatch(reason::contains)) {
+        if (TIMEOUT_PHRASES.stream().anyMatch(reason::contains)) {
             return "; wait longer than " + Durations.text(limit) + " with --timeout";
         }
         return reason.contains("refused: nothing") ? "; check the address, and that the host runs" : "";

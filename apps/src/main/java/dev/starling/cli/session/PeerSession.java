@@ -49,13 +49,13 @@ public final class PeerSession implements AutoCloseable {
      * @param more sets further options
      */
     public static PeerSession open(
-            Shell shell, Console console, NetworkOptions network, Endpoint listen, Consumer<PeerOptions> more) {
+            Shell shell, Console console, SrpNetworkOptions network, Endpoint listen, Consumer<PeerOptions> more) {
         return open(shell, console, network, listen, /* serves= */ false, more);
     }
 
     /** Opens a peer for a long-running server. A failure with one client is logged and does not stop it. */
     public static PeerSession serving(
-            Shell shell, Console console, NetworkOptions network, Endpoint listen, Consumer<PeerOptions> more) {
+            Shell shell, Console console, SrpNetworkOptions network, Endpoint listen, Consumer<PeerOptions> more) {
         return open(shell, console, network, listen, /* serves= */ true, more);
     }
 
@@ -67,7 +67,7 @@ public final class PeerSession implements AutoCloseable {
     private static PeerSession open(
             Shell shell,
             Console console,
-            NetworkOptions network,
+            SrpNetworkOptions network,
             Endpoint listen,
             boolean serves,
             Consumer<PeerOptions> more) {
@@ -104,7 +104,7 @@ public final class PeerSession implements AutoCloseable {
     }
 
     /** Returns the address to bind. The default is loopback if all bootstrap peers are on loopback. */
-    public static Endpoint listen(NetworkOptions network, CommandEnvironment worlds) {
+    public static Endpoint listen(SrpNetworkOptions network, CommandEnvironment worlds) {
         if (network.listen != null) {
             return network.listen.endpoint(worlds);
         }
@@ -161,7 +161,7 @@ public final class PeerSession implements AutoCloseable {
     }
 
     /** Sleeps until a deadline or a stop request. */
-    public void rest(Duration until) {
+    public void sleepUntil(Duration until) {
         stop.check();
         while (!isOver(until)) {
             Duration left = until.minus(world.elapsed());

@@ -42,7 +42,7 @@ public final class PeerStatusLine {
                 .with("peerId", peer.peerId().toString())
                 .with("libp2pPeerId", peer.peerId().toString())
                 .with("addrs", addresses.stream().map(Multiaddr::toString).toList())
-                .with("reached", reached(sure(addresses)))
+                .with("reached", reached(withoutDoubtful(addresses)))
                 .with("nat", Reach.nat(peer).orElse(""))
                 .with("natType", status.natType())
                 .with("links", status.links().size())
@@ -51,7 +51,7 @@ public final class PeerStatusLine {
                 .end();
     }
 
-    private List<Multiaddr> sure(List<Multiaddr> addresses) {
+    private List<Multiaddr> withoutDoubtful(List<Multiaddr> addresses) {
         List<Multiaddr> doubtful = Reach.doubtful(peer);
         return addresses.stream()
                 .filter(address ->

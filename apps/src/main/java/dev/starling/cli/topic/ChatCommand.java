@@ -12,7 +12,7 @@ import dev.starling.cli.frame.Output;
 import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.SecretFile;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.session.Company;
+import dev.starling.cli.session.DiscoveryOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.documents.Documents;
@@ -99,7 +99,7 @@ public final class ChatCommand extends CliCommand {
     private @Nullable String server;
 
     @Mixin
-    private final Company company = new Company();
+    private final DiscoveryOptions company = new DiscoveryOptions();
 
     @Mixin
     private final HostSettings settings = new HostSettings();
@@ -184,7 +184,7 @@ public final class ChatCommand extends CliCommand {
     }
 
     private void join(HostSession session, OpenDocument document, String from, boolean hasSecret, Console console) {
-        boolean there = session.await("peers", () -> document.share(company.isExpected() ? FIRST_LOOK : Duration.ZERO));
+        boolean there = session.await("peers", () -> document.share(company.hasBootstrap() ? FIRST_LOOK : Duration.ZERO));
         if (there || document.peers() > 0) {
             metOthers = true;
         }
@@ -195,7 +195,7 @@ public final class ChatCommand extends CliCommand {
                         : "nobody else is there yet; press Ctrl-C to stop";
         console.note("you are " + from + "; " + state);
         if (!metOthers) {
-            company.tellIfAlone(session, console);
+            company.warnIfUnconnected(session, console);
             if (session.peer().connections().stream().anyMatch(ChatCommand::hasRooms)) {
                 console.note("a peer was reached, but nobody in this room: check the room's name and its secret");
             }

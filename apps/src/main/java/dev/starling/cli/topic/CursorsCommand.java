@@ -9,7 +9,7 @@ import dev.starling.cli.frame.PageHost;
 import dev.starling.cli.frame.QrCodeRenderer;
 import dev.starling.cli.frame.SecretFile;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.session.Company;
+import dev.starling.cli.session.DiscoveryOptions;
 import dev.starling.cli.session.HostSession;
 import dev.starling.cli.session.HostSettings;
 import dev.starling.core.Bytes;
@@ -116,7 +116,7 @@ public final class CursorsCommand extends CliCommand {
     private final IceServers ice = new IceServers();
 
     @Mixin
-    private final Company company = new Company();
+    private final DiscoveryOptions company = new DiscoveryOptions();
 
     @Mixin
     private final HostSettings settings = new HostSettings();

@@ -38,7 +38,7 @@ class HostSessionTest {
         world.spawn(
                 "once",
                 () -> once.add(catchThrowableOfType(PeerException.class, () -> other.connect(List.of(there), MINUTE))));
-        assertThat(HostSession.persistently(world, caller, there, MINUTE).remote())
+        assertThat(HostSession.connectWithRetries(world, caller, there, MINUTE).remote())
                 .isEqualTo(host.peerId());
         assertThat(once).as("one attempt alone").singleElement().isNotNull();
     }
@@ -47,7 +47,7 @@ class HostSessionTest {
     void attempts_end_with_the_timeout_and_say_why_nobody_answered() {
         world.simulator().add(Rule.always(Rule.Verdict.DROP));
         assertThatExceptionOfType(PeerException.class)
-                .isThrownBy(() -> HostSession.persistently(world, caller, there, MINUTE))
+                .isThrownBy(() -> HostSession.connectWithRetries(world, caller, there, MINUTE))
                 .withMessageContaining("is offline");
         assertThat(world.elapsed()).isBetween(MINUTE.minusSeconds(5), MINUTE.plusSeconds(1));
     }
@@ -57,7 +57,7 @@ class HostSessionTest {
         Multiaddr shut =
                 Multiaddr.parse("/ip4/" + there.endpoint().orElseThrow().ip() + "/tcp/4002");
         assertThatExceptionOfType(PeerException.class)
-                .isThrownBy(() -> HostSession.persistently(world, caller, shut, MINUTE))
+                .isThrownBy(() -> HostSession.connectWithRetries(world, caller, shut, MINUTE))
                 .withMessageContaining("refused");
         assertThat(world.elapsed()).isLessThan(Duration.ofSeconds(1));
     }

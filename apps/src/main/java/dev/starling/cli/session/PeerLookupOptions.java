@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options for reaching a peer that is known only by its id. */
-public final class MeetingOptions {
+public final class PeerLookupOptions {
     private static final Duration DIRECT_WITHIN = Duration.ofSeconds(3);
-    private static final Duration LOOK = Duration.ofMillis(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
     @Option(
             names = "--bootstrap",
@@ -32,7 +32,7 @@ public final class MeetingOptions {
                             + " With it, a peer id is enough, even if both sides are behind NATs. May be repeated.")
     List<Multiaddr> bootstrap = new ArrayList<>();
 
-    public MeetingOptions() {}
+    public PeerLookupOptions() {}
 
     /** Returns the peer to connect to, or throws a usage error if it is missing or cannot be located. */
     public Multiaddr required(@Nullable Multiaddr address, CliCommand command) {
@@ -49,7 +49,7 @@ public final class MeetingOptions {
         HostSession session = HostSession.open(shell, console, settings, this::apply);
         if (PeerAddressConverter.isId(to)) {
             // The bootstrap peers may relay for the target, or belong to a DHT that knows its addresses.
-            DhtMode.CLIENT.join(session.peer(), isHere());
+            DhtMode.CLIENT.join(session.peer(), allLoopback());
         }
         return session;
     }
@@ -58,7 +58,7 @@ public final class MeetingOptions {
      * Returns the connection for a long stream. If the first one is a limited relay circuit, waits briefly for a direct
      * one.
      */
-    public static Connection roomy(HostSession session, Console console, Connection first) {
+    public static Connection preferUnlimited(HostSession session, Console console, Connection first) {
         Optional<RelayLimit> limit = first.limit();
         if (limit.isEmpty()) {
             return first;
@@ -71,7 +71,7 @@ public final class MeetingOptions {
                 }
             }
             session.stop().check();
-            session.world().sleep(LOOK);
+            session.world().sleep(POLL_INTERVAL);
         }
         limit.get().nearlyReached().onValue(console::note);
         return first;
@@ -84,7 +84,7 @@ public final class MeetingOptions {
                 .toList();
     }
 
-    private boolean isHere() {
+    private boolean allLoopback() {
         List<IpAddress> known = known();
         return known.size() == bootstrap.size() && known.stream().allMatch(IpAddress::isLoopback);
     }

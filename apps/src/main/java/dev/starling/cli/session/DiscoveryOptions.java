@@ -11,9 +11,9 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
 /** The options by which a peer discovers other peers and is discovered by them. */
-public final class Company {
-    private static final String HERE = "/ip4/127.0.0.1/tcp/";
-    private static final String EVERYWHERE = "/ip4/0.0.0.0/tcp/";
+public final class DiscoveryOptions {
+    private static final String LOOPBACK = "/ip4/127.0.0.1/tcp/";
+    private static final String ALL_INTERFACES = "/ip4/0.0.0.0/tcp/";
 
     @Option(
             names = "--bootstrap",
@@ -46,10 +46,10 @@ public final class Company {
             description = "Also dial private addresses that are learned from peers on the internet.")
     private boolean privateAddresses;
 
-    public Company() {}
+    public DiscoveryOptions() {}
 
     /** Returns whether a bootstrap peer was given. */
-    public boolean isExpected() {
+    public boolean hasBootstrap() {
         return !bootstrap.isEmpty();
     }
 
@@ -59,8 +59,8 @@ public final class Company {
     }
 
     /** Warns if bootstrap peers were given but there is no connection yet. */
-    public void tellIfAlone(HostSession session, Console console) {
-        if (isExpected() && session.peer().connections().isEmpty()) {
+    public void warnIfUnconnected(HostSession session, Console console) {
+        if (hasBootstrap() && session.peer().connections().isEmpty()) {
             console.note("no bootstrap peer has responded yet at "
                     + bootstrap.stream().map(Multiaddr::toString).collect(Collectors.joining(", "))
                     + "; check the address, or wait for the next attempt");
@@ -78,8 +78,8 @@ public final class Company {
 
     /** Configures listening and discovery, on this port unless {@code --listen} was given. */
     public void applyAt(int port, PeerOptions options) {
-        boolean here = !mdns && bootstrap.stream().allMatch(Company::isHere);
-        applyAt((here ? HERE : EVERYWHERE) + port, options);
+        boolean here = !mdns && bootstrap.stream().allMatch(DiscoveryOptions::isLoopback);
+        applyAt((here ? LOOPBACK : ALL_INTERFACES) + port, options);
     }
 
     /**
@@ -103,7 +103,7 @@ public final class Company {
         options.mdns(mdns).mdnsDials(mdns);
     }
 
-    private static boolean isHere(Multiaddr address) {
+    private static boolean isLoopback(Multiaddr address) {
         return address.endpoint().map(endpoint -> endpoint.ip().isLoopback()).orElse(false);
     }
 }

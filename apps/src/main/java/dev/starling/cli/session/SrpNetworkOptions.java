@@ -19,12 +19,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
 /** The options of a Stream Relay Protocol peer: bootstrap peers, listen address and state. */
-public final class NetworkOptions {
+public final class SrpNetworkOptions {
     @Option(
             names = "--bootstrap",
             paramLabel = "ADDR",
             order = 10,
-            parameterConsumer = Addresses.class,
+            parameterConsumer = AddressListConsumer.class,
             description =
                     "Bootstrap peers, usually seeds, as HOST:PORT or multiaddr, separated by spaces or commas; may be"
                             + " repeated.")
@@ -62,7 +62,7 @@ public final class NetworkOptions {
     @Mixin
     final RouterOptions router = new RouterOptions();
 
-    public NetworkOptions() {}
+    public SrpNetworkOptions() {}
 
     /** Validates the combination of options. */
     public void check(CliCommand command) {
@@ -72,7 +72,7 @@ public final class NetworkOptions {
     }
 
     /** Requires bootstrap peers, or a state folder with peers from an earlier run. */
-    public void requireBeginning(CliCommand command) {
+    public void requireBootstrap(CliCommand command) {
         check(command);
         if (bootstrap.isEmpty() && state == null) {
             throw command.usage(
@@ -102,8 +102,8 @@ public final class NetworkOptions {
      * Consumes the value of {@code --bootstrap}: one argument, and the following ones as long as they are addresses.
      * picocli's default would also consume the text to publish.
      */
-    static final class Addresses implements IParameterConsumer {
-        Addresses() {}
+    static final class AddressListConsumer implements IParameterConsumer {
+        AddressListConsumer() {}
 
         @Override
         @SuppressWarnings("JdkObsolete") // picocli's signature.
