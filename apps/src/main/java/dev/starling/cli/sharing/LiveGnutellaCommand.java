@@ -92,14 +92,14 @@ public final class LiveGnutellaCommand extends CliCommand {
         }
         Multiaddr wanted = SharingOptions.listen(this, listen == null ? LISTEN : listen);
         List<Endpoint> first = connect.stream()
-                .map(one -> SharingOptions.other(this, shell(), "--connect", one))
+                .map(one -> SharingOptions.remoteEndpoint(this, shell(), "--connect", one))
                 .toList();
         StopSignal stop = new StopSignal();
         shell().worlds().signalsTo(stop);
         try (World world = shell().worlds().open(console::note)) {
             SharingSession session = new SharingSession(shell(), console, stop, world, options);
             Optional<SharedFiles> shared = session.share(folder, SharedFiles::new);
-            try (Live live = new Live(session.results(), session.findings(), first)) {
+            try (GnutellaNetwork live = new GnutellaNetwork(session.results(), session.findings(), first)) {
                 live.open(world, own, wanted, shared);
                 return session.run(live, shared.isPresent());
             } finally {
@@ -111,14 +111,14 @@ public final class LiveGnutellaCommand extends CliCommand {
     }
 
     /** Adapts a Gnutella node to the session, and prints its events. */
-    private final class Live implements Network, GnutellaMember.Watch, AutoCloseable {
-        private final Results results;
-        private final Findings findings;
+    private final class GnutellaNetwork implements SharingNetwork, GnutellaMember.Watch, AutoCloseable {
+        private final ResultPrinter results;
+        private final SearchResults findings;
         private final List<Endpoint> first;
         private final List<Endpoint> unreachable = new ArrayList<>();
         private volatile @Nullable GnutellaMember member;
 
-        Live(Results results, Findings findings, List<Endpoint> first) {
+        GnutellaNetwork(ResultPrinter results, SearchResults findings, List<Endpoint> first) {
             this.results = results;
             this.findings = findings;
             this.first = first;
@@ -137,7 +137,7 @@ public final class LiveGnutellaCommand extends CliCommand {
             member = made;
             Endpoint at = made.address();
             int files = shared.map(SharedFiles::files).orElse(0);
-            results.tell(
+            results.print(
                     () -> JsonLine.event("listening")
                             .with("address", at.toString())
                             .with("role", own.toString())
@@ -166,7 +166,7 @@ public final class LiveGnutellaCommand extends CliCommand {
         }
 
         @Override
-        public boolean isUp() {
+        public boolean isConnected() {
             return !up().neighbours().isEmpty();
         }
 
@@ -193,7 +193,7 @@ public final class LiveGnutellaCommand extends CliCommand {
         @Override
         public void met(GnutellaMember.Neighbour neighbour) {
             if (results.json()) {
-                results.tell(
+                results.print(
                         () -> JsonLine.event("neighbour")
                                 .with("address", neighbour.address().toString())
                                 .with("role", neighbour.position().toString())

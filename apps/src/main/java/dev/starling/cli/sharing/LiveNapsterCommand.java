@@ -119,22 +119,22 @@ public final class LiveNapsterCommand extends CliCommand {
     }
 
     private int join(String at, World world, StopSignal stop, Console console) {
-        Endpoint to = SharingOptions.other(this, shell(), "--server", at);
+        Endpoint to = SharingOptions.remoteEndpoint(this, shell(), "--server", at);
         String name = nick == null ? "starling" + (1000 + new SecureRandom().nextInt(9000)) : nick;
         Multiaddr own = SharingOptions.listen(this, listen == null ? ANYWHERE : listen);
         SharingSession session = new SharingSession(shell(), console, stop, world, options);
         Optional<SharedFiles> shared = session.share(folder, SharedFiles::napster);
-        Live live = new Live(session.results(), session.findings(), to, name);
-        List<String> unsaid = new ArrayList<>();
+        NapsterNetwork live = new NapsterNetwork(session.results(), session.findings(), to, name);
+        List<String> unshareable = new ArrayList<>();
         try (NapsterMember member = new NapsterMember(
                 world,
                 new NapsterPeer.Self(name, own, options.firewalled, options.nearby),
                 to,
                 shared,
-                unsaid::add,
+                unshareable::add,
                 random(),
                 live)) {
-            session.notShared(unsaid);
+            session.notShared(unshareable);
             live.begin(member);
             return session.run(live, shared.isPresent());
         } finally {
@@ -143,14 +143,14 @@ public final class LiveNapsterCommand extends CliCommand {
     }
 
     /** Adapts a Napster client to the session, and prints its events. */
-    private static final class Live implements Network, NapsterMember.Watch {
-        private final Results results;
-        private final Findings findings;
+    private static final class NapsterNetwork implements SharingNetwork, NapsterMember.Watch {
+        private final ResultPrinter results;
+        private final SearchResults findings;
         private final Endpoint server;
         private final String nick;
         private volatile @Nullable NapsterMember member;
 
-        Live(Results results, Findings findings, Endpoint server, String nick) {
+        NapsterNetwork(ResultPrinter results, SearchResults findings, Endpoint server, String nick) {
             this.results = results;
             this.findings = findings;
             this.server = server;
@@ -171,7 +171,7 @@ public final class LiveNapsterCommand extends CliCommand {
         }
 
         @Override
-        public boolean isUp() {
+        public boolean isConnected() {
             return up().isLoggedIn();
         }
 
@@ -202,7 +202,7 @@ public final class LiveNapsterCommand extends CliCommand {
 
         @Override
         public void joined(int files) {
-            results.tell(
+            results.print(
                     () -> JsonLine.event("joined")
                             .with("server", server.toString())
                             .with("nick", nick)

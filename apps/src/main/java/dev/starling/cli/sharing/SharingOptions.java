@@ -77,7 +77,7 @@ final class SharingOptions {
     }
 
     /** Parses and resolves a remote address. */
-    static Endpoint other(CliCommand command, Shell shell, String option, String text) {
+    static Endpoint remoteEndpoint(CliCommand command, Shell shell, String option, String text) {
         int colon = text.lastIndexOf(':');
         if (colon < 1 || !text.substring(colon + 1).matches("[0-9]{1,5}")) {
             throw command.usage(option + " must be HOST:PORT, not \"" + text + "\"");

@@ -44,8 +44,8 @@ final class SharingSession {
     private static final int NAMED_MAX = 20;
     private static final Duration LONG = Duration.ofDays(3650);
     private static final Duration QUIET = Duration.ofSeconds(2);
-    private static final Duration ANSWERS = Duration.ofSeconds(10);
-    private static final Duration COMPANY = Duration.ofSeconds(15);
+    private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration TICK = Duration.ofMillis(50);
 
     private final Shell shell;
@@ -53,8 +53,8 @@ final class SharingSession {
     private final StopSignal stop;
     private final World world;
     private final SharingOptions options;
-    private final Results results;
-    private final Findings findings;
+    private final ResultPrinter results;
+    private final SearchResults findings;
     private boolean failed;
 
     SharingSession(Shell shell, Console console, StopSignal stop, World world, SharingOptions options) {
@@ -63,15 +63,15 @@ final class SharingSession {
         this.stop = stop;
         this.world = world;
         this.options = options;
-        results = new Results(console, stop);
-        findings = new Findings(results, world);
+        results = new ResultPrinter(console, stop);
+        findings = new SearchResults(results, world);
     }
 
-    Findings findings() {
+    SearchResults findings() {
         return findings;
     }
 
-    Results results() {
+    ResultPrinter results() {
         return results;
     }
 
@@ -110,7 +110,7 @@ final class SharingSession {
     }
 
     /** Runs the search of {@code --search}, or else the commands from stdin, and returns the exit code. */
-    int run(Network network, boolean shares) {
+    int run(SharingNetwork network, boolean shares) {
         String words = options.search;
         if (words != null) {
             return once(network, words);
@@ -127,10 +127,10 @@ final class SharingSession {
         }
     }
 
-    private int once(Network network, String words) {
+    private int once(SharingNetwork network, String words) {
         if (!search(network, words)) {
             throw new CommandFailed(
-                    network.isUp()
+                    network.isConnected()
                             ? "no results for \"" + words + "\" within 10 s"
                             : "not connected to any peer or server");
         }
@@ -141,13 +141,13 @@ final class SharingSession {
     }
 
     /** Searches, and returns whether anything was found. */
-    private boolean search(Network network, String words) {
+    private boolean search(SharingNetwork network, String words) {
         boolean up = StoppableCall.of(world, stop, "company", () -> {
-            Duration until = world.elapsed().plus(COMPANY);
-            while (!network.isUp() && world.elapsed().compareTo(until) < 0) {
+            Duration until = world.elapsed().plus(CONNECT_TIMEOUT);
+            while (!network.isConnected() && world.elapsed().compareTo(until) < 0) {
                 world.sleep(TICK);
             }
-            return network.isUp();
+            return network.isConnected();
         });
         if (!up) {
             return false;
@@ -155,13 +155,13 @@ final class SharingSession {
         findings.begin();
         try {
             network.search(words);
-        } catch (IllegalArgumentException unsayable) {
-            throw new CommandFailed("cannot search for that: " + unsayable.getMessage());
+        } catch (IllegalArgumentException invalid) {
+            throw new CommandFailed("cannot search for that: " + invalid.getMessage());
         }
-        return StoppableCall.of(world, stop, "answers", () -> findings.settled(options.get ? Duration.ZERO : QUIET, ANSWERS));
+        return StoppableCall.of(world, stop, "answers", () -> findings.awaitResults(options.get ? Duration.ZERO : QUIET, SEARCH_TIMEOUT));
     }
 
-    private void read(Network network, boolean shares) {
+    private void read(SharingNetwork network, boolean shares) {
         LineInput input = LineInput.withAnyEnding(shell.in());
         boolean any = false;
         try {
@@ -171,7 +171,7 @@ final class SharingSession {
                     console.note(line.problem().text);
                 } else if (!text.isEmpty()) {
                     any = true;
-                    tryTo(network, text);
+                    executeAndReport(network, text);
                 }
             }
         } catch (StopSignal.Stopped over) {
@@ -186,16 +186,16 @@ final class SharingSession {
         }
     }
 
-    private void tryTo(Network network, String line) {
+    private void executeAndReport(SharingNetwork network, String line) {
         try {
-            obey(network, line);
+            execute(network, line);
         } catch (CommandFailed e) {
             failed = true;
             console.note(String.valueOf(e.getMessage()));
         }
     }
 
-    private void obey(Network network, String line) {
+    private void execute(SharingNetwork network, String line) {
         String[] words = line.split("\\s+", 2);
         switch (words[0]) {
             case "quit", "exit" -> stop.with(ExitCode.DONE);
@@ -208,7 +208,7 @@ final class SharingSession {
                 if (words.length < 2) {
                     console.note("search needs words from a file name");
                 } else if (!search(network, words[1])) {
-                    throw new CommandFailed(network.isUp() ? "no results" : "not connected to any peer or server");
+                    throw new CommandFailed(network.isConnected() ? "no results" : "not connected to any peer or server");
                 }
             }
             case "get" -> get(network, words.length < 2 ? "" : words[1]);
@@ -216,7 +216,7 @@ final class SharingSession {
         }
     }
 
-    private void get(Network network, String number) {
+    private void get(SharingNetwork network, String number) {
         Optional<FoundFile> found =
                 number.matches("[0-9]{1,6}") ? findings.get(Integer.parseInt(number)) : Optional.empty();
         fetch(
@@ -225,7 +225,7 @@ final class SharingSession {
                         () -> new CommandFailed("get takes the number of a search result, not \"" + number + "\"")));
     }
 
-    private void fetch(Network network, FoundFile found) {
+    private void fetch(SharingNetwork network, FoundFile found) {
         try {
             Listing listing = Listing.file(found.name(), found.bytes(), 0, 0);
             FileAccess.DownloadTarget to = place(found, listing);
@@ -260,10 +260,10 @@ final class SharingSession {
     }
 
     private FileAccess.DownloadTarget place(FoundFile found, Listing listing) {
-        FileAccess door = shell.worlds().files();
+        FileAccess files = shell.worlds().files();
         Destination destination = options.destination;
         boolean named = !destination.folder();
-        FileAccess.DownloadTarget to = destination.place(door, found.name());
+        FileAccess.DownloadTarget to = destination.place(files, found.name());
         while (to.exists() || to.wouldOverwrite(listing)) {
             if (named) {
                 throw new CommandFailed(to.target() + (to.exists() ? "" : ".part")

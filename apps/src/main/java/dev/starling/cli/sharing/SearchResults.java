@@ -17,13 +17,13 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** The search results, numbered for the user's {@code get} command. Thread-safe. */
-final class Findings {
+final class SearchResults {
     /** The maximum number of results per search, and the size at which older results are cleared. */
     private static final int MAX = 10_000;
 
     private static final Duration TICK = Duration.ofMillis(50);
 
-    private final Results results;
+    private final ResultPrinter results;
     private final World world;
     /** The results by number. Numbering continues across searches. */
     private final Map<Integer, FoundFile> all = new TreeMap<>();
@@ -34,7 +34,7 @@ final class Findings {
     private Duration lastAt = Duration.ZERO;
     private boolean over;
 
-    Findings(Results results, World world) {
+    SearchResults(ResultPrinter results, World world) {
         this.results = results;
         this.world = world;
     }
@@ -53,7 +53,7 @@ final class Findings {
                 return;
             }
         }
-        results.tell(
+        results.print(
                 () -> {
                     JsonLine line = JsonLine.event("found")
                             .with("number", number)
@@ -105,7 +105,7 @@ final class Findings {
      * Waits until no result has arrived for {@code quiet}, but at most for {@code most}. Returns whether there was any
      * result.
      */
-    boolean settled(Duration quiet, Duration most) {
+    boolean awaitResults(Duration quiet, Duration most) {
         Duration until = world.elapsed().plus(most);
         while (world.elapsed().compareTo(until) < 0) {
             synchronized (this) {

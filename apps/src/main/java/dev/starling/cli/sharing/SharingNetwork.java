@@ -4,9 +4,9 @@ import dev.starling.programs.transfer.Downloads;
 import java.util.List;
 
 /** A file-sharing network that can be searched. */
-interface Network {
+interface SharingNetwork {
     /** Returns whether there is a peer or server to query. */
-    boolean isUp();
+    boolean isConnected();
 
     /** Starts a search for files with these words in their names. Results arrive asynchronously. */
     void search(String words);

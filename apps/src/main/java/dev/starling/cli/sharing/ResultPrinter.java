@@ -9,7 +9,7 @@ import dev.starling.cli.frame.StopSignal;
 import java.util.function.Supplier;
 
 /** Prints results from network threads. A failed write stops the command instead of breaking a connection. */
-record Results(Console console, StopSignal stop) {
+record ResultPrinter(Console console, StopSignal stop) {
     TextStyle paint() {
         return console.paint();
     }
@@ -18,7 +18,7 @@ record Results(Console console, StopSignal stop) {
         return console.json();
     }
 
-    void tell(Supplier<JsonLine> line, Supplier<String> text) {
+    void print(Supplier<JsonLine> line, Supplier<String> text) {
         try {
             console.result(line, text);
         } catch (Output.Closed | CommandFailed e) {
