@@ -28,7 +28,7 @@ final class AntiEntropySimulation extends ExperimentSimulation {
     private double informed;
 
     @Mixin
-    private final Faults faults = new Faults();
+    private final FaultOptions faults = new FaultOptions();
 
     AntiEntropySimulation(Shell shell) {
         super(shell, 1000);

@@ -20,7 +20,7 @@ final class BimodalSimulation extends ExperimentSimulation {
     private int offered = 10;
 
     @Mixin
-    private final Faults faults = new Faults();
+    private final FaultOptions faults = new FaultOptions();
 
     BimodalSimulation(Shell shell) {
         super(shell, 1000);

@@ -59,13 +59,13 @@ final class DocumentsSimulation extends Simulation {
         for (int i = 0; i < runs; i++) {
             DocumentsExperiment.Run run = DocumentsExperiment.run(settings, firstSeed + i, progress);
             progress.clear();
-            tell(console, run);
+            printRun(console, run);
             right &= run.isRight();
         }
         return right;
     }
 
-    private static void tell(Console console, DocumentsExperiment.Run run) {
+    private static void printRun(Console console, DocumentsExperiment.Run run) {
         Supplier<JsonLine> line = () -> JsonLine.event("run")
                 .with("seed", run.seed())
                 .with("peers", run.peers())

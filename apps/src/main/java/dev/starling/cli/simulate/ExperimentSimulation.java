@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 
 /** A simulation that is a lab experiment. Its runs are independent, so they can run in parallel. */
-abstract class ExperimentSimulation extends Simulation implements Work {
+abstract class ExperimentSimulation extends Simulation implements DistributableRuns {
     private static final int TIDIED_FROM_PEERS = 300_000;
 
     private static final int RUNS = 10;
@@ -71,14 +71,14 @@ abstract class ExperimentSimulation extends Simulation implements Work {
         Duration before = cpu();
         boolean held;
         if (cluster.isEmpty()) {
-            held = tell(console, progress, each -> Series.run(tidy(experiment), firstSeed, count, threads, each));
+            held = tell(console, progress, each -> Series.run(withGcBetweenRuns(experiment), firstSeed, count, threads, each));
         } else {
-            try (Machines machines = Machines.of(shell(), console, progress, threads, cluster)) {
-                held = tell(console, progress, machines.crew());
+            try (WorkerPool machines = WorkerPool.of(shell(), console, progress, threads, cluster)) {
+                held = runAndReport(console, progress, machines.crew());
             }
         }
         if (cost) {
-            tellCost(console, cpu().minus(before).toMillis() / 1000.0);
+            printCost(console, cpu().minus(before).toMillis() / 1000.0);
         }
         return held;
     }
@@ -91,7 +91,7 @@ abstract class ExperimentSimulation extends Simulation implements Work {
     }
 
     @Override
-    public final boolean tell(Console console, Progress progress, Crew crew) {
+    public final boolean runAndReport(Console console, Progress progress, Crew crew) {
         return tell(console, progress, crew.ask(sweeps().getFirst())::each);
     }
 
@@ -107,16 +107,16 @@ abstract class ExperimentSimulation extends Simulation implements Work {
         runs.accept(outcome -> {
             outcomes.add(outcome);
             progress.clear();
-            console.result(() -> LabLines.run(outcome), () -> LabLines.text(outcome));
+            console.result(() -> OutcomeFormatter.run(outcome), () -> OutcomeFormatter.text(outcome));
             progress.at("simulating", outcomes.size(), count);
         });
         progress.clear();
         Summary summary = new Summary(outcomes);
-        console.result(() -> LabLines.summary(summary), () -> LabLines.text(summary));
+        console.result(() -> OutcomeFormatter.summary(summary), () -> OutcomeFormatter.text(summary));
         return outcomes.stream().allMatch(this::holds);
     }
 
-    private static void tellCost(Console console, double cpuSeconds) {
+    private static void printCost(Console console, double cpuSeconds) {
         long heap = Runtime.getRuntime().totalMemory();
         console.result(
                 () -> JsonLine.event("cost").with("cpuSeconds", cpuSeconds).with("heapBytes", heap),
@@ -131,7 +131,7 @@ abstract class ExperimentSimulation extends Simulation implements Work {
      * Collects garbage between large runs, when almost nothing is live. A collection during a run would copy all its
      * peers.
      */
-    private Experiment tidy(Experiment experiment) {
+    private Experiment withGcBetweenRuns(Experiment experiment) {
         if (threads > 1 || peers() < TIDIED_FROM_PEERS) {
             return experiment;
         }

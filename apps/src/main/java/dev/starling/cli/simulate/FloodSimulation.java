@@ -41,7 +41,7 @@ final class FloodSimulation extends ExperimentSimulation {
     private int latencyTicks = 1;
 
     @Mixin
-    private final Faults faults = new Faults();
+    private final FaultOptions faults = new FaultOptions();
 
     FloodSimulation(Shell shell) {
         super(shell, 1000);

@@ -77,7 +77,7 @@ final class GnutellaSimulation extends ExperimentSimulation {
     private double dead;
 
     @Mixin
-    private final SharedFiles files = new SharedFiles();
+    private final FileCatalogOptions files = new FileCatalogOptions();
 
     GnutellaSimulation(Shell shell) {
         super(shell, 1000);

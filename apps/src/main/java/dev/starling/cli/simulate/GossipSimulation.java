@@ -36,7 +36,7 @@ final class GossipSimulation extends ExperimentSimulation {
     private String policy = "forever";
 
     @Mixin
-    private final Faults faults = new Faults();
+    private final FaultOptions faults = new FaultOptions();
 
     GossipSimulation(Shell shell) {
         super(shell, 1000);

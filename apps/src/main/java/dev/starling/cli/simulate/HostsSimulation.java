@@ -39,7 +39,7 @@ final class HostsSimulation extends Simulation {
     private String security = "noise";
 
     @Mixin
-    private final Latencies latencies = new Latencies();
+    private final LatencyOption latencies = new LatencyOption();
 
     @Option(
             names = "--duration",
@@ -67,7 +67,7 @@ final class HostsSimulation extends Simulation {
             HostsExperiment.Run run = HostsExperiment.run(settings, firstSeed + i, progress);
             progress.clear();
             done.add(run);
-            tell(console, run);
+            printRun(console, run);
         }
         summary(console, done);
         return done.stream().allMatch(run -> run.failed() == 0 && run.handshakes() == expected(settings));
@@ -77,7 +77,7 @@ final class HostsSimulation extends Simulation {
         return (long) settings.peers() * settings.links();
     }
 
-    private static void tell(Console console, HostsExperiment.Run run) {
+    private static void printRun(Console console, HostsExperiment.Run run) {
         Supplier<JsonLine> line = () -> JsonLine.event("run")
                 .with("seed", run.seed())
                 .with("hosts", run.hosts())

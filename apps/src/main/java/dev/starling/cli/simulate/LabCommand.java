@@ -223,7 +223,7 @@ public final class LabCommand extends CliCommand {
                 if (name.isEmpty()) {
                     throw usage("missing claim: specify all, or a name from starling lab list");
                 }
-                tell(console, claims());
+                runAndReport(console, claims());
             }
             case "compare" -> compare(console);
             case "member" -> member(console);
@@ -266,39 +266,39 @@ public final class LabCommand extends CliCommand {
         if (!name.isEmpty() || runs < 1 || runs > 10_000) {
             throw usage("compare takes no name and --runs from 1 to 10000, not \"" + name + "\" and " + runs);
         }
-        Map<String, Experiment> ways;
+        Map<String, Experiment> methods;
         try {
-            ways = Comparison.ways(peers, dead);
+            methods = Comparison.ways(peers, dead);
         } catch (IllegalArgumentException e) {
             throw usage(String.valueOf(e.getMessage()));
         }
         Progress progress = new Progress(shell(), true);
-        ways.forEach((way, experiment) -> {
-            progress.at(way, 0, 1);
+        methods.forEach((method, experiment) -> {
+            progress.at(method, 0, 1);
             List<Outcome> outcomes = new ArrayList<>();
             Series.run(experiment, 1, runs, threads, outcomes::add);
             Summary summary = new Summary(outcomes);
             progress.clear();
             console.result(
                     () -> JsonLine.event("way")
-                            .with("way", way)
+                            .with("way", method)
                             .with("copiesPerPeer", summary.mean("copiesPerPeer"))
                             .with("reach", summary.mean("reach"))
                             .with("steps", summary.mean("steps")),
                     () -> String.format(
                             Locale.ROOT,
                             "%-22s %6.2f copies per peer, reaches %7.3f %%, in %.1f steps",
-                            way,
+                            method,
                             summary.mean("copiesPerPeer"),
                             100 * summary.mean("reach"),
                             summary.mean("steps")));
         });
     }
 
-    private Sharing sharing() {
+    private KubernetesActions sharing() {
         List<String> words = new ArrayList<>(name.isEmpty() ? List.of() : List.of(name));
         words.addAll(more);
-        return new Sharing(this, action, words, pods, out);
+        return new KubernetesActions(this, action, words, pods, out);
     }
 
     private LabRun claims() {
@@ -309,10 +309,10 @@ public final class LabCommand extends CliCommand {
         }
     }
 
-    private void tell(Console console, Work work) {
+    private void runAndReport(Console console, DistributableRuns work) {
         Progress progress = new Progress(shell(), true);
-        try (Machines machines = Machines.of(shell(), console, progress, threads, cluster)) {
-            work.tell(console, progress, machines.crew());
+        try (WorkerPool machines = WorkerPool.of(shell(), console, progress, threads, cluster)) {
+            work.runAndReport(console, progress, machines.crew());
         }
     }
 

@@ -20,8 +20,8 @@ final class LabMember {
     static void run(Shell shell, Console console, Endpoint listen, List<Endpoint> others, int threads) {
         StopSignal stop = new StopSignal();
         shell.worlds().signalsTo(stop);
-        Lender lender = new Lender(BuildInfo.load().name(), threads, new Experiments(shell)::of);
-        try (ClusterMember member = ClusterMember.start(listen, others, lender)) {
+        Lender service = new Lender(BuildInfo.load().name(), threads, new ExperimentCache(shell)::of);
+        try (ClusterMember member = ClusterMember.start(listen, others, service)) {
             String address = member.address();
             console.result(
                     () -> JsonLine.event("listening")
@@ -39,7 +39,7 @@ final class LabMember {
         } catch (Crew.Refused e) {
             throw new CommandFailed(String.valueOf(e.getMessage()));
         } catch (NoClassDefFoundError e) {
-            throw Machines.withoutHazelcast(e);
+            throw WorkerPool.withoutHazelcast(e);
         }
     }
 }

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param out the folder for the findings of all claims
  * @param fresh whether to repeat claims that already have findings
  */
-record LabRun(@Nullable Claim claim, Path out, boolean fresh) implements Work {
+record LabRun(@Nullable Claim claim, Path out, boolean fresh) implements DistributableRuns {
     static final String ALL = "all";
 
     /**
@@ -61,7 +61,7 @@ record LabRun(@Nullable Claim claim, Path out, boolean fresh) implements Work {
     }
 
     @Override
-    public boolean tell(Console console, Progress progress, Crew crew) {
+    public boolean runAndReport(Console console, Progress progress, Crew crew) {
         if (claim != null) {
             Finding finding = Laboratory.begin(claim, crew).finding(progress);
             progress.clear();
@@ -82,9 +82,9 @@ record LabRun(@Nullable Claim claim, Path out, boolean fresh) implements Work {
         Map<String, Laboratory.Trial> trials = new HashMap<>();
         int left = 0;
         for (Claim one : Catalogue.CLAIMS) {
-            Optional<Finding> kept = fresh ? Optional.empty() : store.read(one);
-            if (kept.isPresent()) {
-                earlier.put(one.name(), kept.get());
+            Optional<Finding> stored = fresh ? Optional.empty() : store.read(one);
+            if (stored.isPresent()) {
+                earlier.put(one.name(), stored.get());
             } else {
                 // Submit all claims at once, so that no worker idles during the last run of a claim.
                 trials.put(one.name(), Laboratory.begin(one, crew));

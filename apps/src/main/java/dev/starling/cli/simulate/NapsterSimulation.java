@@ -33,7 +33,7 @@ final class NapsterSimulation extends ExperimentSimulation {
     private @Nullable Integer queue;
 
     @Mixin
-    private final SharedFiles files = new SharedFiles();
+    private final FileCatalogOptions files = new FileCatalogOptions();
 
     NapsterSimulation(Shell shell) {
         super(shell, 1000);

@@ -63,7 +63,7 @@ final class NatChangesSimulation extends Simulation {
                     }
                     Row row = new Row(transport, what, asks ? "speaks" : "hears", longest);
                     rows.add(row);
-                    tell(console, row);
+                    printRow(console, row);
                 }
             }
         }
@@ -74,7 +74,7 @@ final class NatChangesSimulation extends Simulation {
         return longest <= withinMs;
     }
 
-    private static void tell(Console console, Row row) {
+    private static void printRow(Console console, Row row) {
         String what = row.what().name().toLowerCase(Locale.ROOT);
         console.result(
                 () -> JsonLine.event("change")

@@ -94,7 +94,7 @@ public final class SimulateCommand extends CliCommand {
      * @throws IllegalArgumentException if there is no such simulation
      * @throws CommandLine.ParameterException if its options are invalid
      */
-    static ExperimentSimulation part(Shell shell, List<String> words) {
+    static ExperimentSimulation parseSimulation(Shell shell, List<String> words) {
         SimulateCommand whole = new SimulateCommand(shell);
         Commands.Entry entry = words.isEmpty() ? null : SIMULATIONS.find(words.getFirst());
         if (entry == null) {

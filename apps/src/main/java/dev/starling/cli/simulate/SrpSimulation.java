@@ -64,7 +64,7 @@ final class SrpSimulation extends Simulation {
     private double loss = 0.01;
 
     @Mixin
-    private final Latencies latencies = new Latencies();
+    private final LatencyOption latencies = new LatencyOption();
 
     @Option(
             names = "--churn-per-min",
@@ -136,7 +136,7 @@ final class SrpSimulation extends Simulation {
             SrpExperiment.Run run = SrpExperiment.run(settings, firstSeed + i);
             done.add(run);
             progress.clear();
-            tell(console, run);
+            printRun(console, run);
         }
         summary(console, done);
         return true;
@@ -165,7 +165,7 @@ final class SrpSimulation extends Simulation {
                 homesPerNetwork);
     }
 
-    private static void tell(Console console, SrpExperiment.Run run) {
+    private static void printRun(Console console, SrpExperiment.Run run) {
         Supplier<JsonLine> line = () -> JsonLine.event("run")
                 .with("seed", run.seed())
                 .with("coverageAt2500ms", run.coverageAt2500ms())

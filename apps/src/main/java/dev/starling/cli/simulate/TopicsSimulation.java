@@ -64,7 +64,7 @@ final class TopicsSimulation extends Simulation {
     private long bandwidth = 10 << 20;
 
     @Mixin
-    private final Latencies latencies = new Latencies();
+    private final LatencyOption latencies = new LatencyOption();
 
     TopicsSimulation(Shell shell) {
         super(shell, 1000, 1);

@@ -51,7 +51,7 @@ final class TreeSimulation extends ExperimentSimulation {
             names = "--told",
             paramLabel = "on|off",
             description = "Whether the neighbours of a failed peer detect the failure immediately. Default: off.")
-    private SimulationSwitch told = SimulationSwitch.off;
+    private SimulationSwitch notified = SimulationSwitch.off;
 
     @Option(
             names = "--threshold",
@@ -74,6 +74,6 @@ final class TreeSimulation extends ExperimentSimulation {
     @Override
     Experiment experiment() {
         return Simulations.tree(
-                protocol, graph, peers(), dead, failure, told == SimulationSwitch.on, threshold, between);
+                protocol, graph, peers(), dead, failure, notified == SimulationSwitch.on, threshold, between);
     }
 }

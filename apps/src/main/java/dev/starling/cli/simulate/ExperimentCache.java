@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Builds and caches experiments from the arguments that describe them, so that another machine can run them. */
-final class Experiments {
-    private static final int KEPT = 256;
+final class ExperimentCache {
+    private static final int CACHE_SIZE = 256;
 
     private final Shell shell;
     private final Map<List<String>, Experiment> made = new ConcurrentHashMap<>();
 
-    Experiments(Shell shell) {
+    ExperimentCache(Shell shell) {
         this.shell = shell;
     }
 
@@ -24,7 +24,7 @@ final class Experiments {
      * @throws IllegalArgumentException if the arguments describe no experiment
      */
     Experiment of(List<String> words) {
-        if (made.size() > KEPT) {
+        if (made.size() > CACHE_SIZE) {
             made.clear();
         }
         return made.computeIfAbsent(words, this::make);
@@ -32,7 +32,7 @@ final class Experiments {
 
     private Experiment make(List<String> words) {
         return words.getFirst().equals(SimulateCommand.NAME)
-                ? SimulateCommand.part(shell, words.subList(1, words.size())).experiment()
+                ? SimulateCommand.parseSimulation(shell, words.subList(1, words.size())).experiment()
                 : Laboratory.experiment(words);
     }
 }

@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * @param words the command to distribute, or the files to gather
  * @param out the folder for the findings of {@code lab run all}
  */
-record Sharing(LabCommand lab, String action, List<String> words, int pods, Path out) {
+record KubernetesActions(LabCommand lab, String action, List<String> words, int pods, Path out) {
     /** Parses the command to distribute. */
-    private Work work(List<String> command) {
+    private DistributableRuns work(List<String> command) {
         if (command.getFirst().equals(SimulateCommand.NAME)) {
-            return SimulateCommand.part(lab.shell(), command.subList(1, command.size()));
+            return SimulateCommand.parseSimulation(lab.shell(), command.subList(1, command.size()));
         }
         if (command.size() == 3 && command.subList(0, 2).equals(List.of("lab", "run"))) {
             return LabRun.of(command.getLast(), out, true);
@@ -33,13 +33,13 @@ record Sharing(LabCommand lab, String action, List<String> words, int pods, Path
         throw new IllegalArgumentException("only the runs of 'simulate NAME' and 'lab run CLAIM' can be shared");
     }
 
-    private PodShares shares() {
+    private PodAssignment shares() {
         if (words.isEmpty()) {
             throw lab.usage(action + " needs a command after two dashes, such as -- simulate gossip --runs 1000");
         }
-        PodShares shares;
+        PodAssignment shares;
         try {
-            shares = new PodShares(words, work(words).sweeps(), pods);
+            shares = new PodAssignment(words, work(words).sweeps(), pods);
         } catch (IllegalArgumentException e) {
             throw lab.usage(String.join(" ", words) + ": " + e.getMessage());
         }
@@ -54,7 +54,7 @@ record Sharing(LabCommand lab, String action, List<String> words, int pods, Path
         if (image != null && !image.matches("\\S+")) {
             throw lab.usage("--image takes the name of a container, not \"" + image + "\"");
         }
-        PodShares shares = shares();
+        PodAssignment shares = shares();
         List<String> arguments = new ArrayList<>(List.of("lab", "share", "--pods", String.valueOf(pods), "--"));
         arguments.addAll(shares.command());
         String container =
@@ -71,7 +71,7 @@ record Sharing(LabCommand lab, String action, List<String> words, int pods, Path
 
     /** Executes this pod's runs. */
     void share(Console console, int threads) {
-        PodShares shares = shares();
+        PodAssignment shares = shares();
         String index = lab.shell().variable("JOB_COMPLETION_INDEX");
         if (!index.matches("[0-9]{1,9}") || Integer.parseInt(index) >= pods) {
             throw lab.usage("JOB_COMPLETION_INDEX must be from 0 to " + (pods - 1) + ", not \"" + index
@@ -87,12 +87,12 @@ record Sharing(LabCommand lab, String action, List<String> words, int pods, Path
         if (words.isEmpty()) {
             throw lab.usage("gather needs the files with the pods' logs, or - for stdin");
         }
-        GatheredShares shares = GatheredShares.read(lab.shell(), console, words);
-        Work work = work(shares.command());
+        GatheredPodResults shares = GatheredPodResults.read(lab.shell(), console, words);
+        DistributableRuns work = work(shares.command());
         shares.check(work.sweeps());
         try (Crew crew = new Crew(0)) {
             crew.hire("gathered", shares, why -> {});
-            return work.tell(console, new Progress(lab.shell(), true), crew) ? ExitCode.DONE : ExitCode.FAILED;
+            return work.runAndReport(console, new Progress(lab.shell(), true), crew) ? ExitCode.DONE : ExitCode.FAILED;
         }
     }
 }

@@ -4,7 +4,7 @@ import dev.starling.cli.frame.FractionConverter;
 import picocli.CommandLine.Option;
 
 /** The fault options of the dissemination simulations. */
-final class Faults {
+final class FaultOptions {
     @Option(
             names = "--dead",
             paramLabel = "SHARE",
@@ -19,5 +19,5 @@ final class Faults {
             description = "Probability that a message is lost. Default: 0.")
     double loss;
 
-    Faults() {}
+    FaultOptions() {}
 }

@@ -17,7 +17,7 @@ import java.util.stream.LongStream;
  * @param command the command that defines the runs
  * @param sweeps all its runs
  */
-record PodShares(List<String> command, List<Sweep> sweeps, int pods) {
+record PodAssignment(List<String> command, List<Sweep> sweeps, int pods) {
     /** Returns the total number of runs. */
     int runs() {
         return sweeps.stream().mapToInt(Sweep::runs).sum();

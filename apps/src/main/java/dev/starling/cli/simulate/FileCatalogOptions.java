@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options for the files in a search simulation and their distribution among peers. */
-final class SharedFiles {
+final class FileCatalogOptions {
     @Option(names = "--items", paramLabel = "N", description = "Number of distinct files. Default: 10000.")
     private @Nullable Integer items;
 
@@ -29,7 +29,7 @@ final class SharedFiles {
             description = "Mean number of files per sharing peer; a few peers have most of them. Default: 30.")
     private @Nullable Double files;
 
-    SharedFiles() {}
+    FileCatalogOptions() {}
 
     SearchSimulations.Files files() {
         return new SearchSimulations.Files(items, popularity, freeRiders, files);

@@ -25,7 +25,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The outcomes that pods have printed, read back and served as a worker that has already done all runs. */
-final class GatheredShares implements Crew.Hand {
+final class GatheredPodResults implements Crew.Hand {
     /** Identifies a run. */
     private record Key(List<String> words, long seed) {}
 
@@ -38,15 +38,15 @@ final class GatheredShares implements Crew.Hand {
     private @Nullable Head head;
     private int others;
 
-    private GatheredShares() {}
+    private GatheredPodResults() {}
 
     /**
      * Reads files, folders of files, and stdin for {@code -}.
      *
      * @throws CommandFailed if they cannot be read or belong to different Jobs
      */
-    static GatheredShares read(Shell shell, Console console, List<String> places) {
-        GatheredShares all = new GatheredShares();
+    static GatheredPodResults read(Shell shell, Console console, List<String> places) {
+        GatheredPodResults all = new GatheredPodResults();
         for (String place : places) {
             try {
                 if (place.equals("-")) {
@@ -168,7 +168,7 @@ final class GatheredShares implements Crew.Hand {
      * @throws CommandFailed naming the pods whose runs are missing
      */
     void check(List<Sweep> sweeps) {
-        PodShares shares = new PodShares(command(), sweeps, head == null ? 1 : head.pods());
+        PodAssignment shares = new PodAssignment(command(), sweeps, head == null ? 1 : head.pods());
         Map<Integer, Integer> missing = new TreeMap<>();
         int place = 0;
         for (Sweep sweep : sweeps) {

@@ -9,10 +9,10 @@ import java.util.StringJoiner;
 import java.util.function.ToDoubleFunction;
 
 /** Formats experiment outcomes: as JSON with all values, or as text with those that fit a line. */
-final class LabLines {
+final class OutcomeFormatter {
     private static final int ROW_SHOWN = 12;
 
-    private LabLines() {}
+    private OutcomeFormatter() {}
 
     /** Formats one run as JSON. */
     static JsonLine run(Outcome outcome) {

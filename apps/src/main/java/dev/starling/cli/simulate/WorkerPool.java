@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  * The workers that execute a command's runs: local threads and, with {@code --cluster}, those of other machines.
  * Hazelcast is loaded only for a cluster.
  */
-final class Machines implements AutoCloseable {
+final class WorkerPool implements AutoCloseable {
     private final Crew crew;
     private final @Nullable AutoCloseable cluster;
 
-    private Machines(Crew crew, @Nullable AutoCloseable cluster) {
+    private WorkerPool(Crew crew, @Nullable AutoCloseable cluster) {
         this.crew = crew;
         this.cluster = cluster;
     }
@@ -30,10 +30,10 @@ final class Machines implements AutoCloseable {
      * @param addresses the members' addresses, or empty for this machine only
      * @throws CommandFailed if no member responds or one has a different version
      */
-    static Machines of(Shell shell, Console console, Progress progress, int threads, List<ClusterAddress> addresses) {
+    static WorkerPool of(Shell shell, Console console, Progress progress, int threads, List<ClusterAddress> addresses) {
         Crew crew = new Crew(threads);
         if (addresses.isEmpty()) {
-            return new Machines(crew, null);
+            return new WorkerPool(crew, null);
         }
         List<Endpoint> endpoints = addresses.stream()
                 .map(address -> address.endpoint(shell.worlds()))
@@ -46,7 +46,7 @@ final class Machines implements AutoCloseable {
             });
             progress.clear();
             console.note(sentence(cluster));
-            return new Machines(crew, cluster);
+            return new WorkerPool(crew, cluster);
         } catch (Crew.Refused e) {
             crew.close();
             progress.clear();

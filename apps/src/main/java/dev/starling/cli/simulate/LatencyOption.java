@@ -4,7 +4,7 @@ import java.time.Duration;
 import picocli.CommandLine.Option;
 
 /** The option for the latency between simulated peers. */
-final class Latencies {
+final class LatencyOption {
     @Option(
             names = "--latency-ms",
             paramLabel = "MIN..MAX",
@@ -12,7 +12,7 @@ final class Latencies {
                     "Range of the one-way latency in milliseconds; each pair of peers gets a random value. Default: ${DEFAULT-VALUE}.")
     private String latency = "20..120";
 
-    Latencies() {}
+    LatencyOption() {}
 
     /**
      * Returns the minimum and the maximum.

@@ -7,7 +7,7 @@ import dev.starling.testbed.lab.Sweep;
 import java.util.List;
 
 /** The runs of a command and their report, independent of whether this machine, a cluster or pods execute them. */
-interface Work {
+interface DistributableRuns {
     /** Returns all runs. Other machines can rebuild the experiments from their arguments. */
     List<Sweep> sweeps();
 
@@ -16,5 +16,5 @@ interface Work {
      *
      * @return false if a run had an incorrect outcome
      */
-    boolean tell(Console console, Progress progress, Crew crew);
+    boolean runAndReport(Console console, Progress progress, Crew crew);
 }
