@@ -93,7 +93,7 @@ public final class TestbedCommand extends CliCommand {
 
     private static final int SIMULATED_PEERS_MAX = 10_000;
     private static final int OBSERVATIONS_MAX = 200_000;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
     /** The options of the default test and of the actions. Overlay options are validated separately. */
     private static final Set<String> OWN = Set.of(
@@ -111,7 +111,7 @@ public final class TestbedCommand extends CliCommand {
             "--port",
             "--page");
 
-    private static final Set<String> SAID_BY_FILE = Set.of("--peers", "--topology", "--transport", "--once", "--seed");
+    private static final Set<String> SET_BY_FILE = Set.of("--peers", "--topology", "--transport", "--once", "--seed");
 
     private static final Map<String, Set<String>> USED = Map.of(
             "",
@@ -289,7 +289,7 @@ public final class TestbedCommand extends CliCommand {
             if (OWN.contains(option) && !used.contains(option)) {
                 throw usage(option
                         + (action.isEmpty() ? " requires snapshot or trace" : " cannot be combined with " + action)
-                        + (SAID_BY_FILE.contains(option) && (action.equals("run") || action.equals("replay"))
+                        + (SET_BY_FILE.contains(option) && (action.equals("run") || action.equals("replay"))
                                 ? ": the file sets it"
                                 : ""));
             }
@@ -304,9 +304,9 @@ public final class TestbedCommand extends CliCommand {
         }
     }
 
-    private String argument(String question) {
+    private String argument(String problem) {
         if (file.isEmpty()) {
-            throw usage(action + " " + question);
+            throw usage(action + " " + problem);
         }
         return file;
     }
@@ -324,11 +324,11 @@ public final class TestbedCommand extends CliCommand {
         port();
         tracing.check(this, record);
         if (!simulated) {
-            OpenFiles.require(sockets(transport(), peers, shape()), "a testbed of " + peers + " peers");
+            OpenFileLimit.require(sockets(transport(), peers, shape()), "a testbed of " + peers + " peers");
         }
         Recording first = Recording.beginning(
                 simulated,
-                new MainJob.Settings(transport(), peers, shape(), simulated ? "0.0.0.0" : "127.0.0.1", seed, PATIENCE));
+                new MainJob.Settings(transport(), peers, shape(), simulated ? "0.0.0.0" : "127.0.0.1", seed, START_TIMEOUT));
         StopSignal stop = new StopSignal();
         shell().worlds().signalsTo(stop);
         Progress progress = new Progress(shell(), console.json());
@@ -338,12 +338,12 @@ public final class TestbedCommand extends CliCommand {
             for (Optional<Recording> next = Optional.of(first); next.isPresent(); next = page.next()) {
                 exitCode = run(console, next.get(), stop, progress, page, typed);
                 if (page.wantsNext()) {
-                    keepFiles(console);
+                    stopWritingFiles(console);
                 }
                 for (Optional<OverlayScenario> overlay = page.nextOverlay();
                         overlay.isPresent();
                         overlay = page.nextOverlay()) {
-                    exitCode = new OverlayTurn(console, stop, progress).run(overlay.get(), page, typed);
+                    exitCode = new OverlayScenarioRunner(console, stop, progress).run(overlay.get(), page, typed);
                 }
             }
             return exitCode;
@@ -353,7 +353,7 @@ public final class TestbedCommand extends CliCommand {
     }
 
     /** Stops writing the recording and trace files, which the next run would overwrite. */
-    private void keepFiles(Console console) {
+    private void stopWritingFiles(Console console) {
         if (record != null) {
             console.note(record + " contains the run so far; to save runs that the page starts, use its Share button");
             record = null;
@@ -379,7 +379,7 @@ public final class TestbedCommand extends CliCommand {
                 RecordingFile recording = RecordingFile.open(record);
                 JobTraces traces = tracing.open(shell(), world, file.seed(), traceRate);
                 MainJob job = MainJob.of(
-                        world, settings, ScenarioTelling.watched(progress, stop), traces, once ? Watch.NONE : log)) {
+                        world, settings, ScenarioReporter.watched(progress, stop), traces, once ? Watch.NONE : log)) {
             recording.line(
                     Recording.withTraceRate(Recording.head(file.simulated(), settings, file.links()), traceRate));
             Duration began = world.elapsed();
@@ -388,14 +388,14 @@ public final class TestbedCommand extends CliCommand {
                 console.note("not all peers were ready and linked after "
                         + world.elapsed().minus(began).toSeconds() + " s; continuing with those that are");
             }
-            tell(console, started, world, file);
+            print(console, started, world, file);
             page.begins(file);
             LiveTestbed testbed =
                     new LiveTestbed(world, job, log, 1, recording.and(page::record)).checking(stop::check);
             page.show(testbed, file, traces);
             int received = page.isFresh() ? firstRound(testbed) : 0;
             progress.clear();
-            tell(console, job, received);
+            print(console, job, received);
             MainJob.Summary summary = job.summary();
             boolean played = !page.isFresh();
             if (!played) {
@@ -417,7 +417,7 @@ public final class TestbedCommand extends CliCommand {
         }
     }
 
-    private void tell(Console console, MainJob job, int received) {
+    private void print(Console console, MainJob job, int received) {
         if (!console.json()) {
             table(console, job.table());
         } else if (!once) {
@@ -462,7 +462,7 @@ public final class TestbedCommand extends CliCommand {
                 : shell().worlds().open(console::note);
     }
 
-    private static void tell(Console console, boolean started, World world, Recording file) {
+    private static void print(Console console, boolean started, World world, Recording file) {
         if (console.json()) {
             console.out()
                     .lineNow(JsonLine.event("started")
@@ -498,7 +498,7 @@ public final class TestbedCommand extends CliCommand {
     }
 
     static void summary(Console console, MainJob.Summary summary) {
-        Supplier<JsonLine> line = () -> TestbedLines.snapshot(
+        Supplier<JsonLine> line = () -> TestbedSummaryFormatter.snapshot(
                         JsonLine.event("summary")
                                 .with("world", summary.world())
                                 .with("transport", summary.transport())
@@ -513,7 +513,7 @@ public final class TestbedCommand extends CliCommand {
                                 .with("published", summary.published())
                                 .with("delivered", summary.delivered()),
                         summary.snapshot())
-                .within("traces", traces -> TestbedLines.traces(traces, summary.traces()))
+                .within("traces", traces -> TestbedSummaryFormatter.traces(traces, summary.traces()))
                 .with("ok", summary.ok());
         TextStyle paint = console.paint();
         Supplier<String> text = () -> String.format(
@@ -529,7 +529,7 @@ public final class TestbedCommand extends CliCommand {
                 summary.pingsAnswered() == 0 ? "" : String.format(Locale.ROOT, ", median %.2f ms", summary.rttMsP50()),
                 summary.published(),
                 summary.delivered(),
-                TestbedLines.inShort(summary.snapshot()),
+                TestbedSummaryFormatter.inShort(summary.snapshot()),
                 summary.ok() ? paint.good("ok") : paint.bad("not ok"));
         console.result(line, text);
     }

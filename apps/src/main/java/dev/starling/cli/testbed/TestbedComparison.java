@@ -18,7 +18,7 @@ import java.util.function.IntToDoubleFunction;
 
 /** {@code starling testbed compare}. */
 final class TestbedComparison {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     private static final int PUBLICATIONS = 60;
 
     private final Shell shell;
@@ -33,23 +33,23 @@ final class TestbedComparison {
         StopSignal stop = new StopSignal();
         shell.worlds().signalsTo(stop);
         Progress progress = new Progress(shell, console.json());
-        MainJob.Settings settings = new MainJob.Settings(transport, peers, topology, "127.0.0.1", seed, PATIENCE);
+        MainJob.Settings settings = new MainJob.Settings(transport, peers, topology, "127.0.0.1", seed, START_TIMEOUT);
         try (World world = shell.worlds().open(console::note)) {
             WorldComparison comparison = WorldComparison.run(world, settings, PUBLICATIONS, (step, done, of) -> {
                 stop.check();
                 progress.at(step, done, of);
             });
             progress.clear();
-            tell("real", comparison.real());
-            tell("simulated", comparison.simulated());
-            tell(comparison);
+            print("real", comparison.real());
+            print("simulated", comparison.simulated());
+            print(comparison);
             return comparison.holds() ? ExitCode.DONE : ExitCode.FAILED;
         } finally {
             progress.clear();
         }
     }
 
-    private void tell(String world, WorldRun run) {
+    private void print(String world, WorldRun run) {
         console.result(
                 () -> JsonLine.event("run")
                         .with("world", world)
@@ -84,7 +84,7 @@ final class TestbedComparison {
         return list.toString();
     }
 
-    private void tell(WorldComparison comparison) {
+    private void print(WorldComparison comparison) {
         console.result(
                 () -> JsonLine.event("summary")
                         .with("equalDeliveries", comparison.equalDeliveries())

@@ -62,7 +62,7 @@ final class TestbedConsole {
     }
 
     /** Sends all further commands to an overlay. */
-    void turnTo(Function<String, CompletableFuture<String>> other) {
+    void redirectTo(Function<String, CompletableFuture<String>> other) {
         overlay = other;
     }
 
@@ -83,7 +83,7 @@ final class TestbedConsole {
                 if (line.problem() != LineInput.Problem.NONE) {
                     console.note(line.problem().text);
                 } else if (!text.isEmpty()) {
-                    obey(text);
+                    execute(text);
                 }
             }
             if (!quit) {
@@ -94,7 +94,7 @@ final class TestbedConsole {
         }
     }
 
-    private void obey(String line) {
+    private void execute(String line) {
         Function<String, CompletableFuture<String>> other = overlay;
         if (other != null && !line.equals("quit") && !line.equals("exit")) {
             console.note(other.apply(line)
@@ -106,7 +106,7 @@ final class TestbedConsole {
             case "quit", "exit" -> quit = true;
             case "help" -> console.note(("commands:\n" + HELP).lines().toList());
             case "status" -> status();
-            default -> tell(line, testbed().submit(line).join());
+            default -> printAnswer(line, testbed().submit(line).join());
         }
     }
 
@@ -118,7 +118,7 @@ final class TestbedConsole {
         TestbedCommand.summary(console, now.summary());
     }
 
-    private void tell(String line, ControlAnswer answer) {
+    private void printAnswer(String line, ControlAnswer answer) {
         progress.clear();
         if (!answer.ok()) {
             console.note(List.of(answer.text().split("\n", -1)));

@@ -33,13 +33,13 @@ final class TestbedOverlay {
             quit, Ctrl-C     exit""";
 
     /** A command from stdin or from the web page. */
-    private record Asked(String line, CompletableFuture<String> answer) {}
+    private record QueuedCommand(String line, CompletableFuture<String> answer) {}
 
     private final Shell shell;
     private final Console console;
     private final OverlayOptions.Run run;
     /** The commands to execute between two rounds. */
-    private final ConcurrentLinkedQueue<Asked> asked = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<QueuedCommand> commands = new ConcurrentLinkedQueue<>();
 
     /** The wall-clock time that corresponds to virtual time zero, for pacing. */
     private long beganNs = System.nanoTime();
@@ -63,7 +63,7 @@ final class TestbedOverlay {
                     stop.check();
                     keepPace(world);
                 });
-                OverlayWindow window = OverlayWindow.open(console, run, this::ask)) {
+                OptionalOverlayPage window = OptionalOverlayPage.open(console, run, this::submit)) {
             window.show(job);
             boolean started = job.start();
             progress.clear();
@@ -109,9 +109,9 @@ final class TestbedOverlay {
                         .with("peers", settings.peers())
                         .with("linked", started)
                         .with("afterMs", rounded(world.elapsed().toNanos() / 1e6)),
-                () -> OverlayLines.started(settings, world)
+                () -> OverlayFormatter.started(settings, world)
                         + "\n"
-                        + console.paint().strong(OverlayLines.head(settings.kind())));
+                        + console.paint().strong(OverlayFormatter.head(settings.kind())));
     }
 
     private void rounds(OverlayJob job) {
@@ -125,10 +125,10 @@ final class TestbedOverlay {
             }
             OverlayRound round = run.once() ? job.roundUntilWhole() : job.round();
             console.result(
-                    () -> OverlayLines.json(round),
-                    () -> OverlayLines.text(run.settings().kind(), round));
-            for (Asked next = asked.poll(); next != null; next = asked.poll()) {
-                obey(job, next);
+                    () -> OverlayFormatter.json(round),
+                    () -> OverlayFormatter.text(run.settings().kind(), round));
+            for (QueuedCommand next = commands.poll(); next != null; next = commands.poll()) {
+                execute(job, next);
             }
         }
     }
@@ -141,7 +141,7 @@ final class TestbedOverlay {
                 if (line.problem() != LineInput.Problem.NONE) {
                     console.note(line.problem().text);
                 } else if (!text.isEmpty()) {
-                    ask(text).exceptionally(why -> {
+                    submit(text).exceptionally(why -> {
                         console.note(String.valueOf(why.getMessage()));
                         return "";
                     });
@@ -153,32 +153,32 @@ final class TestbedOverlay {
     }
 
     /** Queues a command. Thread-safe. */
-    private CompletableFuture<String> ask(String line) {
-        Asked wish = new Asked(line, new CompletableFuture<>());
-        if (asked.size() >= TYPED_MAX) {
-            wish.answer.completeExceptionally(new IllegalArgumentException(
+    private CompletableFuture<String> submit(String line) {
+        QueuedCommand command = new QueuedCommand(line, new CompletableFuture<>());
+        if (commands.size() >= TYPED_MAX) {
+            command.answer.completeExceptionally(new IllegalArgumentException(
                     TYPED_MAX + " commands are waiting already: \"" + line + "\" is dropped"));
         } else {
-            asked.add(wish);
+            commands.add(command);
         }
-        return wish.answer;
+        return command.answer;
     }
 
-    private void obey(OverlayJob job, Asked wish) {
+    private void execute(OverlayJob job, QueuedCommand command) {
         try {
-            switch (wish.line) {
+            switch (command.line) {
                 case "quit", "exit" -> quit = true;
                 case "help" -> console.note(("commands:" + HELP).lines().toList());
                 case "status" -> summary(job.summary());
-                default -> wish.answer.complete(obey(job, OverlayControl.parse(wish.line)));
+                default -> command.answer.complete(execute(job, OverlayControl.parse(command.line)));
             }
-            wish.answer.complete("done");
+            command.answer.complete("done");
         } catch (IllegalArgumentException e) {
-            wish.answer.completeExceptionally(e);
+            command.answer.completeExceptionally(e);
         }
     }
 
-    private String obey(OverlayJob job, OverlayControl control) {
+    private String execute(OverlayJob job, OverlayControl control) {
         return switch (control) {
             case OverlayControl.Kill(Victims victims) -> kill(job, victims);
             case OverlayControl.Join(int count) -> {
@@ -213,7 +213,7 @@ final class TestbedOverlay {
     private void summary(OverlaySummary summary) {
         Supplier<String> verdict = () ->
                 summary.ok() ? console.paint().good("ok") : console.paint().bad("not ok");
-        console.result(() -> OverlayLines.json(summary), () -> OverlayLines.text(summary) + ": " + verdict.get());
+        console.result(() -> OverlayFormatter.json(summary), () -> OverlayFormatter.text(summary) + ": " + verdict.get());
     }
 
     private static double rounded(double ms) {

@@ -49,7 +49,7 @@ final class TestbedPage implements AutoCloseable, Runs {
     private final boolean wanted;
     private final int port;
     private final List<Moment> controls = new ArrayList<>();
-    private @Nullable PageFile left;
+    private @Nullable PageUrlFile urlFile;
     private @Nullable PageServer server;
     private @Nullable Recording current;
     private @Nullable Recording next;
@@ -147,15 +147,15 @@ final class TestbedPage implements AutoCloseable, Runs {
         try {
             PageServer opened = port < 0 ? PageServer.open(page) : PageServer.open("localhost", port, page);
             server = opened;
-            tell(opened);
+            publishUrl(opened);
         } catch (IOException e) {
             console.note("cannot serve the web page: " + e.getMessage()
                     + "; choose another with --port, or --port 0 for any free port");
         }
     }
 
-    private void tell(PageServer opened) {
-        left = PageFile.leave(opened.url());
+    private void publishUrl(PageServer opened) {
+        urlFile = PageUrlFile.write(opened.url());
         if (port < 0 && opened.port() != PageServer.PORT) {
             console.note("port " + PageServer.PORT + " is taken, so the page is at " + opened.port());
         }
@@ -219,7 +219,7 @@ final class TestbedPage implements AutoCloseable, Runs {
             List<String> lines = Recording.whole(file.lines().toList());
             Recording parsed = Recording.parse(lines);
             double rate = Recording.traceRate(lines);
-            want(parsed);
+            schedule(parsed);
             nextReplayRate = OptionalDouble.of(rate);
             return Optional.empty();
         } catch (IllegalArgumentException | CommandFailed e) {
@@ -228,7 +228,7 @@ final class TestbedPage implements AutoCloseable, Runs {
     }
 
     /** Schedules a run. An invalid one is rejected here, before the current run is ended. */
-    private void want(Recording file) {
+    private void schedule(Recording file) {
         file.settings();
         if (file.simulated()) {
             file.transport().simulated();
@@ -237,7 +237,7 @@ final class TestbedPage implements AutoCloseable, Runs {
             throw new IllegalArgumentException(
                     "a run on sockets has at most " + TestbedCommand.PEERS_MAX + " peers, not " + file.peers());
         } else {
-            OpenFiles.require(
+            OpenFileLimit.require(
                     TestbedCommand.sockets(file.transport(), file.peers(), file.topology()),
                     "a testbed of " + file.peers() + " peers");
         }
@@ -263,7 +263,7 @@ final class TestbedPage implements AutoCloseable, Runs {
                 nextOverlay = overlay;
             } else {
                 Scenario wantedScenario = ScenarioFile.parse(text);
-                want(Recording.beginning(wantedScenario));
+                schedule(Recording.beginning(wantedScenario));
                 nextScenario = wantedScenario;
             }
             return Optional.empty();
@@ -323,8 +323,8 @@ final class TestbedPage implements AutoCloseable, Runs {
 
     @Override
     public void close() {
-        if (left != null) {
-            left.close();
+        if (urlFile != null) {
+            urlFile.close();
         }
         if (server != null) {
             server.close();

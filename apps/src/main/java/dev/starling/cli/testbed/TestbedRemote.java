@@ -25,7 +25,7 @@ final class TestbedRemote {
 
     private final Console console;
     /** An HTTP request to the testbed. */
-    private interface Question {
+    private interface Request {
         Remote.Answer ask() throws IOException;
     }
 
@@ -40,7 +40,7 @@ final class TestbedRemote {
     TestbedRemote(Console console, String address) {
         this.console = console;
         String known = address.isEmpty()
-                ? PageFile.read()
+                ? PageUrlFile.read()
                         .orElseThrow(() -> new CommandFailed(
                                 "no testbed of yours is up with a page; start one with: starling testbed"))
                 : address;
@@ -78,7 +78,7 @@ final class TestbedRemote {
             trace.set("durationNs", row.path(3));
             trace.set("spans", row.path(4));
             trace.set("peers", row.path(5));
-            tell(
+            print(
                     "trace",
                     trace,
                     String.format(
@@ -112,7 +112,7 @@ final class TestbedRemote {
     }
 
     private void tree(JsonNode span, List<JsonNode> all, long beginNs, int depth) {
-        tell(
+        print(
                 "span",
                 span,
                 String.format(
@@ -136,7 +136,7 @@ final class TestbedRemote {
         return "  ".repeat(Math.min(depth, INDENTS_MAX)) + (depth > INDENTS_MAX ? "[" + depth + " deep] " : "");
     }
 
-    private void tell(String event, JsonNode node, String text) {
+    private void print(String event, JsonNode node, String text) {
         if (console.json()) {
             ObjectNode line = JSON.createObjectNode().put("event", event);
             node.properties().forEach(field -> line.set(field.getKey(), field.getValue()));
@@ -146,10 +146,10 @@ final class TestbedRemote {
         }
     }
 
-    private JsonNode ask(Question question) {
+    private JsonNode ask(Request request) {
         Remote.Answer answer;
         try {
-            answer = question.ask();
+            answer = request.ask();
         } catch (IOException e) {
             throw new CommandFailed("the testbed at " + remote + " does not answer; is it still up?");
         }

@@ -6,7 +6,7 @@ import dev.starling.cli.frame.ExitCode;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.FileErrors;
 import dev.starling.cli.frame.Shell;
-import dev.starling.cli.testbed.ScenarioTelling.Ending;
+import dev.starling.cli.testbed.ScenarioReporter.Outcome;
 import dev.starling.peer.World;
 import dev.starling.testbed.MainJob;
 import dev.starling.testbed.live.ControlAnswer;
@@ -51,24 +51,24 @@ final class TestbedScenarios {
 
     static int list(Console console) {
         for (String name : ScenarioLibrary.NAMES) {
-            Scenario each = ScenarioFile.parse(written(name));
+            Scenario each = ScenarioFile.parse(scenarioText(name));
             new Listed(
                             name,
                             each.about(),
                             each.simulated(),
                             each.peers(),
                             each.checks().keySet())
-                    .tell(console, "transport", each.transport().toString());
+                    .print(console, "transport", each.transport().toString());
         }
         for (String name : ScenarioLibrary.OVERLAYS) {
-            OverlayScenario each = OverlayScenario.parse(written(name));
+            OverlayScenario each = OverlayScenario.parse(scenarioText(name));
             new Listed(
                             name,
                             each.about(),
                             each.simulated(),
                             each.peers(),
                             each.checks().keySet())
-                    .tell(console, "overlay", each.overlay().toString());
+                    .print(console, "overlay", each.overlay().toString());
         }
         return ExitCode.DONE;
     }
@@ -79,7 +79,7 @@ final class TestbedScenarios {
          *
          * @param key the JSON field for the protocol: transport or overlay
          */
-        void tell(Console console, String key, String speaks) {
+        void print(Console console, String key, String speaks) {
             String world = simulated ? "simulated" : "any";
             console.result(
                     () -> JsonLine.event("scenario")
@@ -95,7 +95,7 @@ final class TestbedScenarios {
     }
 
     int run(String name, @Nullable Long seed) {
-        String text = written(name);
+        String text = scenarioText(name);
         if (OverlayScenario.is(text)) {
             if (record != null) {
                 throw new CommandFailed("--record cannot be combined with " + name + ", which is an overlay scenario");
@@ -104,7 +104,7 @@ final class TestbedScenarios {
             return play(seed == null ? written : written.seed(seed));
         }
         Scenario written = read(name, text, ScenarioFile::parse);
-        requireKept(name);
+        refuseOverwritingScenario(name);
         return play(name, seed == null ? written : written.seed(seed));
     }
 
@@ -115,11 +115,11 @@ final class TestbedScenarios {
                     + " peers; on sockets there are at most " + TestbedCommand.PEERS_MAX + ", with --simulated 10000");
         }
         if (!virtual) {
-            OpenFiles.require(
+            OpenFileLimit.require(
                     TestbedCommand.sockets(scenario.transport(), scenario.peers(), scenario.topology()),
                     "the scenario " + name);
         }
-        try (ScenarioTelling telling = new ScenarioTelling(shell, console);
+        try (ScenarioReporter reporter = new ScenarioReporter(shell, console);
                 World world = virtual ? ScenarioRun.world(scenario) : sockets();
                 RecordingFile recording = RecordingFile.open(record)) {
             recording.line(Recording.head(virtual, scenario.settings(virtual), scenario.links()));
@@ -127,14 +127,14 @@ final class TestbedScenarios {
             ScenarioRun.Result result = ScenarioRun.run(
                     scenario,
                     world,
-                    telling.watched(),
-                    telling::check,
+                    reporter.watched(),
+                    reporter::check,
                     recording,
-                    step -> tell(telling, step, events.next()));
+                    step -> print(reporter, step, events.next()));
             recording.line(Recording.end(result.lasted(), result.traceHash()));
             MainJob.Summary summary = result.summary();
-            return telling.end(
-                    new Ending(
+            return reporter.end(
+                    new Outcome(
                             scenario.name(),
                             world.name(),
                             scenario.seed(),
@@ -154,15 +154,15 @@ final class TestbedScenarios {
     }
 
     private int play(OverlayScenario scenario) {
-        try (ScenarioTelling telling = new ScenarioTelling(shell, console);
+        try (ScenarioReporter reporter = new ScenarioReporter(shell, console);
                 World world = simulated || scenario.simulated() ? MainJob.simulatedWorld(scenario.seed()) : sockets()) {
             if (!console.json()) {
-                telling.result(() -> JsonLine.event("head"), () -> OverlayLines.head(scenario.overlay()));
+                reporter.result(() -> JsonLine.event("head"), () -> OverlayFormatter.head(scenario.overlay()));
             }
             OverlayScenarioRun.Result result = OverlayScenarioRun.run(
-                    scenario, world, telling.watched(), telling::check, new Rounds(telling, scenario));
-            return telling.end(
-                    new Ending(
+                    scenario, world, reporter.watched(), reporter::check, new Rounds(reporter, scenario));
+            return reporter.end(
+                    new Outcome(
                             scenario.name(),
                             world.name(),
                             scenario.seed(),
@@ -181,20 +181,20 @@ final class TestbedScenarios {
 
     /** Prints one line for each event and round of an overlay. */
     private static final class Rounds implements OverlayScenarioRun.Listener {
-        private final ScenarioTelling telling;
+        private final ScenarioReporter reporter;
         private final OverlayScenario scenario;
         /** The caption to print after the next round. */
         private String seen = "";
 
-        Rounds(ScenarioTelling telling, OverlayScenario scenario) {
-            this.telling = telling;
+        Rounds(ScenarioReporter reporter, OverlayScenario scenario) {
+            this.reporter = reporter;
             this.scenario = scenario;
         }
 
         @Override
         public void happened(OverlayScenario.Event event, String what) {
-            telling.caption(event.say());
-            telling.result(
+            reporter.caption(event.say());
+            reporter.result(
                     () -> JsonLine.event("happened")
                             .with("do", event.line())
                             .with("what", what)
@@ -206,25 +206,25 @@ final class TestbedScenarios {
 
         @Override
         public void round(OverlayRound round) {
-            telling.result(() -> OverlayLines.json(round), () -> OverlayLines.text(scenario.overlay(), round));
-            telling.caption(seen);
+            reporter.result(() -> OverlayFormatter.json(round), () -> OverlayFormatter.text(scenario.overlay(), round));
+            reporter.caption(seen);
             seen = "";
         }
     }
 
     /** Refuses to record into the scenario's own file, which would destroy it. */
-    private void requireKept(String name) {
+    private void refuseOverwritingScenario(String name) {
         try {
             if (record != null && Files.exists(record) && Files.isSameFile(record, Path.of(name))) {
                 throw new CommandFailed(
                         "--record " + record + " is the scenario itself, which would be lost; name another file");
             }
-        } catch (IOException | InvalidPathException oneThatComesAlong) {
+        } catch (IOException | InvalidPathException builtIn) {
             // A built-in scenario has no file.
         }
     }
 
-    private static String written(String name) {
+    private static String scenarioText(String name) {
         return ScenarioLibrary.text(name).orElseGet(() -> scenario(name));
     }
 
@@ -261,9 +261,9 @@ final class TestbedScenarios {
         }
     }
 
-    private void tell(ScenarioTelling telling, ScenarioRun.Step step, Scenario.Event event) {
-        telling.caption(event.say());
-        telling.result(
+    private void print(ScenarioReporter reporter, ScenarioRun.Step step, Scenario.Event event) {
+        reporter.caption(event.say());
+        reporter.result(
                 () -> JsonLine.event("step")
                         .with("atMs", step.at().toMillis())
                         .with("do", step.command())
@@ -279,7 +279,7 @@ final class TestbedScenarios {
                         step.command(),
                         step.answer().text(),
                         step.met() ? "" : console.paint().bad("  " + step.unmet())));
-        telling.caption(event.see());
+        reporter.caption(event.see());
     }
 
     int replay(String name) {
@@ -300,7 +300,7 @@ final class TestbedScenarios {
             throw new CommandFailed(name + ": " + e.getMessage());
         }
         console.note(recording.toString());
-        try (ScenarioTelling telling = new ScenarioTelling(shell, console);
+        try (ScenarioReporter reporter = new ScenarioReporter(shell, console);
                 World world =
                         recording.simulated() ? ScenarioRun.world(recording.seed(), recording.links()) : sockets()) {
             Replay.Result result = Replay.run(
@@ -308,15 +308,15 @@ final class TestbedScenarios {
                     traceRate,
                     world,
                     new ObservationLog(1),
-                    telling.watched(),
-                    telling::check,
-                    (line, answer) -> tell(telling, line, answer));
-            return tell(telling, recording, result);
+                    reporter.watched(),
+                    reporter::check,
+                    (line, answer) -> print(reporter, line, answer));
+            return print(reporter, recording, result);
         }
     }
 
-    private static void tell(ScenarioTelling telling, String line, ControlAnswer answer) {
-        telling.result(
+    private static void print(ScenarioReporter reporter, String line, ControlAnswer answer) {
+        reporter.result(
                 () -> JsonLine.event("step")
                         .with("do", line)
                         .with("ok", answer.ok())
@@ -327,9 +327,9 @@ final class TestbedScenarios {
     /**
      * Prints the replay's summary. A simulated replay must be exact if the recording is complete; a real one cannot be.
      */
-    private int tell(ScenarioTelling telling, Recording recording, Replay.Result result) {
+    private int print(ScenarioReporter reporter, Recording recording, Replay.Result result) {
         boolean comparable = recording.simulated() && !recording.traceHash().isEmpty();
-        telling.result(
+        reporter.result(
                 () -> JsonLine.event("summary")
                         .with("world", recording.simulated() ? "simulated" : "real")
                         .with("exact", result.exact())

@@ -7,8 +7,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Formats the testbed's snapshot and trace statistics. */
-final class TestbedLines {
-    private TestbedLines() {}
+final class TestbedSummaryFormatter {
+    private TestbedSummaryFormatter() {}
 
     /** Adds the snapshot to the summary, or null if none was taken. */
     static JsonLine snapshot(JsonLine summary, Optional<SnapshotResult> taken) {

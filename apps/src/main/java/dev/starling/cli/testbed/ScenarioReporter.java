@@ -13,19 +13,19 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** Prints the progress and results of any scenario or replay, and handles the signals that end it. */
-final class ScenarioTelling implements AutoCloseable {
+final class ScenarioReporter implements AutoCloseable {
     /**
      * The result of a scenario.
      *
      * @param started whether all peers were ready and linked in time
      */
-    record Ending(String name, String world, long seed, boolean held, boolean started, Map<String, Verdict> verdicts) {}
+    record Outcome(String name, String world, long seed, boolean held, boolean started, Map<String, Verdict> verdicts) {}
 
     private final Console console;
     private final Progress progress;
     private final StopSignal stop = new StopSignal();
 
-    ScenarioTelling(Shell shell, Console console) {
+    ScenarioReporter(Shell shell, Console console) {
         this.console = console;
         shell.worlds().signalsTo(stop);
         progress = new Progress(shell, console.json());
@@ -72,7 +72,7 @@ final class ScenarioTelling implements AutoCloseable {
      * @param after the text to append to the summary
      * @return the exit code
      */
-    int end(Ending ending, UnaryOperator<JsonLine> fields, String after) {
+    int end(Outcome ending, UnaryOperator<JsonLine> fields, String after) {
         ending.verdicts.forEach((name, verdict) -> result(
                 () -> JsonLine.event("check")
                         .with("name", name)

@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** Runs an overlay scenario that was chosen on the testbed's page, until another run is chosen. */
-final class OverlayTurn {
+final class OverlayScenarioRunner {
     private final Console console;
     private final StopSignal stop;
     private final Progress progress;
 
-    OverlayTurn(Console console, StopSignal stop, Progress progress) {
+    OverlayScenarioRunner(Console console, StopSignal stop, Progress progress) {
         this.console = console;
         this.stop = stop;
         this.progress = progress;
@@ -31,13 +31,13 @@ final class OverlayTurn {
             OverlayStage stage =
                     new OverlayStage("starling testbed run " + scenario.name(), live::ask, Optional.of(scenario));
             try (OverlayJob job =
-                    new OverlayJob(world, scenario.settings(true), ScenarioTelling.watched(progress, stop), () -> {
+                    new OverlayJob(world, scenario.settings(true), ScenarioReporter.watched(progress, stop), () -> {
                         stop.check();
                         live.keepPace();
                     })) {
                 job.show(stage);
                 page.show(stage);
-                typed.turnTo(live::ask);
+                typed.redirectTo(live::ask);
                 if (!job.start()) {
                     stage.refused("the start", "not all peers were ready and linked");
                 }

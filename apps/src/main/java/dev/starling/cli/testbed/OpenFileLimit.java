@@ -5,11 +5,11 @@ import dev.starling.cli.frame.CommandFailed;
 import java.lang.management.ManagementFactory;
 
 /** Checks the process's limit on open files, which includes sockets. */
-final class OpenFiles {
+final class OpenFileLimit {
     /** The allowance for jars, the terminal, event loops and other files that are open before the first socket. */
     private static final long OWN = 100;
 
-    private OpenFiles() {}
+    private OpenFileLimit() {}
 
     /**
      * Fails early if the limit is too low. Once descriptors run out, class loading fails with misleading errors.

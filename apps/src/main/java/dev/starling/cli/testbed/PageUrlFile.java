@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  * The file in which a running testbed stores its page's URL, including the token, for the same user's other commands.
  * Only its owner can read it, and it is deleted when the testbed exits.
  */
-final class PageFile implements AutoCloseable {
+final class PageUrlFile implements AutoCloseable {
     private static final Set<PosixFilePermission> OWNER = PosixFilePermissions.fromString("rw-------");
     private static final Set<PosixFilePermission> OWNERS_FOLDER = PosixFilePermissions.fromString("rwx------");
 
     private final @Nullable Path path;
     private final String address;
 
-    private PageFile(@Nullable Path path, String address) {
+    private PageUrlFile(@Nullable Path path, String address) {
         this.path = path;
         this.address = address;
     }
@@ -37,19 +37,19 @@ final class PageFile implements AutoCloseable {
     }
 
     /** Stores the URL, replacing that of an earlier testbed. Does nothing if the file cannot be written. */
-    static PageFile leave(String address) {
+    static PageUrlFile write(String address) {
         Path path = path().orElse(null);
         if (path == null) {
-            return new PageFile(null, address);
+            return new PageUrlFile(null, address);
         }
         try {
             Files.createDirectories(path.getParent(), PosixFilePermissions.asFileAttribute(OWNERS_FOLDER));
             Files.deleteIfExists(path);
             Files.createFile(path, PosixFilePermissions.asFileAttribute(OWNER));
             Files.writeString(path, address + "\n", StandardOpenOption.TRUNCATE_EXISTING);
-            return new PageFile(path, address);
+            return new PageUrlFile(path, address);
         } catch (IOException | UnsupportedOperationException e) {
-            return new PageFile(null, address);
+            return new PageUrlFile(null, address);
         }
     }
 

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Locale;
 
 /** Formats the rounds and the summary of an overlay run as text and as JSON. */
-final class OverlayLines {
-    private OverlayLines() {}
+final class OverlayFormatter {
+    private OverlayFormatter() {}
 
     static String started(OverlaySettings settings, World world) {
         return String.format(

@@ -10,10 +10,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The optional web page of an overlay run. */
-final class OverlayWindow implements AutoCloseable {
+final class OptionalOverlayPage implements AutoCloseable {
     private final @Nullable OverlayPage page;
 
-    private OverlayWindow(@Nullable OverlayPage page) {
+    private OptionalOverlayPage(@Nullable OverlayPage page) {
         this.page = page;
     }
 
@@ -22,10 +22,10 @@ final class OverlayWindow implements AutoCloseable {
      *
      * @param controls executes a command line, or fails with the reason
      */
-    static OverlayWindow open(
+    static OptionalOverlayPage open(
             Console console, OverlayOptions.Run run, Function<String, CompletableFuture<String>> controls) {
         if (run.page().isEmpty()) {
-            return new OverlayWindow(null);
+            return new OptionalOverlayPage(null);
         }
         String command = "starling testbed --overlay " + run.settings().kind() + " --peers "
                 + run.settings().peers() + " --seed " + run.settings().seed() + (run.simulated() ? " --simulated" : "");
@@ -37,11 +37,11 @@ final class OverlayWindow implements AutoCloseable {
                         .lineNow(
                                 JsonLine.event("page").with("url", opened.url()).end());
             }
-            return new OverlayWindow(opened);
+            return new OptionalOverlayPage(opened);
         } catch (IOException e) {
             console.note("cannot serve the web page: " + e.getMessage()
                     + "; choose another with --port, or --port 0 for any free port");
-            return new OverlayWindow(null);
+            return new OptionalOverlayPage(null);
         }
     }
 
