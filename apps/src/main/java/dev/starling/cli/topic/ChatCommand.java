@@ -55,7 +55,7 @@ import picocli.CommandLine.Parameters;
 public final class ChatCommand extends CliCommand {
     private static final int NAME_CHARS_MAX = 64;
     private static final Duration DISK = Duration.ofSeconds(30);
-    private static final Duration FIRST_LOOK = Duration.ofSeconds(3);
+    private static final Duration INITIAL_SYNC_WAIT = Duration.ofSeconds(3);
 
     @Parameters(arity = "0..1", paramLabel = "ROOM", description = "The room's name.")
     private @Nullable String room;
@@ -127,24 +127,24 @@ public final class ChatCommand extends CliCommand {
                     ChatFiles files = new ChatFiles(shell(), console, session, transfers)) {
                 ChatRoom chat = new ChatRoom(document, from, session.peer().peerId());
                 files.forwardFor(chat);
-                boolean obeys = commands || shell().worlds().isInteractive();
+                boolean acceptsCommands = commands || shell().worlds().isInteractive();
                 join(session, document, from, !key.equals(roomName), console);
-                if (obeys) {
+                if (acceptsCommands) {
                     console.note(Conversation.COMMANDS);
                 }
-                Conversation talk = new Conversation(shell(), console, roomName, chat, files, obeys);
-                talk.print();
+                Conversation conversation = new Conversation(shell(), console, roomName, chat, files, acceptsCommands);
+                conversation.print();
                 document.onChange(byOthers -> {
                     heap.check();
                     if (document.peers() > 0) {
                         metOthers = true;
                     }
-                    print(session, talk);
+                    print(session, conversation);
                 });
-                talk.print();
+                conversation.print();
                 LineEditor.open(shell(), console)
-                        .ifPresentOrElse(editor -> edit(session, talk, editor), () -> read(session, talk));
-                return leave(session, document, talk, files, console);
+                        .ifPresentOrElse(editor -> edit(session, conversation, editor), () -> read(session, conversation));
+                return leave(session, document, conversation, files, console);
             }
         }
     }
@@ -184,7 +184,7 @@ public final class ChatCommand extends CliCommand {
     }
 
     private void join(HostSession session, OpenDocument document, String from, boolean hasSecret, Console console) {
-        boolean there = session.await("peers", () -> document.share(company.hasBootstrap() ? FIRST_LOOK : Duration.ZERO));
+        boolean there = session.await("peers", () -> document.share(company.hasBootstrap() ? INITIAL_SYNC_WAIT : Duration.ZERO));
         if (there || document.peers() > 0) {
             metOthers = true;
         }
@@ -226,22 +226,22 @@ public final class ChatCommand extends CliCommand {
         }
     }
 
-    private static void print(HostSession session, Conversation talk) {
+    private static void print(HostSession session, Conversation conversation) {
         try {
-            talk.print();
+            conversation.print();
         } catch (Output.Closed | CommandFailed e) {
             session.stop().because(e);
         }
     }
 
     /** Reads from the line editor until the user quits. Pasted text is untrusted, so it is never run as a command. */
-    private void edit(HostSession session, Conversation talk, LineEditor editor) {
+    private void edit(HostSession session, Conversation conversation, LineEditor editor) {
         try (editor) {
-            while (!talk.isOver()) {
+            while (!conversation.isOver()) {
                 session.await("input", () -> editor.next("> "))
                         .ifPresentOrElse(
-                                entered -> entered.lines().forEach(entered.pasted() ? talk::say : talk::typed),
-                                talk::quit);
+                                entered -> entered.lines().forEach(entered.pasted() ? conversation::send : conversation::typed),
+                                conversation::quit);
             }
         } finally {
             // The editor has replaced the signal handlers, so install them again.
@@ -250,28 +250,28 @@ public final class ChatCommand extends CliCommand {
     }
 
     /** Reads lines until stdin ends. */
-    private void read(HostSession session, Conversation talk) {
+    private void read(HostSession session, Conversation conversation) {
         LineInput lines = new LineInput(shell().in());
-        while (!talk.isOver()) {
+        while (!conversation.isOver()) {
             LineInput.Line line = session.await("input", () -> Optional.ofNullable(next(lines)))
                     .orElse(null);
             if (line == null) {
                 return;
             }
             if (line.problem() != LineInput.Problem.NONE) {
-                talk.unreadable(line.problem().text);
+                conversation.unreadable(line.problem().text);
             } else {
-                talk.typed(line.text().replaceFirst("\r\\z", ""));
+                conversation.typed(line.text().replaceFirst("\r\\z", ""));
             }
         }
     }
 
-    private int leave(HostSession session, OpenDocument document, Conversation talk, ChatFiles files, Console console) {
-        int failed = talk.failed() + files.awaitTaken();
-        boolean onlyReads = talk.said() == 0 && failed == 0 && !files.hasTaken();
-        if (!talk.isOver() && (files.isGiving() || onlyReads)) {
+    private int leave(HostSession session, OpenDocument document, Conversation conversation, ChatFiles files, Console console) {
+        int failed = conversation.failed() + files.awaitDownloads();
+        boolean onlyReads = conversation.sentCount() == 0 && failed == 0 && !files.hasDownloads();
+        if (!conversation.isOver() && (files.isOffering() || onlyReads)) {
             session.stop().await();
-        } else if (talk.said() > 0 && !session.await("arrival", () -> document.share(settings.timeout()))) {
+        } else if (conversation.sentCount() > 0 && !session.await("arrival", () -> document.share(settings.timeout()))) {
             reportUnconfirmed(session, document, console);
         }
         return failed == 0 ? ExitCode.DONE : ExitCode.FAILED;

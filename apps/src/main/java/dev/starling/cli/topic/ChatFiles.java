@@ -46,19 +46,19 @@ import org.jspecify.annotations.Nullable;
 final class ChatFiles implements AutoCloseable {
     private static final String MAILBOX_PROTOCOL = "/starling/mailbox/1.0.0";
     private static final int RECEIVERS_MAX = 1_000;
-    private static final int GIVEN_MAX = 100;
+    private static final int OFFERS_MAX = 100;
     /** The code can be long, because it is never typed. */
     private static final int WORDS = 6;
 
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     /**
      * The settings for file transfers.
      *
      * @param into the folder for downloads
-     * @param patience the time to wait for the sender's response
+     * @param timeout the time to wait for the sender's response
      */
-    record Settings(Optional<URI> server, Path into, Duration patience) {}
+    record Settings(Optional<URI> server, Path into, Duration timeout) {}
 
     private final Shell shell;
     private final Console console;
@@ -66,10 +66,10 @@ final class ChatFiles implements AutoCloseable {
     private final ProtocolHost host;
     private final Settings settings;
     private final List<Offer> offers = new CopyOnWriteArrayList<>();
-    private final List<Sending> giving = new ArrayList<>();
-    private final List<Pending<Boolean>> taking = new ArrayList<>();
-    private final Set<Offer> underWay = new CopyOnWriteArraySet<>();
-    private @Nullable WebServer door;
+    private final List<Sending> uploads = new ArrayList<>();
+    private final List<Pending<Boolean>> downloads = new ArrayList<>();
+    private final Set<Offer> inProgress = new CopyOnWriteArraySet<>();
+    private @Nullable WebServer mailboxServer;
     private volatile @Nullable MemberDialer dialer;
     private volatile boolean closed;
 
@@ -100,7 +100,7 @@ final class ChatFiles implements AutoCloseable {
         }
     }
 
-    private static void meetAt(URI server, TransferOptions options) {
+    private static void useServer(URI server, TransferOptions options) {
         // Members of a room reach each other without a third party's transit relay.
         options.server(server).relay(Optional.empty());
     }
@@ -112,22 +112,22 @@ final class ChatFiles implements AutoCloseable {
      *
      * @throws PeerException if it cannot be read
      */
-    void give(Path path, ChatRoom room) {
-        if (giving.size() >= GIVEN_MAX) {
-            throw new CommandFailed(GIVEN_MAX + " files are already on offer; restart the chat to offer more");
+    void offer(Path path, ChatRoom room) {
+        if (uploads.size() >= OFFERS_MAX) {
+            throw new CommandFailed(OFFERS_MAX + " files are already on offer; restart the chat to offer more");
         }
         FileAccess.Offer given = shell.worlds().files().offer(List.of(path));
         given.notes().forEach(console::note);
         Listing listing = given.contents().listing();
         URI server = settings.server.orElseGet(this::ownServer);
         Sending sending = Transfers.on(session.peer()).send(given.contents(), options -> {
-            meetAt(server, options.words(WORDS).receivers(RECEIVERS_MAX));
+            useServer(server, options.words(WORDS).receivers(RECEIVERS_MAX));
         });
         String code = session.await("the code", sending::code).text();
-        giving.add(sending);
+        uploads.add(sending);
         String name = listing.name() + (listing.folder() ? "/" : "");
         String what = described(listing.name(), listing.folder(), listing.bytes());
-        room.say(
+        room.post(
                 "gives " + what + ": starling get " + code + " --relay-url " + server + " --transit-helper none",
                 Optional.of(new Offer(
                         what,
@@ -157,16 +157,16 @@ final class ChatFiles implements AutoCloseable {
                 .allMatch(address ->
                         address.endpoint().map(at -> at.ip().isLoopback()).orElse(false));
         String at = here ? "127.0.0.1" : PageHost.EVERYWHERE;
-        if (door == null) {
+        if (mailboxServer == null) {
             Mailboxes mailboxes = Mailboxes.on(session.peer(), MailboxLimits.DEFAULT, "");
-            door = shell.worlds().startServer(mailboxes, at, 0);
+            mailboxServer = shell.worlds().startServer(mailboxes, at, 0);
             TextStreams.serve(host, MAILBOX_PROTOCOL, mailboxes);
         }
-        return URI.create("ws://" + PageHost.reachedAt(shell.worlds(), at).getFirst() + ":" + door.port() + "/v1");
+        return URI.create("ws://" + PageHost.reachedAt(shell.worlds(), at).getFirst() + ":" + mailboxServer.port() + "/v1");
     }
 
-    boolean isGiving() {
-        return !giving.isEmpty();
+    boolean isOffering() {
+        return !uploads.isEmpty();
     }
 
     // ---- receiving
@@ -178,7 +178,7 @@ final class ChatFiles implements AutoCloseable {
     }
 
     /** Starts downloading the offer with this number, which may be empty if there is only one offer. */
-    void take(String number) {
+    void download(String number) {
         int wanted = number.isEmpty() && offers.size() == 1
                 ? 1
                 : number.matches("[0-9]{1,9}") ? Integer.parseInt(number) : 0;
@@ -196,12 +196,12 @@ final class ChatFiles implements AutoCloseable {
         if (offer.peer().isEmpty()) {
             refuseForeignLoopback(offer, server);
         }
-        if (!underWay.add(offer)) {
+        if (!inProgress.add(offer)) {
             console.note(TerminalText.inline(offer.name()) + " is already being downloaded");
             return;
         }
         Pending<Boolean> done = host.pending();
-        taking.add(done);
+        downloads.add(done);
         host.apart("getting", () -> {
             boolean saved = false;
             try {
@@ -210,7 +210,7 @@ final class ChatFiles implements AutoCloseable {
             } catch (PeerException | CommandFailed e) {
                 console.note(TerminalText.inline(offer.name() + " was not saved: " + e.getMessage()));
             } finally {
-                underWay.remove(offer);
+                inProgress.remove(offer);
                 done.complete(saved);
             }
         });
@@ -227,7 +227,7 @@ final class ChatFiles implements AutoCloseable {
             refuseForeignLoopback(offer, webSocket);
         }
         try (Getting getting =
-                Transfers.on(session.peer()).get(new Code(offer.code()), options -> meetAt(server, options))) {
+                Transfers.on(session.peer()).get(new Code(offer.code()), options -> useServer(server, options))) {
             save(getting, offer, offered(getting, server));
         }
     }
@@ -243,7 +243,7 @@ final class ChatFiles implements AutoCloseable {
         if (sender.equals(session.peer().peerId())) {
             return Optional.empty();
         }
-        Optional<Connection> connection = Objects.requireNonNull(dialer).connect(sender, settings.patience);
+        Optional<Connection> connection = Objects.requireNonNull(dialer).connect(sender, settings.timeout);
         if (connection.isEmpty()) {
             console.note(
                     "there is no connection to the sender, neither direct nor through other members of the room, so its local"
@@ -273,7 +273,7 @@ final class ChatFiles implements AutoCloseable {
      */
     private boolean isForeignLoopback(URI server) {
         return isLoopback(server)
-                && (door == null || door.port() != server.getPort())
+                && (mailboxServer == null || mailboxServer.port() != server.getPort())
                 && !settings.server.equals(Optional.of(server))
                 && session.peer().connections().stream()
                         .flatMap(connection -> connection.remoteAddress().endpoint().stream())
@@ -283,13 +283,13 @@ final class ChatFiles implements AutoCloseable {
     private Offered.Files offered(Getting getting, URI server) {
         Offered answer;
         try {
-            answer = getting.offered(settings.patience);
+            answer = getting.offered(settings.timeout);
         } catch (PeerException e) {
             if (e.code() != PeerException.Code.TIMEOUT) {
                 throw e;
             }
             throw new CommandFailed("the sender did not respond at " + server + " within "
-                    + Durations.text(settings.patience) + "; ask the sender to send it again");
+                    + Durations.text(settings.timeout) + "; ask the sender to send it again");
         }
         if (answer instanceof Offered.Files files) {
             return files;
@@ -317,17 +317,17 @@ final class ChatFiles implements AutoCloseable {
                 () -> "saved: " + TerminalText.inline(where));
     }
 
-    boolean hasTaken() {
-        return !taking.isEmpty();
+    boolean hasDownloads() {
+        return !downloads.isEmpty();
     }
 
     /** Waits for the running downloads, and returns how many failed. */
-    int awaitTaken() {
+    int awaitDownloads() {
         int failed = 0;
-        for (Pending<Boolean> done : taking) {
+        for (Pending<Boolean> done : downloads) {
             Optional<Boolean> saved = Optional.empty();
             while (saved.isEmpty()) {
-                saved = session.await("files", () -> done.await(LOOK));
+                saved = session.await("files", () -> done.await(POLL_INTERVAL));
             }
             failed += saved.get() ? 0 : 1;
         }
@@ -337,9 +337,9 @@ final class ChatFiles implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        giving.forEach(Sending::close);
-        if (door != null) {
-            door.close();
+        uploads.forEach(Sending::close);
+        if (mailboxServer != null) {
+            mailboxServer.close();
         }
     }
 }

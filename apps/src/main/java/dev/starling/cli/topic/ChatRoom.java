@@ -113,7 +113,7 @@ final class ChatRoom {
                 .toList();
     }
 
-    void say(String text, Optional<Offer> offer) {
+    void post(String text, Optional<Offer> offer) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("from", name);
         fields.put("text", text);

@@ -35,7 +35,7 @@ final class Conversation {
 
     private boolean begun;
     private boolean over;
-    private long said;
+    private long sent;
     private int failed;
 
     Conversation(Shell shell, Console console, String name, ChatRoom room, ChatFiles files, boolean commands) {
@@ -89,15 +89,15 @@ final class Conversation {
                 console.note(String.valueOf(e.getMessage()));
             }
         } else {
-            say(commands && line.startsWith("//") ? line.substring(1) : line);
+            send(commands && line.startsWith("//") ? line.substring(1) : line);
         }
     }
 
     /** Sends a line as a message, even if it begins with a slash. */
-    void say(String line) {
+    void send(String line) {
         if (!line.isBlank()) {
-            room.say(line, Optional.empty());
-            said++;
+            room.post(line, Optional.empty());
+            sent++;
         }
     }
 
@@ -126,9 +126,9 @@ final class Conversation {
                 if (argument.isEmpty()) {
                     throw new CommandFailed("specify a file or a folder: /send PATH");
                 }
-                files.give(path(argument), room);
+                files.offer(path(argument), room);
             }
-            case "/get" -> files.take(argument);
+            case "/get" -> files.download(argument);
             case "/quit", "/exit" -> quit();
             case "/help" -> console.note(COMMANDS);
             default -> throw new CommandFailed("unknown command " + command + ", so nothing was sent: " + COMMANDS);
@@ -149,8 +149,8 @@ final class Conversation {
     }
 
     /** Returns the number of lines that were sent. */
-    long said() {
-        return said;
+    long sentCount() {
+        return sent;
     }
 
     /** Returns the number of lines and commands that failed. */

@@ -61,16 +61,16 @@ public final class CursorsCommand extends CliCommand {
     /** Browsers' data may fill the maximum heap divided by this number. */
     private static final int MEMORY_SHARE = 4;
 
-    private static final long SAID_AGAIN_NS = 60_000_000_000L;
-    private static final int SAID_MAX = 100;
+    private static final long NOTE_REPEAT_NS = 60_000_000_000L;
+    private static final int RECENT_NOTES_MAX = 100;
     private static final Pattern SITE =
             Pattern.compile("(?i)https?://(?:[a-z0-9.-]{1,114}|\\[[0-9a-f:.]{2,45}])(?::([1-9][0-9]{0,4}))?/?");
-    private static final Pattern STRANGER = Pattern.compile("a page of (https?://[\\w.:\\[\\]-]+) wants.*");
+    private static final Pattern FOREIGN_ORIGIN = Pattern.compile("a page of (https?://[\\w.:\\[\\]-]+) wants.*");
 
     /** The messages that were printed recently, to suppress repetitions. */
-    private final Set<String> said = new HashSet<>();
+    private final Set<String> recentNotes = new HashSet<>();
 
-    private long saidFromNs = System.nanoTime();
+    private long recentSinceNs = System.nanoTime();
 
     @Parameters(arity = "0..1", paramLabel = "ROOM", description = "The room's name. Default: lobby.")
     private String room = "lobby";
@@ -139,13 +139,13 @@ public final class CursorsCommand extends CliCommand {
         try (HostSession session = HostSession.open(
                 shell(), console, settings, options -> company.applyAt(IpAddress.parse(host), options))) {
             Gossip.on(session.peer()).nearby(company.privateAddresses());
-            Documents documents = Documents.on(session.peer()).onProblem(problem -> say(problem, console));
+            Documents documents = Documents.on(session.peer()).onProblem(problem -> noteOnce(problem, console));
             try (BrowserRooms rooms = BrowserRooms.on(
                             session.peer(),
                             options -> options.opening((name, given) -> open(documents, name, given, password))
-                                    .signalling(given -> isLetIn(given, password))
+                                    .signalling(given -> isAuthorized(given, password))
                                     .weightMax(Runtime.getRuntime().maxMemory() / MEMORY_SHARE));
-                    WebServer door = shell().worlds()
+                    WebServer server = shell().worlds()
                             .startServer(
                                     rooms,
                                     new WebServer.Settings(
@@ -154,9 +154,9 @@ public final class CursorsCommand extends CliCommand {
                                             allowed(),
                                             why -> refused(why, console),
                                             at -> reachedAt(at).getFirst(),
-                                            given -> isLetIn(given, password) ? ice.json() : "",
+                                            given -> isAuthorized(given, password) ? ice.json() : "",
                                             QrCodeRenderer::svg))) {
-                serve(session, rooms, door, password, console);
+                serve(session, rooms, server, password, console);
                 return ExitCode.DONE;
             }
         }
@@ -187,32 +187,32 @@ public final class CursorsCommand extends CliCommand {
 
     /** Opens the room that {@code starling chat} uses for this name. Each password selects a different room. */
     private static Optional<OpenDocument> open(Documents documents, String name, String given, String password) {
-        return isLetIn(given, password)
+        return isAuthorized(given, password)
                 ? Optional.of(documents.open(name, given.isEmpty() ? name : given))
                 : Optional.empty();
     }
 
-    private static boolean isLetIn(String given, String password) {
+    private static boolean isAuthorized(String given, String password) {
         return password.isEmpty()
                 || MessageDigest.isEqual(
                         Bytes.utf8(given).toArray(), Bytes.utf8(password).toArray());
     }
 
     private void refused(String why, Console console) {
-        Matcher stranger = STRANGER.matcher(why);
-        say(
+        Matcher foreignOrigin = FOREIGN_ORIGIN.matcher(why);
+        noteOnce(
                 "refused a browser: " + why
-                        + (stranger.matches() ? "; --origin " + stranger.group(1) + " allows it" : ""),
+                        + (foreignOrigin.matches() ? "; --origin " + foreignOrigin.group(1) + " allows it" : ""),
                 console);
     }
 
     /** Prints each message at most once a minute, because browsers retry constantly. */
-    private synchronized void say(String sentence, Console console) {
-        if (System.nanoTime() - saidFromNs > SAID_AGAIN_NS) {
-            saidFromNs = System.nanoTime();
-            said.clear();
+    private synchronized void noteOnce(String sentence, Console console) {
+        if (System.nanoTime() - recentSinceNs > NOTE_REPEAT_NS) {
+            recentSinceNs = System.nanoTime();
+            recentNotes.clear();
         }
-        if (said.size() < SAID_MAX && said.add(sentence)) {
+        if (recentNotes.size() < RECENT_NOTES_MAX && recentNotes.add(sentence)) {
             console.note(sentence);
         }
     }
@@ -236,25 +236,25 @@ public final class CursorsCommand extends CliCommand {
         return all;
     }
 
-    private List<String> reachedAt(String doorPort) {
+    private List<String> reachedAt(String serverPort) {
         if (publicUrl != null) {
             return List.of(asOrigin(publicUrl));
         }
         return PageHost.reachedAt(shell().worlds(), host).stream()
-                .map(address -> "http://" + address + ":" + doorPort)
+                .map(address -> "http://" + address + ":" + serverPort)
                 .toList();
     }
 
-    private void serve(HostSession session, BrowserRooms rooms, WebServer door, String password, Console console) {
-        List<String> doors = reachedAt(String.valueOf(door.port()));
-        rooms.doors(doors);
+    private void serve(HostSession session, BrowserRooms rooms, WebServer server, String password, Console console) {
+        List<String> urls = reachedAt(String.valueOf(server.port()));
+        rooms.doors(urls);
         OpenDocument document = rooms.keep(room, password).orElseThrow();
-        String url = doors.getFirst() + "/" + encoded(room) + (password.isEmpty() ? "" : "#" + encoded(password));
+        String url = urls.getFirst() + "/" + encoded(room) + (password.isEmpty() ? "" : "#" + encoded(password));
         console.result(
                 () -> JsonLine.event("page")
                         .with("room", room)
                         .with("url", url)
-                        .with("port", door.port())
+                        .with("port", server.port())
                         .with("peer", Invitation.address(session.peer()).toString()),
                 () -> console.paint().strong(url));
         if (!console.json() && shell().outIsTerminal()) {

@@ -48,16 +48,16 @@ public final class IceServers {
     /** Reads the secret and validates the servers. */
     public void check(CliCommand command) {
         secret = secretFile == null ? null : SecretFile.read(secretFile, command);
-        boolean lent = false;
+        boolean usesSecret = false;
         for (String server : servers) {
             try {
-                lent |= fields(server, 0).containsKey("credential") && !server.contains("@");
+                usesSecret |= fields(server, 0).containsKey("credential") && !server.contains("@");
             } catch (TypeConversionException | IllegalArgumentException wrong) {
                 throw command.usage("--ice must be stun:HOST:PORT, turn:NAME:PASSWORD@HOST:PORT, or turn:HOST:PORT with"
                         + " --turn-secret-file; not \"" + server + "\"");
             }
         }
-        if (secret != null && !lent) {
+        if (secret != null && !usesSecret) {
             throw command.usage("--turn-secret-file requires --ice turn:HOST:PORT");
         }
     }

@@ -12,12 +12,12 @@ final class Invitation {
     /** Returns an address that other machines can reach, if there is one. */
     static Multiaddr address(Peer peer) {
         return peer.addresses().stream()
-                .filter(address -> !isHere(address))
+                .filter(address -> !isLoopback(address))
                 .findFirst()
                 .orElseGet(() -> peer.addresses().getFirst());
     }
 
-    private static boolean isHere(Multiaddr address) {
+    private static boolean isLoopback(Multiaddr address) {
         return address.endpoint().map(at -> at.ip().isLoopback()).orElse(false);
     }
 

@@ -14,7 +14,7 @@ final class MemberDialer {
     /** The time allowed for dialing and hole punching before other members are asked to carry the file. */
     private static final Duration HEAD_START = Duration.ofSeconds(6);
 
-    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     private final Peer peer;
@@ -41,7 +41,7 @@ final class MemberDialer {
             host.count("chat-member-not-dialed");
         }
         while (isLimited(member) && tunnels.hasHopsTo(member) && nowNs() < headStartEndNs) {
-            host.pending().await(PAUSE);
+            host.pending().await(POLL_INTERVAL);
         }
         long deadlineNs = nowNs() + timeout.toNanos();
         if (isLimited(member) && tunnels.hasHopsTo(member)) {

@@ -50,15 +50,15 @@ import picocli.CommandLine.Parameters;
             "  echo hello | starling topic news --bootstrap /ip4/127.0.0.1/tcp/4001"
         })
 public final class TopicCommand extends CliCommand {
-    private static final String HERE = "/ip4/127.0.0.1/tcp/0";
-    private static final String EVERYWHERE = "/ip4/0.0.0.0/tcp/0";
+    private static final String LOOPBACK = "/ip4/127.0.0.1/tcp/0";
+    private static final String ALL_INTERFACES = "/ip4/0.0.0.0/tcp/0";
     private static final int NAME_BYTES_MAX = 1024;
     /** Other implementations send larger messages than our applications accept by default. */
     private static final int MESSAGE_BYTES_MAX = 512 << 10;
 
     private static final Duration FOR_EVER = Duration.ofDays(3650);
     /** Peers that are present normally respond within this time. */
-    private static final Duration FIRST_LOOK = Duration.ofSeconds(3);
+    private static final Duration INITIAL_PEER_WAIT = Duration.ofSeconds(3);
 
     @Parameters(arity = "0..1", paramLabel = "NAME", description = "The topic's name.")
     private @Nullable String name;
@@ -113,7 +113,7 @@ public final class TopicCommand extends CliCommand {
                 gossip.discovery(network(session).discovery());
             }
             Topic topic = gossip.topic(topicName, options -> options.messageBytesMax(MESSAGE_BYTES_MAX));
-            bootstrap.forEach(address -> tellIfUnreachable(session, address, console));
+            bootstrap.forEach(address -> warnIfUnreachable(session, address, console));
             Pending<Boolean> begun = session.world().pending();
             Subscription messages = topic.subscribe(message -> {
                 begun.await(FOR_EVER);
@@ -123,7 +123,7 @@ public final class TopicCommand extends CliCommand {
             try (watch) {
                 begin(session, topic, console);
                 begun.complete(true);
-                LineFeed feed = new LineFeed(session, topic, settings.timeout(), console::note);
+                LinePublisher feed = new LinePublisher(session, topic, settings.timeout(), console::note);
                 feed.run(shell().in());
                 if (feed.isSilent()) {
                     session.stop().await();
@@ -141,7 +141,7 @@ public final class TopicCommand extends CliCommand {
 
     /** Joins the bootstrap peers' DHT, if they have one, to discover the topic's other peers. */
     private Dht network(HostSession session) {
-        boolean nearby = privateAddresses || bootstrap.stream().allMatch(TopicCommand::isHere);
+        boolean nearby = privateAddresses || bootstrap.stream().allMatch(TopicCommand::isLoopback);
         // A short-lived peer should not be a DHT server.
         return Dht.on(session.peer(), (nearby ? DhtOptions.nearby() : DhtOptions.open()).mode(DhtOptions.Mode.CLIENT));
     }
@@ -158,9 +158,9 @@ public final class TopicCommand extends CliCommand {
     }
 
     private void apply(PeerOptions options) {
-        boolean here = !mdns && bootstrap.stream().allMatch(TopicCommand::isHere);
+        boolean here = !mdns && bootstrap.stream().allMatch(TopicCommand::isLoopback);
         if (listen.isEmpty()) {
-            options.listen(here ? HERE : EVERYWHERE);
+            options.listen(here ? LOOPBACK : ALL_INTERFACES);
         }
         listen.forEach(address -> options.listen(address.toString()));
         bootstrap.forEach(address -> options.bootstrap(address.toString()));
@@ -168,7 +168,7 @@ public final class TopicCommand extends CliCommand {
     }
 
     /** Reports an unreachable bootstrap peer, which the host itself would only retry silently. */
-    private void tellIfUnreachable(HostSession session, Multiaddr address, Console console) {
+    private void warnIfUnreachable(HostSession session, Multiaddr address, Console console) {
         if (!address.has(MultiaddrProtocol.DNSADDR)) {
             session.world().spawn("bootstrap", () -> {
                 try {
@@ -182,13 +182,13 @@ public final class TopicCommand extends CliCommand {
         }
     }
 
-    private static boolean isHere(Multiaddr address) {
+    private static boolean isLoopback(Multiaddr address) {
         return address.endpoint().map(endpoint -> endpoint.ip().isLoopback()).orElse(false);
     }
 
     private void begin(HostSession session, Topic topic, Console console) {
         boolean expected = !bootstrap.isEmpty();
-        boolean there = session.await("peers", () -> topic.awaitPeers(1, expected ? FIRST_LOOK : Duration.ZERO));
+        boolean there = session.await("peers", () -> topic.awaitPeers(1, expected ? INITIAL_PEER_WAIT : Duration.ZERO));
         if (!expected) {
             console.note("others can join with  starling topic " + TerminalText.word(topic.name()) + " "
                     + JoinAddresses.of(session.peer()).options());
@@ -222,7 +222,7 @@ public final class TopicCommand extends CliCommand {
     }
 
     private static void print(TopicMessage message, Console console) {
-        console.result(() -> TopicLines.json(message), () -> TopicLines.line(message, console.paint()));
+        console.result(() -> TopicMessageFormatter.json(message), () -> TopicMessageFormatter.line(message, console.paint()));
     }
 
     /** Prints from a background thread, and stops the command if the output is closed. */

@@ -117,7 +117,7 @@ class ChatCommandTest {
             assertThat(document.share(Duration.ofSeconds(30))).isTrue();
             ChatRoom room = new ChatRoom(document, "liar", world.newIdentity().peerId());
             ChatRoom.Offer real = room.read().getFirst().offer().orElseThrow();
-            room.say(
+            room.post(
                     "look",
                     Optional.of(new ChatRoom.Offer("photo.jpg (5 B)", real.code(), real.server(), real.peer())));
             assertThat(document.share(Duration.ofSeconds(30))).isTrue();

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes the lines of an input to a topic, no faster than the neighbours accept them. */
-final class LineFeed {
+final class LinePublisher {
     /** The time to wait for the other neighbours after the first has responded. */
     private static final Duration OTHERS_WITHIN = Duration.ofSeconds(1);
 
@@ -34,14 +34,14 @@ final class LineFeed {
     private final Set<PeerId> sentTo = new LinkedHashSet<>();
 
     private long lines;
-    private long unheard;
+    private long undelivered;
     private boolean alone;
     private @Nullable Stuck stuck;
 
     /** A line that none of these neighbours accepted in time. */
     private record Stuck(Pending<Sent> line, List<PeerId> peers) {}
 
-    LineFeed(HostSession session, Topic topic, Duration timeout, Consumer<String> notes) {
+    LinePublisher(HostSession session, Topic topic, Duration timeout, Consumer<String> notes) {
         this.session = session;
         this.topic = topic;
         this.timeout = timeout;
@@ -56,7 +56,7 @@ final class LineFeed {
             if (line.problem() == LineInput.Problem.NONE) {
                 publish(line.text());
             } else {
-                unheard++;
+                undelivered++;
                 notes.accept("not published: " + line.problem().text);
             }
         }
@@ -75,8 +75,8 @@ final class LineFeed {
     }
 
     private void publish(String line) {
-        if (!somebodyIsThere() || isStuck()) {
-            unheard++;
+        if (!awaitNeighbour() || isStuck()) {
+            undelivered++;
             return;
         }
         try {
@@ -93,14 +93,14 @@ final class LineFeed {
             if (e.code() != PeerException.Code.TOO_LARGE) {
                 throw e;
             }
-            unheard++;
+            undelivered++;
             notes.accept("not published: " + e.getMessage());
         }
     }
 
     private void left(Sent sent) {
         if (sent.to().isEmpty()) {
-            unheard++;
+            undelivered++;
             return;
         }
         for (PeerId peer : sentTo) {
@@ -124,7 +124,7 @@ final class LineFeed {
     }
 
     /** Waits for a first neighbour. After one timeout, later lines do not wait again. */
-    private boolean somebodyIsThere() {
+    private boolean awaitNeighbour() {
         Duration wait = alone ? Duration.ZERO : timeout;
         boolean there = session.await("peers", () -> topic.awaitPeers(1, wait));
         if (!there && !alone) {
@@ -146,17 +146,17 @@ final class LineFeed {
      */
     void finish() {
         if (isStuck()) {
-            unheard++;
+            undelivered++;
         }
-        if (unheard > 0) {
+        if (undelivered > 0) {
             throw new CommandFailed(
-                    unheard == lines
+                    undelivered == lines
                             ? (lines == 1 ? "the message has" : "all " + lines + " messages have") + " reached nobody: "
                                     + (alone
                                             ? "nobody else came into the topic " + topic.name() + " "
                                                     + TopicCommand.within(timeout)
                                             : "see above")
-                            : unheard + " of " + lines + " messages have reached nobody");
+                            : undelivered + " of " + lines + " messages have reached nobody");
         }
         boolean arrived = session.await("arrival", this::isAnswered);
         if (!arrived) {

@@ -14,13 +14,13 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /** Formats the messages of a topic. */
-final class TopicLines {
+final class TopicMessageFormatter {
     /** The number of trailing characters shown, because all Ed25519 peer ids have the same prefix. */
     private static final int SENDER_CHARS = 8;
 
     private static final int BYTES_SHOWN = 32;
 
-    private TopicLines() {}
+    private TopicMessageFormatter() {}
 
     /** Formats a message as JSON. */
     static JsonLine json(TopicMessage message) {
