@@ -75,7 +75,7 @@ public final class CreateTorrentCommand extends CliCommand {
             names = "--trackers-only",
             order = 4,
             description = "Create a private torrent, whose peers may be found only through its trackers.")
-    private boolean secret;
+    private boolean privateTorrent;
 
     public CreateTorrentCommand(Shell shell) {
         super(shell);
@@ -96,7 +96,7 @@ public final class CreateTorrentCommand extends CliCommand {
                     given.contents(),
                     piece,
                     trackers.stream().map(List::of).toList(),
-                    secret,
+                    privateTorrent,
                     read -> progress.at("MiB read", (int) (read >> 20), (int) (bytes >> 20)));
             progress.clear();
             given.notes().forEach(console::note);
@@ -107,7 +107,7 @@ public final class CreateTorrentCommand extends CliCommand {
             Path file = output == null ? Path.of(made.name() + ".torrent") : output;
             writeNew(file, made.encode());
             console.result(
-                    () -> SwarmLine.json("created", made)
+                    () -> TorrentFormatter.json("created", made)
                             .with("file", file.toString())
                             .with("magnet", made.magnet().toString()),
                     () -> file + "\n" + made.magnet());

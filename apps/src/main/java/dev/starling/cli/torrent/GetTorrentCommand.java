@@ -76,8 +76,8 @@ public final class GetTorrentCommand extends CliCommand {
             throw usage("missing argument TORRENT: specify a torrent file, a URL or a magnet link");
         }
         Destination destination = Destination.of(shell(), output, this::usage);
-        TorrentFile wanted = TorrentFile.of(torrent, this);
-        FileSelection selection = wanted instanceof TorrentFile.Link link ? link.selection() : FileSelection.ALL;
+        TorrentArgument wanted = TorrentArgument.of(torrent, this);
+        FileSelection selection = wanted instanceof TorrentArgument.Link link ? link.selection() : FileSelection.ALL;
         try (TorrentSession session = TorrentSession.open(shell(), console, options, this)) {
             TorrentClient client = session.client();
             AtomicReference<@Nullable Path> there = new AtomicReference<>();
@@ -93,8 +93,8 @@ public final class GetTorrentCommand extends CliCommand {
             });
             fetched.found(options.peers(this), true);
             try (TransferProgressLine _ = TransferProgressLine.begin(
-                            shell(), console.json(), () -> SwarmLine.progress(fetched, skippedBytes.get()));
-                    SwarmNotes _ = SwarmNotes.begin(shell(), console, client, fetched)) {
+                            shell(), console.json(), () -> TorrentFormatter.progress(fetched, skippedBytes.get()));
+                    DownloadDiagnostics _ = DownloadDiagnostics.begin(shell(), console, client, fetched)) {
                 Metainfo known = session.await("the torrent", fetched.described());
                 long bytes = describe(known, selection, console);
                 int kept = session.await("what is there", fetched.checked());
@@ -125,21 +125,21 @@ public final class GetTorrentCommand extends CliCommand {
         }
     }
 
-    private Torrent join(TorrentSession session, TorrentFile wanted, Function<Metainfo, Store.Part> opens) {
+    private Torrent join(TorrentSession session, TorrentArgument wanted, Function<Metainfo, Store.Part> opens) {
         TorrentClient client = session.client();
         return switch (wanted) {
-            case TorrentFile.Whole(Metainfo whole) -> client.add(whole, opens);
-            case TorrentFile.Remote remote ->
+            case TorrentArgument.Whole(Metainfo whole) -> client.add(whole, opens);
+            case TorrentArgument.Remote remote ->
                 client.add(
                         session.download(shell(), remote.url(), options.config().privateAddresses()), opens);
-            case TorrentFile.Link link ->
+            case TorrentArgument.Link link ->
                 client.add(link.magnet(), link.webSeeds(), link.selection()::unwantedPieces, opens);
         };
     }
 
     /** Prints what the torrent is, and returns how many of its bytes are to be saved. */
     private static long describe(Metainfo known, FileSelection selection, Console console) {
-        console.result(() -> SwarmLine.json("torrent", known), () -> SwarmLine.text(known));
+        console.result(() -> TorrentFormatter.json("torrent", known), () -> TorrentFormatter.text(known));
         TorrentListing files = TorrentListing.of(known);
         files.repairs().forEach(console::note);
         Listing selected = selection.filter(known, files.listing());
@@ -155,7 +155,7 @@ public final class GetTorrentCommand extends CliCommand {
             TorrentClient client, Torrent fetched, long bytes, int kept, String where, Console console) {
         Torrent.Progress end = fetched.progress();
         console.result(
-                () -> SwarmNotes.withSources(
+                () -> DownloadDiagnostics.withSources(
                         JsonLine.event("received")
                                 .with("path", where)
                                 .with("bytes", bytes)
@@ -178,8 +178,8 @@ public final class GetTorrentCommand extends CliCommand {
      */
     private Store.Part place(
             Metainfo known, FileSelection selection, Destination destination, AtomicReference<@Nullable Path> there) {
-        FileAccess door = shell().worlds().files();
-        FileAccess.DownloadTarget to = destination.place(door, TorrentListing.name(known));
+        FileAccess fileAccess = shell().worlds().files();
+        FileAccess.DownloadTarget to = destination.place(fileAccess, TorrentListing.name(known));
         TorrentListing files = TorrentListing.of(known);
         Listing listing = selection.filter(known, files.listing());
         boolean partial = listing.entries().size() < files.listing().entries().size();
@@ -193,7 +193,7 @@ public final class GetTorrentCommand extends CliCommand {
             if (partial) {
                 throw new PeerException(PeerException.Code.STORAGE, to.target() + " exists" + ELSEWHERE);
             }
-            return existing(door, known, to.target(), files, there);
+            return existing(fileAccess, known, to.target(), files, there);
         }
         OptionalLong free = to.store().free();
         if (free.isPresent() && free.getAsLong() < listing.bytes() && !to.hasPartialDownload()) {
@@ -207,21 +207,21 @@ public final class GetTorrentCommand extends CliCommand {
     }
 
     private static Store.Part existing(
-            FileAccess door, Metainfo known, Path target, TorrentListing files, AtomicReference<@Nullable Path> there) {
+            FileAccess fileAccess, Metainfo known, Path target, TorrentListing files, AtomicReference<@Nullable Path> there) {
         Listing listing = files.withoutLinks();
         if (Files.isDirectory(target) != listing.folder()) {
             throw new PeerException(
                     PeerException.Code.STORAGE,
                     target + " exists, and the torrent is a " + (listing.folder() ? "folder" : "file") + ELSEWHERE);
         }
-        BegunFiles begun = new BegunFiles(known, target, files, door.locate(target, files.listing()));
+        PartialDownloadStore begun = new PartialDownloadStore(known, target, files, fileAccess.locate(target, files.listing()));
         if (begun.isUnfinished()) {
             begun.examine();
             return begun;
         }
         there.set(target);
         try {
-            return door.openExisting(target, listing, known.pieces());
+            return fileAccess.openExisting(target, listing, known.pieces());
         } catch (PeerException other) {
             throw new PeerException(other.code(), other.getMessage() + ELSEWHERE, other);
         }

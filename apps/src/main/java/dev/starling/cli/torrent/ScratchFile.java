@@ -37,7 +37,7 @@ final class ScratchFile implements AutoCloseable {
 
     void read(long position, byte[] into, int offset, int length) {
         try {
-            BegunFiles.readOrZeros(channel(), position, into, offset, length);
+            PartialDownloadStore.readOrZeros(channel(), position, into, offset, length);
         } catch (IOException e) {
             throw failure(e);
         }

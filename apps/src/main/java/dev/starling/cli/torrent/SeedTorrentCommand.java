@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
             "  starling torrent seed talk.torrent --upload-limit 2MiB"
         })
 public final class SeedTorrentCommand extends CliCommand {
-    private static final Duration TOLD = Duration.ofSeconds(2);
+    private static final Duration ANNOUNCE_WAIT = Duration.ofSeconds(2);
 
     @Parameters(arity = "0..1", paramLabel = "TORRENT", description = "The torrent file.")
     private @Nullable Path file;
@@ -64,12 +64,12 @@ public final class SeedTorrentCommand extends CliCommand {
         if (file == null) {
             throw usage("missing argument TORRENT: specify a torrent file");
         }
-        if (TorrentFile.isLink(file.toString())) {
+        if (TorrentArgument.isLink(file.toString())) {
             throw usage(
                     "a magnet link does not describe the files; specify the torrent file, or run: starling torrent get LINK"
                             + " --seed");
         }
-        Metainfo torrent = TorrentFile.read(file);
+        Metainfo torrent = TorrentArgument.read(file);
         Listing listing = TorrentListing.of(torrent).withoutLinks();
         Path given = files == null ? byName(Path.of(""), torrent) : within(files, torrent, listing);
         try (TorrentSession session = TorrentSession.open(shell(), console, options, this)) {
@@ -82,7 +82,7 @@ public final class SeedTorrentCommand extends CliCommand {
             }
             seeded.found(options.peers(this), true);
             // Wait for the trackers, so that a peer that starts right after the next line finds this one.
-            session.await("trackers", () -> seeded.known().await(TOLD));
+            session.await("trackers", () -> seeded.known().await(ANNOUNCE_WAIT));
             console.result(
                     () -> JsonLine.event("seeding")
                             .with("name", torrent.name())
@@ -90,7 +90,7 @@ public final class SeedTorrentCommand extends CliCommand {
                             .with("infoHash", torrent.infoHash().hex())
                             .with("port", session.client().listening().port())
                             .with("magnet", torrent.magnet().toString()),
-                    () -> "seeding " + SwarmLine.text(torrent) + ", at port "
+                    () -> "seeding " + TorrentFormatter.text(torrent) + ", at port "
                             + session.client().listening().port() + "\n" + torrent.magnet());
             session.client()
                     .trackerProblems()
@@ -115,12 +115,12 @@ public final class SeedTorrentCommand extends CliCommand {
      * saves it.
      */
     private Path within(Path named, Metainfo torrent, Listing listing) {
-        FileAccess door = shell().worlds().files();
+        FileAccess fileAccess = shell().worlds().files();
         Path inside = byName(named, torrent);
         if (!Files.exists(inside)) {
             return named;
         }
-        try (Store.Part _ = door.openExisting(named, listing, torrent.pieces())) {
+        try (Store.Part _ = fileAccess.openExisting(named, listing, torrent.pieces())) {
             return named;
         } catch (PeerException notThese) {
             return inside;

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 final class TorrentOptions {
     private static final int PORT_MAX = 65_535;
     /** The public DHT bootstrap nodes of libtorrent and Transmission. */
-    private static final List<String> FIRST_NODES = List.of("dht.libtorrent.org:25401", "dht.transmissionbt.com:6881");
+    private static final List<String> BOOTSTRAP_NODES = List.of("dht.libtorrent.org:25401", "dht.transmissionbt.com:6881");
 
     @Option(
             names = "--port",
@@ -53,7 +53,7 @@ final class TorrentOptions {
     private List<String> nodes = new ArrayList<>();
 
     @Option(names = "--no-dht", order = 15, description = "Disable the DHT.")
-    private boolean alone;
+    private boolean noDht;
 
     @Option(
             names = "--dht-read-only",
@@ -73,10 +73,10 @@ final class TorrentOptions {
         if (uploadLimit != 0 && uploadLimit < 1024) {
             throw command.usage("--upload-limit must be at least 1KiB, not " + uploadLimit + " bytes");
         }
-        if (alone && !nodes.isEmpty()) {
+        if (noDht && !nodes.isEmpty()) {
             throw command.usage("--dht and --no-dht cannot be combined");
         }
-        if (alone && onlyReads) {
+        if (noDht && onlyReads) {
             throw command.usage("--dht-read-only and --no-dht cannot be combined");
         }
         for (String node : nodes) {
@@ -115,7 +115,7 @@ final class TorrentOptions {
 
     TorrentConfig config() {
         TorrentConfig config = TorrentConfig.DEFAULT.uploading(uploadLimit).nearby(nearby);
-        return alone ? config : config.withDht();
+        return noDht ? config : config.withDht();
     }
 
     boolean onlyReads() {
@@ -124,6 +124,6 @@ final class TorrentOptions {
 
     /** Returns the DHT bootstrap nodes, by name or address. */
     List<String> nodes() {
-        return alone ? List.of() : nodes.isEmpty() ? FIRST_NODES : nodes;
+        return noDht ? List.of() : nodes.isEmpty() ? BOOTSTRAP_NODES : nodes;
     }
 }

@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 final class TorrentSession implements AutoCloseable {
     private static final Duration LONG = Duration.ofDays(3650);
 
-    private static final Duration NAMES_AGAIN = Duration.ofSeconds(30);
+    private static final Duration DNS_RETRY_DELAY = Duration.ofSeconds(30);
 
     private final StopSignal stop;
     private final World world;
@@ -50,7 +50,7 @@ final class TorrentSession implements AutoCloseable {
                 client.onlyReadDht();
             }
             for (String node : options.nodes()) {
-                world.spawn("looks up " + node, () -> meet(shell, world, client, node));
+                world.spawn("looks up " + node, () -> addDhtNode(shell, world, client, node));
             }
             return new TorrentSession(stop, world, client);
         } catch (RuntimeException | Error e) {
@@ -63,7 +63,7 @@ final class TorrentSession implements AutoCloseable {
      * Resolves a DHT bootstrap node and adds it. A failed lookup is retried silently, because the network may not be up
      * yet and there are other sources of peers.
      */
-    private static void meet(Shell shell, World world, TorrentClient client, String node) {
+    private static void addDhtNode(Shell shell, World world, TorrentClient client, String node) {
         int colon = node.lastIndexOf(':');
         int port = Integer.parseInt(node.substring(colon + 1));
         while (!Thread.currentThread().isInterrupted() && client.dhtNodes() == 0) {
@@ -72,7 +72,7 @@ final class TorrentSession implements AutoCloseable {
                 client.meet(List.of(new Endpoint(ip.get(), port)));
                 return;
             }
-            world.<Boolean>pending().await(NAMES_AGAIN);
+            world.<Boolean>pending().await(DNS_RETRY_DELAY);
         }
     }
 
@@ -104,7 +104,7 @@ final class TorrentSession implements AutoCloseable {
                                 .filter(TorrentSession::isPublic)
                                 .isPresent();
                 return links.fetch(new WebQuestion(
-                        url, ip -> !publicOnly || isPublic(ip), TorrentFile.BYTES_MAX, Optional.empty()));
+                        url, ip -> !publicOnly || isPublic(ip), TorrentArgument.BYTES_MAX, Optional.empty()));
             }));
         } catch (PeerException | IllegalArgumentException | ArithmeticException e) {
             throw new CommandFailed(name + ": " + e.getMessage());

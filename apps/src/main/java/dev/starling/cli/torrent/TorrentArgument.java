@@ -18,20 +18,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A torrent argument: a torrent file, its URL, or a magnet link. */
-sealed interface TorrentFile {
+sealed interface TorrentArgument {
     /** The size limit of a torrent file. A million pieces take 20 MB. */
     int BYTES_MAX = 100 << 20;
 
     /** Matches a bare info hash. */
     Pattern HASH = Pattern.compile("(?i)(?:(?:urn:)?btih:)?([0-9a-f]{40}|[a-z2-7]{32})");
 
-    record Whole(Metainfo torrent) implements TorrentFile {}
+    record Whole(Metainfo torrent) implements TorrentArgument {}
 
-    record Link(Magnet magnet, List<String> webSeeds, FileSelection selection) implements TorrentFile {}
+    record Link(Magnet magnet, List<String> webSeeds, FileSelection selection) implements TorrentArgument {}
 
-    record Remote(URI url) implements TorrentFile {}
+    record Remote(URI url) implements TorrentArgument {}
 
-    static TorrentFile of(String given, CliCommand command) {
+    static TorrentArgument of(String given, CliCommand command) {
         String pasted = Texts.pasted(given);
         Matcher hash = HASH.matcher(pasted);
         boolean onlyHash = hash.matches() && !new File(given).exists();

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Reports banned peers and failed sources during a download, and the answers of all sources when it stalls. */
-final class SwarmNotes implements AutoCloseable {
+final class DownloadDiagnostics implements AutoCloseable {
     private static final long TICK_MS = 500;
     /** Ten seconds, because trackers and the DHT take seconds to answer. */
     private static final int STALL_TICKS = 20;
@@ -33,7 +33,7 @@ final class SwarmNotes implements AutoCloseable {
     private long lastProgress;
     private int idleTicks;
 
-    private SwarmNotes(Shell shell, Console console, TorrentClient client, Torrent torrent) {
+    private DownloadDiagnostics(Shell shell, Console console, TorrentClient client, Torrent torrent) {
         this.shell = shell;
         this.console = console;
         this.client = client;
@@ -41,8 +41,8 @@ final class SwarmNotes implements AutoCloseable {
         watching = Thread.ofVirtual().name("notes").start(this::watch);
     }
 
-    static SwarmNotes begin(Shell shell, Console console, TorrentClient client, Torrent torrent) {
-        return new SwarmNotes(shell, console, client, torrent);
+    static DownloadDiagnostics begin(Shell shell, Console console, TorrentClient client, Torrent torrent) {
+        return new DownloadDiagnostics(shell, console, client, torrent);
     }
 
     /** Adds the field {@code sources} to an event. */
@@ -71,12 +71,12 @@ final class SwarmNotes implements AutoCloseable {
     private void reportFailures() {
         for (Endpoint one : torrent.progress().banned()) {
             if (banned.add(one)) {
-                say(one + " sent corrupt pieces and is banned");
+                note(one + " sent corrupt pieces and is banned");
             }
         }
         for (TorrentSource source : client.sources(torrent)) {
             if (source.failed() && failures.size() < FAILURE_NOTES_MAX && failures.add(source)) {
-                say(text(source));
+                note(text(source));
             }
         }
     }
@@ -94,9 +94,9 @@ final class SwarmNotes implements AutoCloseable {
         }
         lastStall = sources;
         long seconds = idleTicks * TICK_MS / 1000;
-        say((now.state().peers() == 0 ? "no peers found so far" : "no data has arrived for " + seconds + " s")
+        note((now.state().peers() == 0 ? "no peers found so far" : "no data has arrived for " + seconds + " s")
                 + "; still searching, press Ctrl-C to stop");
-        sources.forEach(source -> say(text(source)));
+        sources.forEach(source -> note(text(source)));
         if (console.json()) {
             console.result(() -> withSources(JsonLine.event("stalled").with("seconds", seconds), sources), () -> "");
         }
@@ -106,7 +106,7 @@ final class SwarmNotes implements AutoCloseable {
         return source.kind() + (source.url().isEmpty() ? "" : " " + source.url()) + ": " + source.status();
     }
 
-    private void say(String sentence) {
+    private void note(String sentence) {
         if (shell.errIsTerminal()) {
             Console.write(shell, Progress.CLEAR);
         }

@@ -9,8 +9,8 @@ import dev.starling.transfer.Listing;
 import dev.starling.transfer.Progress;
 
 /** Formats a torrent's description and progress. */
-final class SwarmLine {
-    private SwarmLine() {}
+final class TorrentFormatter {
+    private TorrentFormatter() {}
 
     static String text(Metainfo torrent) {
         Listing listing = TorrentListing.of(torrent).listing();
@@ -33,9 +33,9 @@ final class SwarmLine {
         Torrent.Progress now = torrent.progress();
         long total = torrent.torrent().map(Metainfo::bytes).orElse(0L) - skippedBytes;
         int peers = now.state().peers();
-        String way = peers == 0
+        String peersText = peers == 0
                 ? "looking for peers"
                 : peers + (peers == 1 ? " peer" : " peers") + ", " + now.state().seeds() + " seeding";
-        return new Progress(total, now.haveBytes(), 0, way, 1, 0);
+        return new Progress(total, now.haveBytes(), 0, peersText, 1, 0);
     }
 }

@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
  * Completes in place the files that another program has begun. A piece stays in memory until it is verified, and is then written only if
  * that changes nothing but zeros and missing bytes. A file is not written to at all until some of its data has matched the torrent, so a user's file that only has the same name stays as it is.
  */
-final class BegunFiles implements Store.Part {
+final class PartialDownloadStore implements Store.Part {
     /** A piece with this many zeros in a row may be unfinished. */
     private static final int GAP_BYTES = 16;
 
@@ -55,7 +55,7 @@ final class BegunFiles implements Store.Part {
      *
      * @param paths the path of each entry of the listing, including links
      */
-    BegunFiles(Metainfo torrent, Path target, TorrentListing files, List<Path> paths) {
+    PartialDownloadStore(Metainfo torrent, Path target, TorrentListing files, List<Path> paths) {
         this.torrent = torrent;
         this.target = target;
         listing = files.listing();
