@@ -44,22 +44,22 @@ public final class Cluster implements AutoCloseable {
     public static Cluster join(List<Endpoint> addresses, String version, Crew crew, Consumer<String> notes) {
         HazelcastInstance client;
         try {
-            client = HazelcastClient.newHazelcastClient(ClosedConfig.client(texts(addresses)));
+            client = HazelcastClient.newHazelcastClient(HazelcastConfigs.client(texts(addresses)));
         } catch (HazelcastException | IllegalStateException e) {
-            throw new Crew.Refused(nobodyAt(addresses));
+            throw new Crew.Refused(noMemberMessage(addresses));
         }
         Cluster cluster = new Cluster(client, version, crew, notes);
         try {
-            client.getCluster().getMembers().forEach(cluster::hire);
+            client.getCluster().getMembers().forEach(cluster::register);
             client.getCluster().addMembershipListener(new MembershipAdapter() {
                 @Override
                 public void memberAdded(MembershipEvent event) {
                     // Use a separate thread, because this sends a request whose response arrives on Hazelcast's thread.
-                    Thread.ofVirtual().start(() -> cluster.hireLater(event.getMember()));
+                    Thread.ofVirtual().start(() -> cluster.registerLateMember(event.getMember()));
                 }
             });
             // Register the members that joined before the listener was added.
-            client.getCluster().getMembers().forEach(cluster::hire);
+            client.getCluster().getMembers().forEach(cluster::register);
             return cluster;
         } catch (RuntimeException e) {
             cluster.close();
@@ -77,25 +77,25 @@ public final class Cluster implements AutoCloseable {
         return known.size();
     }
 
-    private void hireLater(Member member) {
+    private void registerLateMember(Member member) {
         try {
-            hire(member);
+            register(member);
         } catch (Crew.Refused e) {
             notes.accept(e.getMessage() + " It gets no runs.");
         }
     }
 
-    private synchronized void hire(Member member) {
+    private synchronized void register(Member member) {
         if (!known.add(member.getUuid())) {
             return;
         }
-        MemberHand hand = new MemberHand(client, member);
-        int lent = hand.greet(version);
-        threads += lent;
+        MemberWorker hand = new MemberWorker(client, member);
+        int memberThreads = hand.greet(version);
+        threads += memberThreads;
         // Use one slot more than the member has threads, so that the next run is already queued when one finishes.
-        for (int i = 0; i <= lent; i++) {
+        for (int i = 0; i <= memberThreads; i++) {
             crew.hire("at " + address(member), hand, why -> {
-                if (hand.leaves()) {
+                if (hand.markLost()) {
                     notes.accept(why + "; its runs are done by others");
                 }
             });
@@ -117,7 +117,7 @@ public final class Cluster implements AutoCloseable {
         return addresses.stream().map(Endpoint::toString).toList();
     }
 
-    static String nobodyAt(List<Endpoint> addresses) {
+    static String noMemberMessage(List<Endpoint> addresses) {
         String all = addresses.stream().map(Endpoint::toString).collect(Collectors.joining(" or "));
         return "no member answers at " + all + "; start one there: starling lab member --listen "
                 + addresses.getFirst();

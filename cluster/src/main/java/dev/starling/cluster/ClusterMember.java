@@ -24,8 +24,8 @@ public final class ClusterMember implements AutoCloseable {
      * @throws Crew.Refused if the address cannot be bound, or none of the other members responds
      */
     public static ClusterMember start(Endpoint listen, List<Endpoint> others, Lender lender) {
-        Config config = ClosedConfig.member(listen, Cluster.texts(others), lender.threads());
-        lender.joins(config);
+        Config config = HazelcastConfigs.member(listen, Cluster.texts(others), lender.threads());
+        lender.registerIn(config);
         HazelcastInstance instance;
         try {
             instance = Hazelcast.newHazelcastInstance(config);
@@ -35,7 +35,7 @@ public final class ClusterMember implements AutoCloseable {
         ClusterMember member = new ClusterMember(instance);
         if (!others.isEmpty() && member.members() == 1) {
             member.close();
-            throw new Crew.Refused(Cluster.nobodyAt(others));
+            throw new Crew.Refused(Cluster.noMemberMessage(others));
         }
         return member;
     }

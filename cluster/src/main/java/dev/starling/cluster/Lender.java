@@ -18,7 +18,7 @@ import java.util.function.Function;
 public record Lender(String version, int threads, Function<List<String>, Experiment> experiments) {
     private static final String KEY = "dev.starling.lender";
 
-    void joins(Config config) {
+    void registerIn(Config config) {
         config.getUserContext().put(KEY, this);
     }
 

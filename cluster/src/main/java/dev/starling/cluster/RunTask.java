@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
-/** A batch of runs of one experiment, given as arguments and seeds. The response is a {@link Reply}. */
+/** A batch of runs of one experiment, given as arguments and seeds. The response is a {@link RunReply}. */
 final class RunTask implements Callable<byte[]>, IdentifiedDataSerializable, HazelcastInstanceAware {
     private List<String> words = List.of();
     private long[] seeds = {};
@@ -41,9 +41,9 @@ final class RunTask implements Callable<byte[]>, IdentifiedDataSerializable, Haz
         try {
             Lender lender = Lender.of(Objects.requireNonNull(member));
             Experiment experiment = lender.experiments().apply(words);
-            return Reply.of(Arrays.stream(seeds).mapToObj(experiment::run).toList());
+            return RunReply.of(Arrays.stream(seeds).mapToObj(experiment::run).toList());
         } catch (RuntimeException | Error e) {
-            return Reply.of(e);
+            return RunReply.of(e);
         }
     }
 

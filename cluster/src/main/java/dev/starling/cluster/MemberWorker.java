@@ -17,27 +17,27 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * A worker that sends runs to one cluster member. The member's first outcome is compared with a local run, to detect a
  * machine that computes different results.
  */
-final class MemberHand implements Crew.Hand {
+final class MemberWorker implements Crew.Hand {
     private static final long HELLO_SECONDS = 20;
     /**
      * The target duration of a batch. A request and its response cost a millisecond of CPU time, so short runs are
      * batched.
      */
-    private static final long ANSWER_NS = 1_000_000_000;
+    private static final long BATCH_NS = 1_000_000_000;
 
     private static final int RUNS_AT_ONCE_MAX = 256;
 
     /** The batch size that was last computed for an experiment. */
-    private record Pace(List<String> words, int runs) {}
+    private record BatchSize(List<String> words, int runs) {}
 
     private final HazelcastInstance client;
     private final Member member;
     private final String address;
     private final AtomicBoolean left = new AtomicBoolean();
     private boolean compared;
-    private volatile Pace pace = new Pace(List.of(), 1);
+    private volatile BatchSize batchSize = new BatchSize(List.of(), 1);
 
-    MemberHand(HazelcastInstance client, Member member) {
+    MemberWorker(HazelcastInstance client, Member member) {
         this.client = client;
         this.member = member;
         address = Cluster.address(member);
@@ -52,7 +52,7 @@ final class MemberHand implements Crew.Hand {
     int greet(String version) {
         String hello;
         try {
-            hello = ask(new HelloTask()).get(HELLO_SECONDS, TimeUnit.SECONDS);
+            hello = submit(new HelloTask()).get(HELLO_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException | RuntimeException e) {
             throw new Crew.Refused("the member at " + address
                     + " did not report its version; check that it runs the same version of Starling");
@@ -76,7 +76,7 @@ final class MemberHand implements Crew.Hand {
 
     @Override
     public int appetite(Sweep sweep) {
-        Pace last = pace;
+        BatchSize last = batchSize;
         return last.words.equals(sweep.words()) ? last.runs : 1;
     }
 
@@ -85,7 +85,7 @@ final class MemberHand implements Crew.Hand {
         long beganNs = System.nanoTime();
         List<Outcome> outcomes;
         try {
-            outcomes = Reply.read(ask(new RunTask(sweep.words(), seeds)).get(), seeds.length);
+            outcomes = RunReply.read(submit(new RunTask(sweep.words(), seeds)).get(), seeds.length);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new Crew.Left("interrupted");
@@ -95,7 +95,7 @@ final class MemberHand implements Crew.Hand {
             throw new Crew.Left("the member at " + address + " " + e.getMessage());
         }
         long eachNs = Math.max(1, (System.nanoTime() - beganNs) / seeds.length);
-        pace = new Pace(sweep.words(), Math.clamp(ANSWER_NS / eachNs, 1, RUNS_AT_ONCE_MAX));
+        batchSize = new BatchSize(sweep.words(), Math.clamp(BATCH_NS / eachNs, 1, RUNS_AT_ONCE_MAX));
         compare(sweep, seeds[0], outcomes.getFirst());
         return outcomes;
     }
@@ -126,12 +126,12 @@ final class MemberHand implements Crew.Hand {
         return theirs.values().size() + " numbers for " + ours.values().size();
     }
 
-    private <T> Future<T> ask(Callable<T> task) {
-        return client.getExecutorService(ClosedConfig.RUNS).submitToMember(task, member);
+    private <T> Future<T> submit(Callable<T> task) {
+        return client.getExecutorService(HazelcastConfigs.RUNS).submitToMember(task, member);
     }
 
     /** Marks the member as lost, and returns true for the first caller only. */
-    boolean leaves() {
+    boolean markLost() {
         return left.compareAndSet(false, true);
     }
 }

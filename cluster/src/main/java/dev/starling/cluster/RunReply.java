@@ -15,8 +15,8 @@ import java.util.List;
  * Encodes a member's response to a batch of runs: either the outcomes with their exact floating-point values, or an
  * error message.
  */
-final class Reply {
-    private Reply() {}
+final class RunReply {
+    private RunReply() {}
 
     private interface Part {
         void to(DataOutputStream out) throws IOException;

@@ -16,7 +16,7 @@ import java.util.List;
  * Builds Hazelcast configurations that contact only the given addresses. By default, a member would send usage data to
  * the vendor and discover other members by multicast and through the APIs of several cloud providers.
  */
-final class ClosedConfig {
+final class HazelcastConfigs {
     /** The cluster name, which separates this cluster from other Hazelcast clusters on the same machines. */
     private static final String NAME = "starling-lab";
     /** The name of the executor on which a member executes runs. */
@@ -24,7 +24,7 @@ final class ClosedConfig {
 
     private static final int CONNECT_MS = 5_000;
     /** The time for which a client retries the addresses when no member responds. */
-    private static final int AGAIN_MS = 1_000;
+    private static final int RETRY_MS = 1_000;
 
     static {
         // This must be set before any configuration is created. The commands report important events themselves.
@@ -33,7 +33,7 @@ final class ClosedConfig {
         }
     }
 
-    private ClosedConfig() {}
+    private HazelcastConfigs() {}
 
     static Config member(Endpoint listen, List<String> others, int threads) {
         Config config = new Config().setClusterName(NAME);
@@ -59,7 +59,7 @@ final class ClosedConfig {
         join.setAutoDetectionConfig(new AutoDetectionConfig().setEnabled(false));
         join.getMulticastConfig().setEnabled(false);
         join.getTcpIpConfig().setEnabled(true).setMembers(others);
-        tasksOnly(config.getSerializationConfig());
+        restrictSerialization(config.getSerializationConfig());
         return config;
     }
 
@@ -75,8 +75,8 @@ final class ClosedConfig {
         config.getConnectionStrategyConfig()
                 .setReconnectMode(ClientConnectionStrategyConfig.ReconnectMode.ASYNC)
                 .getConnectionRetryConfig()
-                .setClusterConnectTimeoutMillis(AGAIN_MS);
-        tasksOnly(config.getSerializationConfig());
+                .setClusterConnectTimeoutMillis(RETRY_MS);
+        restrictSerialization(config.getSerializationConfig());
         return config;
     }
 
@@ -84,7 +84,7 @@ final class ClosedConfig {
      * Registers {@link TaskFactory} for the tasks, and restricts Java deserialization to the classes of Hazelcast, the
      * JDK and this package.
      */
-    private static void tasksOnly(SerializationConfig config) {
+    private static void restrictSerialization(SerializationConfig config) {
         config.addDataSerializableFactory(TaskFactory.ID, new TaskFactory());
         config.setJavaSerializationFilterConfig(new JavaSerializationFilterConfig()
                 .setWhitelist(new ClassFilter().addPrefixes("dev.starling.cluster.")));
