@@ -45,9 +45,9 @@ public final class EngineMain {
 
     private static void serve(byte[] program, BlockingQueue<Run> runs, PrintStream answers) {
         try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(answers))) {
-            Engine engine;
+            WasmEngine engine;
             try {
-                engine = new Engine(program);
+                engine = new WasmEngine(program);
                 out.writeUTF("");
                 out.flush();
             } catch (ChicoryException | IllegalArgumentException | IllegalStateException e) {

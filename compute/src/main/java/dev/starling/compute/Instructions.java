@@ -35,9 +35,9 @@ final class Instructions {
     static final int I64_EXTEND_I32_U = 0xad;
     static final int F32_DEMOTE = 0xb6;
     static final int F64_PROMOTE = 0xbb;
-    static final int MORE = 0xfc;
+    static final int PREFIX_FC = 0xfc;
 
-    /** The sub-opcode of memory.init after the prefix {@link #MORE}. */
+    /** The sub-opcode of memory.init after the prefix {@link #PREFIX_FC}. */
     static final int MEMORY_INIT = 8;
 
     private static final int TARGETS_MAX = 10_000;
@@ -55,8 +55,8 @@ final class Instructions {
         return (opcode >= 0x9b && opcode <= 0xa5) || opcode == F64_PROMOTE;
     }
 
-    /** Skips an instruction's operands. It does not handle blocks or instructions with the prefix {@link #MORE}. */
-    static void operands(int opcode, ByteInput in) {
+    /** Skips an instruction's operands. It does not handle blocks or instructions with the prefix {@link #PREFIX_FC}. */
+    static void operands(int opcode, WasmReader in) {
         switch (opcode) {
             case BR, BR_IF, CALL, LOCAL_GET, 0x21, LOCAL_TEE, GLOBAL_GET, GLOBAL_SET, 0x25, 0x26, 0xd2 -> in.u32();
             case BR_TABLE -> {
@@ -90,7 +90,7 @@ final class Instructions {
         }
     }
 
-    private static void onlyMemory(ByteInput in) {
+    private static void onlyMemory(WasmReader in) {
         if (in.u8() != 0) {
             throw new ProgramRefused("it uses more than one memory");
         }
@@ -117,11 +117,11 @@ final class Instructions {
     }
 
     /**
-     * Skips an instruction after the prefix {@link #MORE}.
+     * Skips an instruction after the prefix {@link #PREFIX_FC}.
      *
      * @return its sub-opcode
      */
-    static int more(ByteInput in) {
+    static int skipPrefixed(WasmReader in) {
         int number = in.count(Integer.MAX_VALUE, "as an instruction");
         switch (number) {
             case 0, 1, 2, 3, 4, 5, 6, 7 -> {}

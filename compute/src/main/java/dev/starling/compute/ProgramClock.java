@@ -50,8 +50,8 @@ final class ProgramClock {
                 memory.fill((byte) 0, event, event + EVENT_BYTES);
                 memory.writeLong(event, wanted.getLong(at));
                 memory.writeByte(event + EVENT_TYPE_AT, type);
-                if (type != CLOCK && !SystemCalls.isOpen(wanted.getInt(at + FILE_AT))) {
-                    memory.writeShort(event + EVENT_ERROR_AT, (short) SystemCalls.BAD_FILE);
+                if (type != CLOCK && !WasiCalls.isOpen(wanted.getInt(at + FILE_AT))) {
+                    memory.writeShort(event + EVENT_ERROR_AT, (short) WasiCalls.BAD_FILE);
                 }
                 events++;
             }

@@ -30,10 +30,10 @@ public final class Worker implements AutoCloseable {
 
     private static final long YOUNG_BYTES = 32L << 20;
     /** The compilation timeout. A valid module compiles much faster, even on a slow and busy machine. */
-    private static final Duration READY = Duration.ofMinutes(5);
+    private static final Duration COMPILE_TIMEOUT = Duration.ofMinutes(5);
 
     private static final int REFUSAL_MAX = 3_000;
-    private static final int SAID_MAX = 1 << 20;
+    private static final int STDERR_BYTES_MAX = 1 << 20;
 
     private final byte[] program;
     private final Limits limits;
@@ -49,11 +49,11 @@ public final class Worker implements AutoCloseable {
     private record Running(Process process, DataInputStream from, DataOutputStream to) {}
 
     /** Kills a process after a timeout. */
-    private static final class Watch implements AutoCloseable {
+    private static final class Watchdog implements AutoCloseable {
         private final CompletableFuture<Boolean> inTime = new CompletableFuture<>();
         private volatile boolean late;
 
-        Watch(Process process, Duration time) {
+        Watchdog(Process process, Duration time) {
             inTime.orTimeout(time.toMillis(), TimeUnit.MILLISECONDS).exceptionally(timeout -> {
                 late = true;
                 process.destroyForcibly();
@@ -80,12 +80,12 @@ public final class Worker implements AutoCloseable {
      * @throws ProgramRefused with the reason
      */
     public static Worker of(byte[] module, Limits limits) {
-        return of(module, limits, READY);
+        return of(module, limits, COMPILE_TIMEOUT);
     }
 
     /** Validates a program and sets its compilation timeout. */
     static Worker of(byte[] module, Limits limits, Duration ready) {
-        return new Worker(Gate.pass(module, limits.pages()), limits, ready);
+        return new Worker(ModuleValidator.instrument(module, limits.pages()), limits, ready);
     }
 
     /** Returns another worker for the same program. */
@@ -104,15 +104,15 @@ public final class Worker implements AutoCloseable {
         }
         try {
             if (child == null) {
-                child = begun();
+                child = startChild();
                 if (child == null) {
                     return none(Kind.GONE, "it was ended");
                 }
-                Watch watch = new Watch(child.process, ready);
-                try (watch) {
-                    refusal = prepared(child);
+                Watchdog watchdog = new Watchdog(child.process, ready);
+                try (watchdog) {
+                    refusal = compile(child);
                 } catch (IOException gone) {
-                    return watch.late
+                    return watchdog.late
                             ? over(child, Kind.LATE, "it was not compiled within " + ready.toSeconds() + " s")
                             : over(child, Kind.GONE, "while it was compiled, " + reason(child));
                 }
@@ -127,8 +127,8 @@ public final class Worker implements AutoCloseable {
     }
 
     private Outcome run(Running child, byte[] input) {
-        Watch watch = new Watch(child.process, limits.time());
-        try (watch) {
+        Watchdog watchdog = new Watchdog(child.process, limits.time());
+        try (watchdog) {
             child.to.writeLong(limits.fuel());
             child.to.writeInt(limits.outputBytes());
             child.to.writeInt(input.length);
@@ -136,7 +136,7 @@ public final class Worker implements AutoCloseable {
             child.to.flush();
             return answer(child.from);
         } catch (IOException gone) {
-            return watch.late
+            return watchdog.late
                     ? over(
                             child,
                             Kind.LATE,
@@ -154,8 +154,8 @@ public final class Worker implements AutoCloseable {
         int code = from.readInt();
         long fuel = from.readLong();
         byte[] output = from.readNBytes(from.readInt());
-        byte[] said = from.readNBytes(Math.min(SAID_MAX, from.readInt()));
-        return new Outcome(kind, code, fuel, output, new String(said, StandardCharsets.UTF_8));
+        byte[] stderr = from.readNBytes(Math.min(STDERR_BYTES_MAX, from.readInt()));
+        return new Outcome(kind, code, fuel, output, new String(stderr, StandardCharsets.UTF_8));
     }
 
     private Outcome over(Running child, Kind kind, String why) {
@@ -183,7 +183,7 @@ public final class Worker implements AutoCloseable {
     }
 
     /** Starts a child. Returns null if this worker is closed. */
-    private @Nullable Running begun() throws IOException {
+    private @Nullable Running startChild() throws IOException {
         synchronized (lock) {
             if (closed) {
                 return null;
@@ -198,7 +198,7 @@ public final class Worker implements AutoCloseable {
     }
 
     /** Sends the module to the child. Returns the reason why it cannot be compiled, or the empty string. */
-    private String prepared(Running child) throws IOException {
+    private String compile(Running child) throws IOException {
         child.to.writeInt(program.length);
         child.to.write(program);
         child.to.flush();

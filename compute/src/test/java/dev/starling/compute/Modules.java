@@ -36,7 +36,7 @@ final class Modules {
     }
 
     static byte[] number(long value) {
-        ByteOutput out = new ByteOutput();
+        WasmWriter out = new WasmWriter();
         out.u32(value);
         return out.toArray();
     }

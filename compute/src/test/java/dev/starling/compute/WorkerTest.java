@@ -86,7 +86,7 @@ class WorkerTest {
                 .start();
         try (DataOutputStream to = new DataOutputStream(process.getOutputStream());
                 DataInputStream from = new DataInputStream(process.getInputStream())) {
-            byte[] passed = Gate.pass(FOR_EVER, 1);
+            byte[] passed = ModuleValidator.instrument(FOR_EVER, 1);
             to.writeInt(passed.length);
             to.write(passed);
             to.flush();

@@ -4,20 +4,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** A bounds-checked reader for the numbers and names in a WebAssembly module. */
-final class ByteInput {
+final class WasmReader {
     private static final int NAME_BYTES_MAX = 1_024;
 
     private final byte[] bytes;
     private final int end;
     private int at;
 
-    ByteInput(byte[] bytes, int from, int to) {
+    WasmReader(byte[] bytes, int from, int to) {
         this.bytes = bytes;
         at = from;
         end = to;
     }
 
-    static ProgramRefused cut() {
+    static ProgramRefused truncated() {
         return new ProgramRefused("it is cut off, or a length in it is wrong");
     }
 
@@ -35,7 +35,7 @@ final class ByteInput {
 
     int u8() {
         if (at >= end) {
-            throw cut();
+            throw truncated();
         }
         return bytes[at++] & 0xff;
     }
@@ -80,21 +80,21 @@ final class ByteInput {
 
     void skip(long length) {
         if (length < 0 || length > left()) {
-            throw cut();
+            throw truncated();
         }
         at += (int) length;
     }
 
     /** Reads a length-prefixed section and returns a reader for it. */
-    ByteInput part() {
+    WasmReader part() {
         long length = u32();
         int from = at;
         skip(length);
-        return new ByteInput(bytes, from, at);
+        return new WasmReader(bytes, from, at);
     }
 
     String name() {
-        ByteInput name = part();
+        WasmReader name = part();
         if (name.left() > NAME_BYTES_MAX) {
             throw new ProgramRefused("a name in it has more than " + NAME_BYTES_MAX + " bytes");
         }

@@ -18,7 +18,7 @@ import java.util.Arrays;
  * memory.
  */
 @SuppressWarnings("removal") // The interface still requires its deprecated methods for threads.
-final class OneMemory implements Memory {
+final class ArrayMemory implements Memory {
     private static final VarHandle INT = view(int[].class);
     private static final VarHandle LONG = view(long[].class);
     private static final VarHandle SHORT = view(short[].class);
@@ -32,7 +32,7 @@ final class OneMemory implements Memory {
     private int size;
     private DataSegment[] data = {};
 
-    OneMemory(MemoryLimits limits) {
+    ArrayMemory(MemoryLimits limits) {
         first = limits.initialPages();
         last = limits.maximumPages();
         size = first * PAGE_SIZE;

@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
 
 /** Compiles a program once and runs it on successive inputs, each in a fresh instance. */
-final class Engine {
+final class WasmEngine {
     private final WasmModule module;
     private final Function<Instance, Machine> compiled;
     private final int fuel;
@@ -26,16 +26,16 @@ final class Engine {
      * @param passed the validated and instrumented module
      * @throws ChicoryException if it is invalid
      */
-    Engine(byte[] passed) {
+    WasmEngine(byte[] passed) {
         module = Parser.parse(passed);
         compiled = MachineFactoryCompiler.builder(module)
                 // This handles functions that exceed the JVM's method size, such as the table initializers of Go.
                 .withInterpreterFallback(InterpreterFallback.SILENT)
                 .compile();
-        fuel = global(Gate.FUEL);
-        depth = global(Gate.DEPTH);
+        fuel = global(ModuleValidator.FUEL);
+        depth = global(ModuleValidator.DEPTH);
         // Only instantiation detects a segment outside its memory or table.
-        instance(new SystemCalls(new byte[0], 0, fuel));
+        instance(new WasiCalls(new byte[0], 0, fuel));
     }
 
     private int global(String name) {
@@ -48,10 +48,10 @@ final class Engine {
         throw new IllegalStateException("the gate has written no " + name);
     }
 
-    private Instance instance(SystemCalls calls) {
+    private Instance instance(WasiCalls calls) {
         return Instance.builder(module)
                 .withMachineFactory(compiled)
-                .withMemoryFactory(OneMemory::new)
+                .withMemoryFactory(ArrayMemory::new)
                 .withImportValues(ImportValues.builder()
                         .withFunctions(calls.functions(module))
                         .build())
@@ -60,7 +60,7 @@ final class Engine {
     }
 
     Outcome run(byte[] input, long fuelMax, int outputMax) {
-        SystemCalls calls = new SystemCalls(input, outputMax, fuel);
+        WasiCalls calls = new WasiCalls(input, outputMax, fuel);
         Instance instance = instance(calls);
         instance.global(fuel).setValue(fuelMax);
         Kind kind = Kind.ENDED;
@@ -68,9 +68,9 @@ final class Engine {
         String why = "";
         try {
             instance.export("_start").apply();
-        } catch (SystemCalls.Exit exit) {
+        } catch (WasiCalls.Exit exit) {
             code = exit.code;
-        } catch (SystemCalls.TooLong tooLong) {
+        } catch (WasiCalls.TooLong tooLong) {
             kind = Kind.TOO_LONG;
         } catch (ChicoryException | ArithmeticException | StackOverflowError fault) {
             if (fault instanceof StackOverflowError || fault.getCause() instanceof StackOverflowError) {
@@ -86,12 +86,12 @@ final class Engine {
         } else if (kind == Kind.FAULT && (int) instance.global(depth).getValue() < 0) {
             kind = Kind.TOO_DEEP;
         }
-        String said = new String(calls.errors(), StandardCharsets.UTF_8);
+        String stderr = new String(calls.errors(), StandardCharsets.UTF_8);
         return new Outcome(
                 kind,
                 code,
                 Math.min(fuelMax, fuelMax - left),
                 kind == Kind.ENDED ? calls.output() : new byte[0],
-                kind == Kind.FAULT && said.isEmpty() ? why : said);
+                kind == Kind.FAULT && stderr.isEmpty() ? why : stderr);
     }
 }

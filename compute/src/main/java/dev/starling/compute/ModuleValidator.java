@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Validates and instruments a WebAssembly module before the runtime sees it. It rejects modules that are too large or
  * use nondeterministic features, and adds fuel metering, a call depth limit and NaN canonicalization (see
- * {@link FunctionBody}).
+ * {@link FunctionInstrumenter}).
  */
-final class Gate {
+final class ModuleValidator {
     /** The size limit of a module without its custom sections. */
     private static final int BYTES_MAX = 16 << 20;
 
@@ -64,14 +64,14 @@ final class Gate {
 
     private final byte[] module;
     private final int pagesMax;
-    private final @Nullable ByteInput[] sections = new ByteInput[ORDER.length + 1];
+    private final @Nullable WasmReader[] sections = new WasmReader[ORDER.length + 1];
     private final List<Type> types = new ArrayList<>();
-    private final ByteOutput moreTypes = new ByteOutput();
+    private final WasmWriter moreTypes = new WasmWriter();
     private int typesAdded;
     private final List<Integer> functions = new ArrayList<>();
     private int globals;
 
-    private Gate(byte[] module, int pagesMax) {
+    private ModuleValidator(byte[] module, int pagesMax) {
         this.module = module;
         this.pagesMax = pagesMax;
     }
@@ -82,15 +82,15 @@ final class Gate {
      * @param pagesMax the memory limit in pages of 64 KiB
      * @throws ProgramRefused with the reason
      */
-    static byte[] pass(byte[] module, int pagesMax) {
+    static byte[] instrument(byte[] module, int pagesMax) {
         if (module.length > FILE_BYTES_MAX) {
             throw new ProgramRefused("it has " + module.length + " bytes, more than " + FILE_BYTES_MAX);
         }
-        return new Gate(module, pagesMax).pass();
+        return new ModuleValidator(module, pagesMax).instrument();
     }
 
-    private byte[] pass() {
-        ByteInput all = new ByteInput(module, 0, module.length);
+    private byte[] instrument() {
+        WasmReader all = new WasmReader(module, 0, module.length);
         long magic = 0;
         for (int i = 0; i < Long.BYTES; i++) {
             magic = (magic << 8) | (all.more() ? all.u8() : 0);
@@ -107,7 +107,7 @@ final class Gate {
         long size = 0;
         while (all.more()) {
             int id = all.u8();
-            ByteInput section = all.part();
+            WasmReader section = all.part();
             if (id >= sections.length) {
                 throw new ProgramRefused("it has a part of an unknown kind, " + id);
             }
@@ -143,9 +143,9 @@ final class Gate {
         data();
         // The types come last, because functions with several results have added some.
         parts[TYPE] = withMoreTypes();
-        ByteOutput out = new ByteOutput().all(0, 'a', 's', 'm', 1, 0, 0, 0);
+        WasmWriter out = new WasmWriter().all(0, 'a', 's', 'm', 1, 0, 0, 0);
         for (int id : ORDER) {
-            ByteInput section = sections[id];
+            WasmReader section = sections[id];
             byte[] part = parts[id];
             if (part == null && section != null) {
                 part = module(section);
@@ -158,26 +158,26 @@ final class Gate {
     }
 
     /** Returns a section unchanged. */
-    private byte[] module(ByteInput section) {
+    private byte[] module(WasmReader section) {
         return section.copy(section.at(), section.at() + section.left());
     }
 
     /** Returns a reader at the start of a section, or of an empty vector if it is absent. */
-    private ByteInput read(int id) {
-        ByteInput section = sections[id];
+    private WasmReader read(int id) {
+        WasmReader section = sections[id];
         return section == null
-                ? new ByteInput(new byte[1], 0, 1)
-                : new ByteInput(module, section.at(), section.at() + section.left());
+                ? new WasmReader(new byte[1], 0, 1)
+                : new WasmReader(module, section.at(), section.at() + section.left());
     }
 
-    private static void ends(ByteInput in) {
+    private static void ends(WasmReader in) {
         if (in.more()) {
-            throw ByteInput.cut();
+            throw WasmReader.truncated();
         }
     }
 
     private void types() {
-        ByteInput in = read(TYPE);
+        WasmReader in = read(TYPE);
         int count = in.count(TYPES_MAX, "types");
         for (int i = 0; i < count; i++) {
             if (in.u8() != FUNCTION) {
@@ -194,9 +194,9 @@ final class Gate {
     }
 
     private byte[] withMoreTypes() {
-        ByteInput in = read(TYPE);
+        WasmReader in = read(TYPE);
         int count = in.count(TYPES_MAX, "types");
-        return new ByteOutput()
+        return new WasmWriter()
                 .u32(count + (long) typesAdded)
                 .all(in.copy(in.at(), in.at() + in.left()))
                 .all(moreTypes.toArray())
@@ -207,7 +207,7 @@ final class Gate {
         if (sections[IMPORT] == null) {
             return null;
         }
-        ByteInput in = read(IMPORT);
+        WasmReader in = read(IMPORT);
         int count = in.count(VALUES_MAX, "imports");
         for (int i = 0; i < count; i++) {
             String from = in.name();
@@ -222,16 +222,16 @@ final class Gate {
         return module(read(IMPORT));
     }
 
-    private int type(ByteInput in) {
+    private int type(WasmReader in) {
         long index = in.u32();
         if (index >= types.size()) {
-            throw ByteInput.cut();
+            throw WasmReader.truncated();
         }
         return (int) index;
     }
 
     private void functions() {
-        ByteInput in = read(FUNC);
+        WasmReader in = read(FUNC);
         int count = in.count(FUNCTIONS_MAX, "functions");
         for (int i = 0; i < count; i++) {
             functions.add(type(in));
@@ -243,8 +243,8 @@ final class Gate {
         if (sections[TABLE] == null) {
             return null;
         }
-        ByteInput in = read(TABLE);
-        ByteOutput out = new ByteOutput();
+        WasmReader in = read(TABLE);
+        WasmWriter out = new WasmWriter();
         int count = in.count(1, "tables");
         out.u32(count);
         for (int i = 0; i < count; i++) {
@@ -259,7 +259,7 @@ final class Gate {
     }
 
     /** Rewrites the limits of a table or memory so that it cannot grow beyond the maximum. */
-    private static void limits(ByteInput in, ByteOutput out, int most, String what) {
+    private static void limits(WasmReader in, WasmWriter out, int most, String what) {
         int flags = in.u8();
         if (flags > 1) {
             throw new ProgramRefused("its memory is for threads or for 64-bit addresses");
@@ -270,12 +270,12 @@ final class Gate {
     }
 
     private byte[] memory() {
-        ByteInput in = read(MEMORY);
+        WasmReader in = read(MEMORY);
         if (in.count(1, "memories") != 1) {
             throw new ProgramRefused("it has no memory");
         }
-        ByteOutput out = new ByteOutput().u8(1);
-        ByteInput ahead = new ByteInput(module, in.at(), in.at() + in.left());
+        WasmWriter out = new WasmWriter().u8(1);
+        WasmReader ahead = new WasmReader(module, in.at(), in.at() + in.left());
         long initialPages = ahead.u8() <= 1 ? ahead.u32() : 0;
         if (initialPages > pagesMax) {
             throw new ProgramRefused("it starts with " + initialPages
@@ -289,7 +289,7 @@ final class Gate {
 
     /** Returns the global section with two additions: the fuel, which is set before each run, and the call depth. */
     private byte[] globals() {
-        ByteInput in = read(GLOBAL);
+        WasmReader in = read(GLOBAL);
         globals = in.count(GLOBALS_MAX, "global variables");
         int from = in.at();
         for (int i = 0; i < globals; i++) {
@@ -297,7 +297,7 @@ final class Gate {
             expression(in);
         }
         ends(in);
-        return new ByteOutput()
+        return new WasmWriter()
                 .u32(globals + 2L)
                 .all(in.copy(from, in.at()))
                 .all(0x7e, 1, Instructions.I64_CONST, 0, Instructions.END)
@@ -308,14 +308,14 @@ final class Gate {
     }
 
     /** Skips a constant expression. */
-    private static void expression(ByteInput in) {
+    private static void expression(WasmReader in) {
         for (int opcode = in.u8(); opcode != Instructions.END; opcode = in.u8()) {
             Instructions.operands(opcode, in);
         }
     }
 
     private byte[] exports() {
-        ByteInput in = read(EXPORT);
+        WasmReader in = read(EXPORT);
         int count = in.count(FUNCTIONS_MAX, "exports");
         int from = in.at();
         boolean begins = false;
@@ -332,7 +332,7 @@ final class Gate {
         if (!begins) {
             throw new ProgramRefused("it has no main function (_start): it is a library, not a program");
         }
-        return new ByteOutput()
+        return new WasmWriter()
                 .u32(count + 2L)
                 .all(in.copy(from, in.at()))
                 .name(FUEL)
@@ -345,7 +345,7 @@ final class Gate {
     }
 
     private void elements() {
-        ByteInput in = read(ELEMENT);
+        WasmReader in = read(ELEMENT);
         int count = in.count(SEGMENTS_MAX, "lists of functions");
         for (int i = 0; i < count; i++) {
             int kind = in.count(7, "as the kind of a list");
@@ -371,18 +371,18 @@ final class Gate {
     }
 
     private byte[] code() {
-        ByteInput in = read(CODE);
+        WasmReader in = read(CODE);
         int count = in.count(FUNCTIONS_MAX, "functions");
         if (count != functions.size()) {
-            throw ByteInput.cut();
+            throw WasmReader.truncated();
         }
-        ByteOutput out = new ByteOutput().u32(count);
+        WasmWriter out = new WasmWriter().u32(count);
         for (int type : functions) {
             Type own = types.get(type);
-            byte[] body = FunctionBody.rewritten(
+            byte[] body = FunctionInstrumenter.rewritten(
                     module,
                     in.part(),
-                    new FunctionBody.Frame(globals, globals + 1, own.parameters, blockType(own.results)));
+                    new FunctionInstrumenter.Frame(globals, globals + 1, own.parameters, blockType(own.results)));
             out.u32(body.length).all(body);
         }
         ends(in);
@@ -403,7 +403,7 @@ final class Gate {
     }
 
     private void data() {
-        ByteInput in = read(DATA);
+        WasmReader in = read(DATA);
         int count = in.count(SEGMENTS_MAX, "pieces of data");
         for (int i = 0; i < count; i++) {
             int kind = in.count(2, "as the kind of a piece of data");

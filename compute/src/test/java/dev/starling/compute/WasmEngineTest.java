@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What programs do, and what becomes of those that mean harm. */
 @Timeout(60)
-class EngineTest {
+class WasmEngineTest {
     private static final int FUEL = 20_000_000;
     private static final int LOOP = 0x03;
     private static final int NONE = 0x40;
@@ -36,7 +36,7 @@ class EngineTest {
         AtomicReference<Outcome> outcome = new AtomicReference<>();
         Thread program = new Thread(
                 null,
-                () -> outcome.set(new Engine(Gate.pass(module, 256)).run(new byte[0], FUEL, 1_000)),
+                () -> outcome.set(new WasmEngine(ModuleValidator.instrument(module, 256)).run(new byte[0], FUEL, 1_000)),
                 "program",
                 64L << 20);
         program.start();
@@ -56,7 +56,7 @@ class EngineTest {
 
     @Test
     void a_loop_without_end_runs_out_of_fuel_each_time_at_the_same_step() {
-        Engine engine = new Engine(Gate.pass(program(LOOP, NONE, BR, 0, END), 1));
+        WasmEngine engine = new WasmEngine(ModuleValidator.instrument(program(LOOP, NONE, BR, 0, END), 1));
         Outcome first = engine.run(new byte[0], FUEL, 0);
         assertThat(first.kind()).isEqualTo(Kind.OUT_OF_FUEL);
         assertThat(engine.run(new byte[0], FUEL, 0).fuel()).isEqualTo(first.fuel());
@@ -208,7 +208,7 @@ class EngineTest {
     void calls_that_take_all_the_stack_have_no_result_that_others_could_be_compared_with() {
         // 1,000 variables, all needed after the call: how deep they fit depends on what is compiled by then.
         byte[] variables = joined(bytes(1), Modules.number(1000), bytes(0x7e));
-        ByteOutput instructions = new ByteOutput();
+        WasmWriter instructions = new WasmWriter();
         instructions.all(CALL, 1);
         for (int i = 0; i < 1000; i++) {
             instructions.u8(0x20).u32(i).all(DROP);
@@ -262,7 +262,7 @@ class EngineTest {
     void sleeping_moves_the_clock_to_the_first_alarm() {
         ProgramClock clock = new ProgramClock();
         long before = clock.nowNs();
-        OneMemory memory = new OneMemory(new MemoryLimits(1, 1));
+        ArrayMemory memory = new ArrayMemory(new MemoryLimits(1, 1));
         // One in 900 ns, and one with the mark 7 at a fixed time.
         memory.writeLong(24, 900);
         memory.writeLong(48, 7);

@@ -26,7 +26,7 @@ import static dev.starling.compute.Instructions.LOCAL_GET;
 import static dev.starling.compute.Instructions.LOCAL_TEE;
 import static dev.starling.compute.Instructions.LOOP;
 import static dev.starling.compute.Instructions.MEMORY_GROW;
-import static dev.starling.compute.Instructions.MORE;
+import static dev.starling.compute.Instructions.PREFIX_FC;
 import static dev.starling.compute.Instructions.RETURN;
 import static dev.starling.compute.Instructions.SELECT;
 import static dev.starling.compute.Instructions.UNREACHABLE;
@@ -39,7 +39,7 @@ import java.util.List;
  * Instruments one function. Each call and each loop iteration consumes fuel for its instructions, the call depth is
  * limited, and NaNs are canonicalized.
  */
-final class FunctionBody {
+final class FunctionInstrumenter {
     private static final int LOCALS_MAX = 1_000;
     private static final int BLOCKS_MAX = 5_000;
     private static final int NOTHING = 0x40;
@@ -49,7 +49,7 @@ final class FunctionBody {
     private static final int V128 = 0x7b;
     private static final int F64 = 0x7c;
     /** The fuel for memory.grow, which clears a page and sometimes copies the whole memory. */
-    private static final int GROWING = 20_000;
+    private static final int GROW_FUEL = 20_000;
     /** A bulk operation costs one unit of fuel per 2^3 bytes. */
     private static final int BULK_SHIFT = 3;
 
@@ -69,8 +69,8 @@ final class FunctionBody {
     /** An open block. For a loop, {@code cost} is the offset of its fuel placeholder; otherwise it is −1. */
     private record Open(int cost, int counted) {}
 
-    private final ByteInput in;
-    private final ByteOutput out = new ByteOutput();
+    private final WasmReader in;
+    private final WasmWriter out = new WasmWriter();
     private final Frame frame;
     private final boolean calls;
     private final ArrayDeque<Open> open = new ArrayDeque<>();
@@ -78,24 +78,24 @@ final class FunctionBody {
     /** The instructions in the innermost loop so far, excluding nested loops. */
     private int counted;
 
-    private FunctionBody(ByteInput in, Frame frame, boolean calls) {
+    private FunctionInstrumenter(WasmReader in, Frame frame, boolean calls) {
         this.in = in;
         this.frame = frame;
         this.calls = calls;
     }
 
     /** Validates and instruments a function. */
-    static byte[] rewritten(byte[] module, ByteInput body, Frame frame) {
+    static byte[] rewritten(byte[] module, WasmReader body, Frame frame) {
         int from = body.at();
         int to = from + body.left();
-        FunctionBody first = new FunctionBody(new ByteInput(module, from, to), frame, false);
+        FunctionInstrumenter first = new FunctionInstrumenter(new WasmReader(module, from, to), frame, false);
         first.locals();
         boolean calls = first.code();
         if (!calls) {
             return first.out.toArray();
         }
         // A function that makes calls is rewritten a second time, with depth accounting.
-        FunctionBody second = new FunctionBody(new ByteInput(module, from, to), frame, true);
+        FunctionInstrumenter second = new FunctionInstrumenter(new WasmReader(module, from, to), frame, true);
         second.locals();
         second.code();
         return second.out.toArray();
@@ -199,8 +199,8 @@ final class FunctionBody {
                     out.u8(RETURN);
                 }
             }
-            case MORE -> {
-                if (Instructions.isBulk(Instructions.more(in))) {
+            case PREFIX_FC -> {
+                if (Instructions.isBulk(Instructions.skipPrefixed(in))) {
                     bulk();
                 }
                 copy(at);
@@ -215,11 +215,11 @@ final class FunctionBody {
                     Instructions.operands(opcode, in);
                 }
                 copy(at);
-                counted += opcode == MEMORY_GROW ? GROWING : 0;
+                counted += opcode == MEMORY_GROW ? GROW_FUEL : 0;
                 if (Instructions.makesNan32(opcode)) {
-                    oneNan(2, F32_CONST, NAN_32, F32_EQ);
+                    canonicalizeNan(2, F32_CONST, NAN_32, F32_EQ);
                 } else if (Instructions.makesNan64(opcode)) {
-                    oneNan(3, F64_CONST, NAN_64, F64_EQ);
+                    canonicalizeNan(3, F64_CONST, NAN_64, F64_EQ);
                 }
             }
         }
@@ -232,7 +232,7 @@ final class FunctionBody {
     /** Emits a fuel charge with a placeholder for the amount, and returns the placeholder's offset. */
     private int charge() {
         out.u8(GLOBAL_GET).u32(frame.fuel).u8(I64_CONST);
-        int place = out.later();
+        int place = out.placeholder();
         out.u8(I64_SUB);
         orStop();
         return place;
@@ -253,7 +253,7 @@ final class FunctionBody {
     }
 
     /** Emits code that replaces a NaN on the stack with the canonical one. */
-    private void oneNan(int local, int constant, byte[] nan, int equal) {
+    private void canonicalizeNan(int local, int constant, byte[] nan, int equal) {
         out.u8(LOCAL_TEE).u32(scratch + (long) local).u8(constant).all(nan);
         out.u8(LOCAL_GET).u32(scratch + (long) local);
         out.u8(LOCAL_GET).u32(scratch + (long) local);

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What no program may be, told before anything reads it that could be harmed. */
-class GateTest {
+class ModuleValidatorTest {
     private static final int PAGES = 256;
     private static final int NOP = 0x01;
     private static final int I32 = 0x41;
@@ -107,7 +107,7 @@ class GateTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource
     void refused(String what, byte[] module, String why) {
-        assertThatThrownBy(() -> Gate.pass(module, PAGES))
+        assertThatThrownBy(() -> ModuleValidator.instrument(module, PAGES))
                 .isInstanceOf(ProgramRefused.class)
                 .hasMessageContaining(why);
     }
@@ -117,7 +117,7 @@ class GateTest {
         byte[] library = Modules.program(NOP);
         int name = new String(library, java.nio.charset.StandardCharsets.ISO_8859_1).indexOf("_start");
         library[name] = 'x';
-        assertThatThrownBy(() -> Gate.pass(library, PAGES)).hasMessageContaining("no main function");
+        assertThatThrownBy(() -> ModuleValidator.instrument(library, PAGES)).hasMessageContaining("no main function");
     }
 
     @Test
@@ -125,25 +125,25 @@ class GateTest {
         byte[] page = Modules.program(NOP);
         int name = new String(page, java.nio.charset.StandardCharsets.ISO_8859_1).indexOf("wasi_snap");
         page[name] = 'x';
-        assertThatThrownBy(() -> Gate.pass(page, PAGES))
+        assertThatThrownBy(() -> ModuleValidator.instrument(page, PAGES))
                 .hasMessageContaining("\"fd_write\" of \"xasi_snapshot_preview1\"");
     }
 
     @Test
     void memory_never_grows_beyond_the_limit() {
-        byte[] passed = Gate.pass(Modules.program(NOP), PAGES);
+        byte[] passed = ModuleValidator.instrument(Modules.program(NOP), PAGES);
         assertThat(passed).containsSequence(bytes(5, 5, 1, 1, 1, 0x80, 2));
     }
 
     @Test
     void the_same_program_is_written_the_same() {
         byte[] program = Modules.program(0x03, 0x40, NOP, 0x0b);
-        assertThat(Gate.pass(program, PAGES)).isEqualTo(Gate.pass(program, PAGES));
+        assertThat(ModuleValidator.instrument(program, PAGES)).isEqualTo(ModuleValidator.instrument(program, PAGES));
     }
 
     @Test
     void as_many_pieces_of_data_as_go_makes_pass() {
         byte[] data = joined(number(100_000), many(100_000, 1, 0));
-        assertThat(Gate.pass(with().data(data).toBytes(), PAGES)).endsWith(data);
+        assertThat(ModuleValidator.instrument(with().data(data).toBytes(), PAGES)).endsWith(data);
     }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The deterministic subset of WASI: standard input and output, a virtual clock, and random numbers that are derived
  * from the input. All other calls return "not supported".
  */
-final class SystemCalls {
+final class WasiCalls {
     /** Unwinds a program that calls proc_exit. */
     static final class Exit extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -75,7 +75,7 @@ final class SystemCalls {
      *
      * @param fuel the index of the fuel global
      */
-    SystemCalls(byte[] input, int outputMax, int fuel) {
+    WasiCalls(byte[] input, int outputMax, int fuel) {
         this.input = input;
         this.outputMax = outputMax;
         this.fuel = fuel;
@@ -91,7 +91,7 @@ final class SystemCalls {
         return all.length <= ERRORS_MAX ? all : Arrays.copyOfRange(all, all.length - ERRORS_MAX, all.length);
     }
 
-    private void said(Memory memory, int from, int length) {
+    private void appendStderr(Memory memory, int from, int length) {
         int skipped = Math.max(0, length - ERRORS_MAX);
         errors.writeBytes(memory.readBytes(from + skipped, length - skipped));
         if (errors.size() > 4 * ERRORS_MAX) {
@@ -108,7 +108,7 @@ final class SystemCalls {
             if (module.importSection().getImport(i) instanceof FunctionImport wanted) {
                 FunctionType type = module.typeSection().getType(wanted.typeIndex());
                 functions.add(new HostFunction(
-                        Gate.SYSTEM,
+                        ModuleValidator.SYSTEM,
                         wanted.name(),
                         type,
                         (instance, arguments) -> called(wanted.name(), type, instance, arguments)));
@@ -118,13 +118,13 @@ final class SystemCalls {
     }
 
     private long[] called(String name, FunctionType type, Instance instance, long[] arguments) {
-        take(instance, CALL_FUEL);
-        int answer = answer(name, instance, instance.memory(), arguments);
+        consumeFuel(instance, CALL_FUEL);
+        int answer = dispatch(name, instance, instance.memory(), arguments);
         return type.returns().isEmpty() ? new long[0] : new long[] {answer};
     }
 
     /** Consumes fuel. Exhaustion is detected at the program's next check. */
-    private void take(Instance instance, long amount) {
+    private void consumeFuel(Instance instance, long amount) {
         instance.global(fuel).setValue(instance.global(fuel).getValue() - amount);
     }
 
@@ -132,7 +132,7 @@ final class SystemCalls {
         return index < arguments.length ? (int) arguments[index] : 0;
     }
 
-    private int answer(String name, Instance instance, Memory memory, long[] a) {
+    private int dispatch(String name, Instance instance, Memory memory, long[] a) {
         return switch (name) {
             case "fd_read" -> read(instance, memory, a);
             case "fd_write" -> write(instance, memory, a);
@@ -179,7 +179,7 @@ final class SystemCalls {
         if (count < 1 || count > VECTORS_MAX) {
             return INVALID;
         }
-        take(instance, (long) count * CALL_FUEL);
+        consumeFuel(instance, (long) count * CALL_FUEL);
         memory.writeI32(i32(a, 3), clock.poll(memory, i32(a, 0), i32(a, 1), count));
         return DONE;
     }
@@ -218,7 +218,7 @@ final class SystemCalls {
             read += length;
             all += length;
         }
-        take(instance, all / Long.BYTES);
+        consumeFuel(instance, all / Long.BYTES);
         memory.writeI32(i32(a, 3), all);
         return DONE;
     }
@@ -235,11 +235,11 @@ final class SystemCalls {
             if (file == STDOUT && (length < 0 || length > outputMax - output.size())) {
                 throw new TooLong();
             }
-            take(instance, Integer.toUnsignedLong(length) / Long.BYTES);
+            consumeFuel(instance, Integer.toUnsignedLong(length) / Long.BYTES);
             if (file == STDOUT) {
                 output.writeBytes(memory.readBytes(from, length));
             } else {
-                said(memory, from, length);
+                appendStderr(memory, from, length);
             }
             all += length;
         }
@@ -248,7 +248,7 @@ final class SystemCalls {
     }
 
     private int random(Instance instance, Memory memory, int to, int length) {
-        take(instance, Integer.toUnsignedLong(length));
+        consumeFuel(instance, Integer.toUnsignedLong(length));
         try {
             MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
             if (seed == null) {

@@ -5,9 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** A growable buffer for writing a WebAssembly module. */
-final class ByteOutput {
+final class WasmWriter {
     /** The size of a placeholder, which holds a padded LEB128 number of 35 bits. */
-    private static final int LATER_BYTES = 5;
+    private static final int PLACEHOLDER_BYTES = 5;
 
     private byte[] bytes = new byte[256];
     private int length;
@@ -16,7 +16,7 @@ final class ByteOutput {
         return length;
     }
 
-    ByteOutput u8(int value) {
+    WasmWriter u8(int value) {
         if (length == bytes.length) {
             bytes = Arrays.copyOf(bytes, 2 * length);
         }
@@ -24,14 +24,14 @@ final class ByteOutput {
         return this;
     }
 
-    ByteOutput all(int... values) {
+    WasmWriter all(int... values) {
         for (int value : values) {
             u8(value);
         }
         return this;
     }
 
-    ByteOutput all(byte[] more) {
+    WasmWriter all(byte[] more) {
         if (length + more.length > bytes.length) {
             bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, length + more.length));
         }
@@ -40,7 +40,7 @@ final class ByteOutput {
         return this;
     }
 
-    ByteOutput u32(long value) {
+    WasmWriter u32(long value) {
         long left = value;
         while (left >= 0x80) {
             u8((int) ((left & 0x7f) | 0x80));
@@ -49,7 +49,7 @@ final class ByteOutput {
         return u8((int) left);
     }
 
-    ByteOutput signed(long value) {
+    WasmWriter signed(long value) {
         long left = value;
         while (left < -64 || left > 63) {
             u8((int) ((left & 0x7f) | 0x80));
@@ -58,22 +58,22 @@ final class ByteOutput {
         return u8((int) (left & 0x7f));
     }
 
-    ByteOutput name(String text) {
+    WasmWriter name(String text) {
         byte[] name = text.getBytes(StandardCharsets.UTF_8);
         return u32(name.length).all(name);
     }
 
     /** Reserves a placeholder for {@link #set} and returns its offset. */
-    int later() {
-        int place = length;
-        all(new byte[LATER_BYTES]);
-        return place;
+    int placeholder() {
+        int offset = length;
+        all(new byte[PLACEHOLDER_BYTES]);
+        return offset;
     }
 
-    void set(int place, int value) {
+    void set(int offset, int value) {
         long left = value;
-        for (int i = 0; i < LATER_BYTES; i++) {
-            bytes[place + i] = (byte) ((left & 0x7f) | (i < LATER_BYTES - 1 ? 0x80 : 0));
+        for (int i = 0; i < PLACEHOLDER_BYTES; i++) {
+            bytes[offset + i] = (byte) ((left & 0x7f) | (i < PLACEHOLDER_BYTES - 1 ? 0x80 : 0));
             left >>= 7;
         }
     }
