@@ -42,15 +42,15 @@ public record IpAddress(long high, long low, boolean v4) implements Comparable<I
      */
     public static IpAddress of(byte[] bytes) {
         if (bytes.length == 4) {
-            return ofIpv4((int) big(bytes, 0, 4));
+            return ofIpv4((int) readBigEndian(bytes, 0, 4));
         }
         if (bytes.length == 16) {
-            return new IpAddress(big(bytes, 0, 8), big(bytes, 8, 8), false);
+            return new IpAddress(readBigEndian(bytes, 0, 8), readBigEndian(bytes, 8, 8), false);
         }
         throw new IllegalArgumentException("an IP address has 4 or 16 bytes, not " + bytes.length);
     }
 
-    private static long big(byte[] bytes, int from, int count) {
+    private static long readBigEndian(byte[] bytes, int from, int count) {
         long value = 0;
         for (int i = from; i < from + count; i++) {
             value = value << 8 | (bytes[i] & 0xff);
@@ -71,23 +71,23 @@ public record IpAddress(long high, long low, boolean v4) implements Comparable<I
     private static int parseV4(String text, String whole) {
         String[] parts = text.split("\\.", -1);
         if (parts.length != 4) {
-            throw bad(whole);
+            throw invalidAddress(whole);
         }
         int value = 0;
         for (String part : parts) {
             if (part.isEmpty() || part.length() > 3 || (part.length() > 1 && part.charAt(0) == '0')) {
-                throw bad(whole);
+                throw invalidAddress(whole);
             }
             int octet = 0;
             for (int i = 0; i < part.length(); i++) {
                 char c = part.charAt(i);
                 if (c < '0' || c > '9') {
-                    throw bad(whole);
+                    throw invalidAddress(whole);
                 }
                 octet = octet * 10 + (c - '0');
             }
             if (octet > 255) {
-                throw bad(whole);
+                throw invalidAddress(whole);
             }
             value = value << 8 | octet;
         }
@@ -97,13 +97,13 @@ public record IpAddress(long high, long low, boolean v4) implements Comparable<I
     private static IpAddress parseV6(String text) {
         int gap = text.indexOf("::");
         if (gap >= 0 && text.indexOf("::", gap + 1) >= 0) {
-            throw bad(text);
+            throw invalidAddress(text);
         }
         int[] head = gap < 0 ? groups(text, text, true) : groups(text.substring(0, gap), text, false);
         int[] tail = gap < 0 ? new int[0] : groups(text.substring(gap + 2), text, true);
         int count = head.length + tail.length;
         if (gap < 0 ? count != 8 : count > 7) {
-            throw bad(text);
+            throw invalidAddress(text);
         }
         int[] all = new int[8];
         System.arraycopy(head, 0, all, 0, head.length);
@@ -126,7 +126,7 @@ public record IpAddress(long high, long low, boolean v4) implements Comparable<I
         boolean dotted = atEnd && parts[parts.length - 1].indexOf('.') >= 0;
         int[] groups = new int[parts.length + (dotted ? 1 : 0)];
         if (groups.length > 8) {
-            throw bad(whole);
+            throw invalidAddress(whole);
         }
         for (int i = 0; i < parts.length; i++) {
             String part = parts[i];
@@ -136,13 +136,13 @@ public record IpAddress(long high, long low, boolean v4) implements Comparable<I
                 groups[i + 1] = v4 & 0xffff;
             } else {
                 if (part.isEmpty() || part.length() > 4) {
-                    throw bad(whole);
+                    throw invalidAddress(whole);
                 }
                 int value = 0;
                 for (int k = 0; k < part.length(); k++) {
                     int digit = Character.digit(part.charAt(k), 16);
                     if (digit < 0 || part.charAt(k) > 'f') {
-                        throw bad(whole);
+                        throw invalidAddress(whole);
                     }
                     value = value << 4 | digit;
                 }
@@ -152,7 +152,7 @@ public record IpAddress(long high, long low, boolean v4) implements Comparable<I
         return groups;
     }
 
-    private static IllegalArgumentException bad(String text) {
+    private static IllegalArgumentException invalidAddress(String text) {
         return new IllegalArgumentException(
                 "not an IP address: \"" + text + "\"; expected e.g. 192.0.2.7 or 2001:db8::7");
     }

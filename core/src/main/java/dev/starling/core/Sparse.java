@@ -9,13 +9,13 @@ import java.util.Map;
  * caller must use from then on.
  */
 public final class Sparse {
-    private static final int ENTRIES_FIRST = 4;
+    private static final int INITIAL_CAPACITY = 4;
 
     private Sparse() {}
 
     /** Adds or replaces an entry and returns the map to use from now on. */
     public static <K, V> Map<K, V> with(Map<K, V> map, K key, V value) {
-        Map<K, V> present = map.isEmpty() ? new LinkedHashMap<>(ENTRIES_FIRST) : map;
+        Map<K, V> present = map.isEmpty() ? new LinkedHashMap<>(INITIAL_CAPACITY) : map;
         present.put(key, value);
         return present;
     }

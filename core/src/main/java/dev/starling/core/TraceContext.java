@@ -61,10 +61,10 @@ public record TraceContext(long traceHigh, long traceLow, long spanId, boolean s
      * 00 may have additional fields, version ff is invalid, and all-zero ids are invalid.
      */
     public static Optional<TraceContext> parse(String text) {
-        boolean shaped = text.length() >= LENGTH
+        boolean wellFormed = text.length() >= LENGTH
                 && text.substring(0, LENGTH).matches("[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}")
                 && !text.startsWith("ff");
-        if (!shaped || (text.length() > LENGTH && (text.startsWith("00") || text.charAt(LENGTH) != '-'))) {
+        if (!wellFormed || (text.length() > LENGTH && (text.startsWith("00") || text.charAt(LENGTH) != '-'))) {
             return Optional.empty();
         }
         TraceContext context = new TraceContext(
