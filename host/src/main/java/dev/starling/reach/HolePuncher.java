@@ -2,8 +2,8 @@ package dev.starling.reach;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.dcutr.PunchPlan;
-import dev.starling.dcutr.PunchTalk;
+import dev.starling.dcutr.HolePunchPlan;
+import dev.starling.dcutr.HolePunchStream;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
 import dev.starling.peer.Connection.Identified;
@@ -81,7 +81,7 @@ final class HolePuncher implements HostProtocol {
 
     @Override
     public Map<String, StreamService> serves() {
-        return Map.of(PunchTalk.PROTOCOL, this::asked);
+        return Map.of(HolePunchStream.PROTOCOL, this::asked);
     }
 
     /**
@@ -105,9 +105,9 @@ final class HolePuncher implements HostProtocol {
     private StreamUse<?> asked(HostConnection connection) {
         PeerId peer = connection.remote();
         boolean welcome = connection.relayed() && connection.outbound();
-        return new StreamUse<>(PunchTalk.answering(welcome ? offered : List.of()), new StreamUse.Result<PunchPlan>() {
+        return new StreamUse<>(HolePunchStream.responder(welcome ? offered : List.of()), new StreamUse.Result<HolePunchPlan>() {
             @Override
-            public void ready(PunchPlan plan) {
+            public void ready(HolePunchPlan plan) {
                 if (!welcome || !answering.add(peer)) {
                     return;
                 }
@@ -243,7 +243,7 @@ final class HolePuncher implements HostProtocol {
         if (trying.getOrDefault(connection.remote(), -1L) > connection.number()) {
             return;
         }
-        if (attempt > ATTEMPTS || done(connection) || !connection.speaks(PunchTalk.PROTOCOL)) {
+        if (attempt > ATTEMPTS || done(connection) || !connection.speaks(HolePunchStream.PROTOCOL)) {
             // The peer stays marked as in progress until it disconnects. Otherwise each identify push would restart the
             // attempts.
             paths.meetsNot(connection.remote());
@@ -254,15 +254,15 @@ final class HolePuncher implements HostProtocol {
             }
             return;
         }
-        PunchTalk talk = PunchTalk.starting(own());
+        HolePunchStream talk = HolePunchStream.initiator(own());
         connection
                 .loop()
                 .execute(() -> connection.open(
-                        List.of(PunchTalk.PROTOCOL), new StreamUse<>(talk, new Meeting(connection, attempt))));
+                        List.of(HolePunchStream.PROTOCOL), new StreamUse<>(talk, new Meeting(connection, attempt))));
     }
 
     /** One attempt. Its stream runs on the connection's event loop, and the dials on the host's event loop. */
-    private final class Meeting implements StreamUse.Result<PunchPlan> {
+    private final class Meeting implements StreamUse.Result<HolePunchPlan> {
         private final HostConnection connection;
         private final int attempt;
         private boolean agreed;
@@ -273,7 +273,7 @@ final class HolePuncher implements HostProtocol {
         }
 
         @Override
-        public void ready(PunchPlan plan) {
+        public void ready(HolePunchPlan plan) {
             agreed = true;
             host().home().execute(() -> {
                 LinkLoop home = host().home();

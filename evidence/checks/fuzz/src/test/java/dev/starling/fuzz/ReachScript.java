@@ -12,7 +12,7 @@ import dev.starling.core.Env;
 import dev.starling.core.LayerInput;
 import dev.starling.core.LayerOutput;
 import dev.starling.core.Machine;
-import dev.starling.dcutr.PunchTalk;
+import dev.starling.dcutr.HolePunchStream;
 import dev.starling.encoding.LengthPrefixed;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
@@ -42,8 +42,8 @@ final class ReachScript {
 
     static void run(byte[] input) {
         Bytes message = Bytes.of(input);
-        say(PunchTalk.starting(OWN), message);
-        say(PunchTalk.answering(OWN), message);
+        say(HolePunchStream.initiator(OWN), message);
+        say(HolePunchStream.responder(OWN), message);
         say(new DialRequestClient(OWN, 7), message);
         say(new DialRequestServer(/* refuses= */ false, address -> DialRequestServer.Decision.DIAL_FOR_DATA), message);
         say(DialBackStream.client(), message);

@@ -9,8 +9,8 @@ import java.util.List;
  * @param addresses the observed addresses that the remote peer claims; they are not verified
  * @param waitNs the delay before we dial, so that both peers dial simultaneously
  */
-public record PunchPlan(List<Multiaddr> addresses, long waitNs) {
-    public PunchPlan {
+public record HolePunchPlan(List<Multiaddr> addresses, long waitNs) {
+    public HolePunchPlan {
         addresses = List.copyOf(addresses);
     }
 }

@@ -13,7 +13,7 @@ import java.util.List;
  * @param sync true for SYNC, the signal to dial; false for CONNECT
  * @param addresses the sender's observed addresses
  */
-record PunchMessage(boolean sync, List<Multiaddr> addresses) {
+record HolePunchMessage(boolean sync, List<Multiaddr> addresses) {
     /** The maximum message size that other implementations accept, in bytes. */
     static final int BYTES_MAX = 4096;
 
@@ -21,7 +21,7 @@ record PunchMessage(boolean sync, List<Multiaddr> addresses) {
     private static final int CONNECT = 100;
     private static final int SYNC = 300;
 
-    PunchMessage {
+    HolePunchMessage {
         addresses = List.copyOf(addresses);
     }
 
@@ -36,7 +36,7 @@ record PunchMessage(boolean sync, List<Multiaddr> addresses) {
      *
      * @throws IllegalArgumentException if the bytes are not a valid HolePunch message
      */
-    static PunchMessage of(Bytes encoded) {
+    static HolePunchMessage of(Bytes encoded) {
         long type = 0;
         List<Multiaddr> addresses = new ArrayList<>();
         ProtoReader in = ProtoReader.of(encoded);
@@ -50,7 +50,7 @@ record PunchMessage(boolean sync, List<Multiaddr> addresses) {
         if (type != CONNECT && type != SYNC) {
             throw new IllegalArgumentException("unknown HolePunch message type " + type);
         }
-        return new PunchMessage(type == SYNC, addresses);
+        return new HolePunchMessage(type == SYNC, addresses);
     }
 
     /** Decodes and adds an address. An unsupported one is skipped, because it could not be dialed. */

@@ -11,35 +11,35 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /** One DCUtR stream, on either side. It becomes ready with the plan, and the plan's delay counts from that moment. */
-public final class PunchTalk implements Machine<LayerInput, LayerOutput<PunchPlan>> {
+public final class HolePunchStream implements Machine<LayerInput, LayerOutput<HolePunchPlan>> {
     /** The protocol id. */
     public static final String PROTOCOL = "/libp2p/dcutr";
 
     /** The timeout of the whole exchange. */
     public static final long TIMEOUT_NS = 15_000_000_000L;
 
-    private final boolean starts;
-    private final List<Multiaddr> own;
-    private final LengthPrefixed messages = new LengthPrefixed(PunchMessage.BYTES_MAX);
-    private List<Multiaddr> theirs = List.of();
-    private long askedNs;
-    private boolean heard;
-    private boolean over;
+    private final boolean isInitiator;
+    private final List<Multiaddr> localAddresses;
+    private final LengthPrefixed messages = new LengthPrefixed(HolePunchMessage.BYTES_MAX);
+    private List<Multiaddr> remoteAddresses = List.of();
+    private long connectSentNs;
+    private boolean connectReceived;
+    private boolean finished;
     private long deadlineNs = Env.NEVER;
 
-    private PunchTalk(boolean starts, List<Multiaddr> own) {
-        this.starts = starts;
-        this.own = List.copyOf(own);
+    private HolePunchStream(boolean isInitiator, List<Multiaddr> localAddresses) {
+        this.isInitiator = isInitiator;
+        this.localAddresses = List.copyOf(localAddresses);
     }
 
     /** Creates the side that was dialed through the relay. It opens the stream and measures the RTT. */
-    public static PunchTalk starting(List<Multiaddr> own) {
-        return new PunchTalk(true, own);
+    public static HolePunchStream initiator(List<Multiaddr> localAddresses) {
+        return new HolePunchStream(true, localAddresses);
     }
 
     /** Creates the side that dialed through the relay. */
-    public static PunchTalk answering(List<Multiaddr> own) {
-        return new PunchTalk(false, own);
+    public static HolePunchStream responder(List<Multiaddr> localAddresses) {
+        return new HolePunchStream(false, localAddresses);
     }
 
     @Override
@@ -48,21 +48,21 @@ public final class PunchTalk implements Machine<LayerInput, LayerOutput<PunchPla
     }
 
     @Override
-    public void handle(LayerInput input, Env<? super LayerOutput<PunchPlan>> env) {
+    public void handle(LayerInput input, Env<? super LayerOutput<HolePunchPlan>> env) {
         switch (input) {
             case LayerInput.Begin() -> {
                 deadlineNs = env.nowNs() + TIMEOUT_NS;
-                if (starts) {
-                    askedNs = env.nowNs();
-                    say(new PunchMessage(false, own), env);
+                if (isInitiator) {
+                    connectSentNs = env.nowNs();
+                    send(new HolePunchMessage(false, localAddresses), env);
                 }
             }
-            case LayerInput.FromBelow(ByteBuffer data) -> below(data, env);
+            case LayerInput.FromBelow(ByteBuffer data) -> onData(data, env);
             case LayerInput.FromAbove from ->
                 throw new IllegalArgumentException("a DCUtR stream does not carry application data: " + from);
             case LayerInput.EndAbove() -> {}
             case LayerInput.EndBelow() -> {
-                if (!over) {
+                if (!finished) {
                     fail(
                             "ended-early",
                             "the remote peer closed the DCUtR stream before the exchange was complete",
@@ -78,16 +78,16 @@ public final class PunchTalk implements Machine<LayerInput, LayerOutput<PunchPla
         }
     }
 
-    private void say(PunchMessage message, Env<? super LayerOutput<PunchPlan>> env) {
+    private void send(HolePunchMessage message, Env<? super LayerOutput<HolePunchPlan>> env) {
         env.out(new LayerOutput.Down<>(LengthPrefixed.framed(message.encoded())));
     }
 
-    private void below(ByteBuffer data, Env<? super LayerOutput<PunchPlan>> env) {
+    private void onData(ByteBuffer data, Env<? super LayerOutput<HolePunchPlan>> env) {
         try {
-            for (Bytes next = over ? null : messages.read(data);
+            for (Bytes next = finished ? null : messages.read(data);
                     next != null;
-                    next = over ? null : messages.read(data)) {
-                said(PunchMessage.of(next), env);
+                    next = finished ? null : messages.read(data)) {
+                onMessage(HolePunchMessage.of(next), env);
             }
         } catch (IllegalArgumentException e) {
             fail("malformed", String.valueOf(e.getMessage()), env);
@@ -95,34 +95,34 @@ public final class PunchTalk implements Machine<LayerInput, LayerOutput<PunchPla
         data.position(data.limit());
     }
 
-    private void said(PunchMessage message, Env<? super LayerOutput<PunchPlan>> env) {
-        if (message.sync() == (starts || !heard)) {
+    private void onMessage(HolePunchMessage message, Env<? super LayerOutput<HolePunchPlan>> env) {
+        if (message.sync() == (isInitiator || !connectReceived)) {
             fail(
                     "unexpected",
                     message.sync()
                             ? "the remote peer sent an unexpected SYNC"
                             : "the remote peer sent a second CONNECT",
                     env);
-        } else if (starts) {
-            say(new PunchMessage(true, List.of()), env);
-            agreed(message.addresses(), (env.nowNs() - askedNs) / 2, env);
+        } else if (isInitiator) {
+            send(new HolePunchMessage(true, List.of()), env);
+            complete(message.addresses(), (env.nowNs() - connectSentNs) / 2, env);
         } else if (message.sync()) {
-            agreed(theirs, 0, env);
+            complete(remoteAddresses, 0, env);
         } else {
-            heard = true;
-            theirs = message.addresses();
-            say(new PunchMessage(false, own), env);
+            connectReceived = true;
+            remoteAddresses = message.addresses();
+            send(new HolePunchMessage(false, localAddresses), env);
         }
     }
 
-    private void agreed(List<Multiaddr> with, long waitNs, Env<? super LayerOutput<PunchPlan>> env) {
-        over = true;
-        env.out(new LayerOutput.Ready<>(new PunchPlan(with, waitNs)));
+    private void complete(List<Multiaddr> targets, long waitNs, Env<? super LayerOutput<HolePunchPlan>> env) {
+        finished = true;
+        env.out(new LayerOutput.Ready<>(new HolePunchPlan(targets, waitNs)));
         env.out(new LayerOutput.End<>());
     }
 
-    private void fail(String code, String reason, Env<? super LayerOutput<PunchPlan>> env) {
-        over = true;
+    private void fail(String code, String reason, Env<? super LayerOutput<HolePunchPlan>> env) {
+        finished = true;
         deadlineNs = Env.NEVER;
         env.out(new LayerOutput.Fail<>("punch-" + code, reason));
     }

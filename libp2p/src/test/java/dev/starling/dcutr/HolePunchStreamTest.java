@@ -18,20 +18,20 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 /** The three messages of DCUtR.md, on both sides of one stream. */
-final class PunchTalkTest {
+final class HolePunchStreamTest {
     private static final long MS = 1_000_000;
     private static final List<Multiaddr> OF_A = List.of(Multiaddr.parse("/ip4/198.51.100.1/tcp/4001"));
     private static final List<Multiaddr> OF_B = List.of(Multiaddr.parse("/ip4/203.0.113.2/tcp/4002"));
 
     private long nowNs;
 
-    private final class Side implements Env<LayerOutput<PunchPlan>> {
-        final PunchTalk talk;
+    private final class Side implements Env<LayerOutput<HolePunchPlan>> {
+        final HolePunchStream talk;
         final Deque<ByteBuffer> said = new ArrayDeque<>();
-        final List<PunchPlan> plans = new ArrayList<>();
+        final List<HolePunchPlan> plans = new ArrayList<>();
         final List<String> failures = new ArrayList<>();
 
-        Side(PunchTalk talk) {
+        Side(HolePunchStream talk) {
             this.talk = talk;
             talk.handle(new LayerInput.Begin(), this);
         }
@@ -41,13 +41,13 @@ final class PunchTalkTest {
         }
 
         @Override
-        public void out(LayerOutput<PunchPlan> output) {
+        public void out(LayerOutput<HolePunchPlan> output) {
             switch (output) {
-                case LayerOutput.Down<PunchPlan>(ByteBuffer data) -> said.add(data);
-                case LayerOutput.Ready<PunchPlan>(PunchPlan plan) -> plans.add(plan);
-                case LayerOutput.Fail<PunchPlan>(String code, String reason) -> failures.add(code);
-                case LayerOutput.Up<PunchPlan> up -> throw new AssertionError(up);
-                case LayerOutput.End<PunchPlan>() -> {}
+                case LayerOutput.Down<HolePunchPlan>(ByteBuffer data) -> said.add(data);
+                case LayerOutput.Ready<HolePunchPlan>(HolePunchPlan plan) -> plans.add(plan);
+                case LayerOutput.Fail<HolePunchPlan>(String code, String reason) -> failures.add(code);
+                case LayerOutput.Up<HolePunchPlan> up -> throw new AssertionError(up);
+                case LayerOutput.End<HolePunchPlan>() -> {}
             }
         }
 
@@ -74,29 +74,29 @@ final class PunchTalkTest {
 
     @Test
     void both_know_the_others_addresses_and_the_dialed_side_waits_half_a_round_trip() {
-        Side b = new Side(PunchTalk.starting(OF_B));
-        Side a = new Side(PunchTalk.answering(OF_A));
+        Side b = new Side(HolePunchStream.initiator(OF_B));
+        Side a = new Side(HolePunchStream.responder(OF_A));
         nowNs += 40 * MS;
         a.hears(b.said.remove());
         nowNs += 40 * MS;
         b.hears(a.said.remove());
-        assertThat(b.plans).containsExactly(new PunchPlan(OF_A, 40 * MS));
+        assertThat(b.plans).containsExactly(new HolePunchPlan(OF_A, 40 * MS));
         nowNs += 40 * MS;
         a.hears(b.said.remove());
-        assertThat(a.plans).containsExactly(new PunchPlan(OF_B, 0));
+        assertThat(a.plans).containsExactly(new HolePunchPlan(OF_B, 0));
     }
 
     @Test
     void messages_out_of_turn_end_it() {
-        ByteBuffer sync = LengthPrefixed.framed(new PunchMessage(true, List.of()).encoded());
-        ByteBuffer connect = LengthPrefixed.framed(new PunchMessage(false, OF_A).encoded());
-        Side early = new Side(PunchTalk.answering(OF_A));
+        ByteBuffer sync = LengthPrefixed.framed(new HolePunchMessage(true, List.of()).encoded());
+        ByteBuffer connect = LengthPrefixed.framed(new HolePunchMessage(false, OF_A).encoded());
+        Side early = new Side(HolePunchStream.responder(OF_A));
         early.hears(sync.duplicate());
         assertThat(early.failures).containsExactly("punch-unexpected");
-        Side starts = new Side(PunchTalk.starting(OF_B));
+        Side starts = new Side(HolePunchStream.initiator(OF_B));
         starts.hears(sync.duplicate());
         assertThat(starts.failures).containsExactly("punch-unexpected");
-        Side twice = new Side(PunchTalk.answering(OF_A));
+        Side twice = new Side(HolePunchStream.responder(OF_A));
         twice.hears(connect.duplicate());
         twice.hears(connect.duplicate());
         assertThat(twice.failures).containsExactly("punch-unexpected");
@@ -104,8 +104,8 @@ final class PunchTalkTest {
 
     @Test
     void the_numbers_are_those_of_the_specification() {
-        assertThat(new PunchMessage(true, List.of()).encoded().hex()).isEqualTo("08ac02");
-        assertThat(new PunchMessage(false, OF_A).encoded().hex()).isEqualTo("0864" + "1208" + "04c6336401" + "060fa1");
-        assertThat(PunchMessage.of(Bytes.fromHex("08ac02")).sync()).isTrue();
+        assertThat(new HolePunchMessage(true, List.of()).encoded().hex()).isEqualTo("08ac02");
+        assertThat(new HolePunchMessage(false, OF_A).encoded().hex()).isEqualTo("0864" + "1208" + "04c6336401" + "060fa1");
+        assertThat(HolePunchMessage.of(Bytes.fromHex("08ac02")).sync()).isTrue();
     }
 }
