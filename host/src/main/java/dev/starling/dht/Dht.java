@@ -58,14 +58,14 @@ public final class Dht {
      * A value lookup ends when this many nodes agree, as in IPFS. A smaller set might all have missed the latest
      * update.
      */
-    private static final int AGREEING = 16;
+    private static final int QUORUM = 16;
 
-    private static final ReentrantLock JOINING = new ReentrantLock();
+    private static final ReentrantLock JOIN_LOCK = new ReentrantLock();
 
-    private final Membership membership;
+    private final DhtService service;
 
-    Dht(Membership membership) {
-        this.membership = membership;
+    Dht(DhtService service) {
+        this.service = service;
     }
 
     /**
@@ -89,16 +89,16 @@ public final class Dht {
 
     private static Dht on(Peer peer, Optional<DhtOptions> wanted) {
         ProtocolHost host = ProtocolHost.of(peer);
-        JOINING.lock();
+        JOIN_LOCK.lock();
         try {
-            Optional<Memberships> known = host.joined(Memberships.class);
-            Memberships all = known.orElseGet(Memberships::new);
+            Optional<DhtRegistry> known = host.joined(DhtRegistry.class);
+            DhtRegistry all = known.orElseGet(DhtRegistry::new);
             if (known.isEmpty()) {
                 host.add(all);
             }
             return new Dht(all.join(host, wanted));
         } finally {
-            JOINING.unlock();
+            JOIN_LOCK.unlock();
         }
     }
 
@@ -106,7 +106,7 @@ public final class Dht {
 
     /** Starts a lookup of a peer's addresses. The query fails with {@code NOT_FOUND} if no node knows the peer. */
     public Quest<KadPeer> findPeer(PeerId peer) {
-        return membership.begin(new KadWish.FindPeer(peer), done -> done.peers().getFirst());
+        return service.begin(new KadWish.FindPeer(peer), done -> done.peers().getFirst());
     }
 
     /**
@@ -117,12 +117,12 @@ public final class Dht {
      * @throws PeerException with {@code UNREACHABLE} and the result of each attempt, or with {@code TIMEOUT}
      */
     public Connection connect(KadPeer peer, Duration timeout) {
-        return membership.connect(peer, timeout);
+        return service.connect(peer, timeout);
     }
 
     /** Starts a lookup of the DHT nodes closest to a key. The result lists the nearest node first. */
     public Quest<List<KadPeer>> closest(Bytes key) {
-        return membership.begin(new KadWish.Closest(key), KadNews.Done::peers);
+        return service.begin(new KadWish.Closest(key), KadNews.Done::peers);
     }
 
     // ---- content
@@ -139,7 +139,7 @@ public final class Dht {
 
     /** Announces this peer as a provider like {@link #provide(Multihash)}, for DHTs whose keys are not multihashes. */
     public Quest<List<KadPeer>> provide(Bytes key) {
-        return membership.begin(new KadWish.Provide(key), KadNews.Done::peers);
+        return service.begin(new KadWish.Provide(key), KadNews.Done::peers);
     }
 
     /**
@@ -147,7 +147,7 @@ public final class Dht {
      * they expire.
      */
     public void withdraw(Multihash content) {
-        membership.withdraw(new KadWish.Provide(content.bytes()));
+        service.withdraw(new KadWish.Provide(content.bytes()));
     }
 
     /**
@@ -157,26 +157,26 @@ public final class Dht {
      * {@code NOT_FOUND} if it finds no provider.
      */
     public Quest<List<KadPeer>> providers(Multihash content) {
-        return membership.begin(new KadWish.FindProviders(content.bytes()), KadNews.Done::peers);
+        return service.begin(new KadWish.FindProviders(content.bytes()), KadNews.Done::peers);
     }
 
     /**
      * Starts a lookup of a limited number of providers, which finishes sooner. Providers that two nodes have named come
      * first, so a single lying node cannot displace the true ones. Two nodes that lie together can.
      *
-     * @param enough the maximum number of providers to return
+     * @param limit the maximum number of providers to return
      */
-    public Quest<List<KadPeer>> providers(Multihash content, int enough) {
-        return providers(content.bytes(), enough);
+    public Quest<List<KadPeer>> providers(Multihash content, int limit) {
+        return providers(content.bytes(), limit);
     }
 
     /**
      * Looks up providers like {@link #providers(Multihash, int)}, for DHTs whose keys are not multihashes.
      *
-     * @param enough the maximum number of providers to return
+     * @param limit the maximum number of providers to return
      */
-    public Quest<List<KadPeer>> providers(Bytes key, int enough) {
-        return membership.begin(new KadWish.FindProviders(key, enough), KadNews.Done::peers);
+    public Quest<List<KadPeer>> providers(Bytes key, int limit) {
+        return service.begin(new KadWish.FindProviders(key, limit), KadNews.Done::peers);
     }
 
     /**
@@ -185,7 +185,7 @@ public final class Dht {
      * providers.
      */
     public Discovery discovery() {
-        return new ProvidersOfName(membership);
+        return new DhtDiscovery(service);
     }
 
     // ---- values
@@ -198,7 +198,7 @@ public final class Dht {
      * @return a query whose result lists the nodes that store the value
      */
     public Quest<List<KadPeer>> put(Bytes key, Bytes value) {
-        return membership.begin(new KadWish.Put(key, value), KadNews.Done::peers);
+        return service.begin(new KadWish.Put(key, value), KadNews.Done::peers);
     }
 
     /**
@@ -207,10 +207,10 @@ public final class Dht {
      */
     public Quest<Bytes> get(Bytes key) {
         List<Bytes> found = new ArrayList<>(1);
-        return membership.begin(
-                new KadWish.Get(key, AGREEING),
-                news -> {
-                    if (news instanceof KadNews.Value(Bytes value)) {
+        return service.begin(
+                new KadWish.Get(key, QUORUM),
+                event -> {
+                    if (event instanceof KadNews.Value(Bytes value)) {
                         found.clear();
                         found.add(value);
                     }
@@ -227,7 +227,7 @@ public final class Dht {
      * @return a query whose result lists the nodes that store the record
      */
     public Quest<List<KadPeer>> publish(String path) {
-        return publish(membership.host().identity(), path);
+        return publish(service.host().identity(), path);
     }
 
     /**
@@ -235,7 +235,7 @@ public final class Dht {
      * {@code name.peerId()}.
      */
     public Quest<List<KadPeer>> publish(Identity name, String path) {
-        return membership.begin(
+        return service.begin(
                 epochMs -> {
                     // Renewals reuse the first publication time as their sequence number, so a later publication from
                     // another machine wins.
@@ -245,10 +245,10 @@ public final class Dht {
                         return new KadWish.Put(IpnsName.key(name.peerId()), record);
                     };
                     KadWish first = signed.apply(epochMs);
-                    membership.renew(name.peerId(), signed);
+                    service.renew(name.peerId(), signed);
                     return first;
                 },
-                news -> {},
+                event -> {},
                 KadNews.Done::peers);
     }
 
@@ -258,10 +258,10 @@ public final class Dht {
      */
     public Quest<String> resolve(PeerId name) {
         List<String> found = new ArrayList<>(1);
-        return membership.begin(
-                new KadWish.Get(IpnsName.key(name), AGREEING),
-                news -> {
-                    if (news instanceof KadNews.Value(Bytes value)) {
+        return service.begin(
+                new KadWish.Get(IpnsName.key(name), QUORUM),
+                event -> {
+                    if (event instanceof KadNews.Value(Bytes value)) {
                         found.clear();
                         found.add(IpnsRecord.open(name, value).value());
                     }
@@ -283,7 +283,7 @@ public final class Dht {
 
     /** Returns a recent status without blocking. It may be up to 10 seconds old. */
     public Status status() {
-        return membership.status();
+        return service.status();
     }
 
     /**
@@ -296,7 +296,7 @@ public final class Dht {
 
     /** Returns the traffic sent since this peer joined the DHT, without blocking. */
     public Traffic traffic() {
-        return membership.traffic();
+        return service.traffic();
     }
 
     /**
@@ -306,7 +306,7 @@ public final class Dht {
      * @return false if the timeout elapses first
      */
     public boolean awaitReached(Duration timeout) {
-        return membership.awaitReached(timeout);
+        return service.awaitAddresses(timeout);
     }
 
     /**
@@ -315,6 +315,6 @@ public final class Dht {
      * @return false if the timeout elapses first
      */
     public boolean awaitMembers(int count, Duration timeout) {
-        return membership.awaitMembers(count, timeout);
+        return service.awaitNodes(count, timeout);
     }
 }

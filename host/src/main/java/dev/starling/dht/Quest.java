@@ -17,13 +17,13 @@ import java.util.function.Consumer;
  */
 public final class Quest<T> {
     private final Pending<T> result;
-    private final Runnable giveUp;
+    private final Runnable onCancel;
     private final List<KadNews> past = new ArrayList<>();
     private final List<Consumer<? super KadNews>> listeners = new ArrayList<>();
 
-    Quest(Pending<T> result, Runnable giveUp) {
+    Quest(Pending<T> result, Runnable onCancel) {
         this.result = result;
-        this.giveUp = giveUp;
+        this.onCancel = onCancel;
     }
 
     /**
@@ -49,16 +49,16 @@ public final class Quest<T> {
         return this;
     }
 
-    void tell(KadNews news) {
+    void emit(KadNews event) {
         synchronized (past) {
-            past.add(news);
+            past.add(event);
             try {
-                listeners.forEach(listener -> listener.accept(news));
+                listeners.forEach(listener -> listener.accept(event));
             } catch (RuntimeException e) {
                 listeners.clear();
                 if (result.fail(new PeerException(
                         PeerException.Code.CLOSED, "the query was cancelled because its listener threw " + e))) {
-                    giveUp.run();
+                    onCancel.run();
                 }
             }
         }
@@ -70,7 +70,7 @@ public final class Quest<T> {
      */
     public void cancel() {
         if (result.fail(new PeerException(PeerException.Code.CLOSED, "the query was cancelled"))) {
-            giveUp.run();
+            onCancel.run();
         }
     }
 

@@ -21,26 +21,26 @@ import java.util.Optional;
  * sender, 3 time, 4 sender's IP address}}. An entry that is too long for one record is split into pieces: {@code {5
  * entry id, 6 index, 7 count, 8 bytes}}.
  */
-final class LeftHere {
+final class StoredRecordCodec {
     private static final int PEER_ID_BYTES_MAX = 64;
     private static final int IP_BYTES_MAX = 16;
-    private static final int NAME_BYTES = 8;
+    private static final int ENTRY_ID_BYTES = 8;
     /** The payload size of a piece, which leaves room for the piece's header fields. */
     private static final int PIECE_BYTES = Shelf.RECORD_BYTES_MAX - 64;
 
     private static final int PIECES_MAX = 8;
 
-    private record Piece(Bytes of, long number, long count, Bytes bytes) {}
+    private record Piece(Bytes entryId, long number, long count, Bytes bytes) {}
 
-    private LeftHere() {}
+    private StoredRecordCodec() {}
 
     /** Encodes one entry. Returns an empty list if it is larger than any valid message. */
-    static List<Bytes> write(Left left) {
+    static List<Bytes> write(Left record) {
         ProtoWriter out = new ProtoWriter()
-                .bytes(1, KadCodec.encode(left.what()))
-                .bytes(2, left.from().bytes())
-                .number(3, left.epochMs());
-        left.seenAt().ifPresent(ip -> out.bytes(4, ip.toArray()));
+                .bytes(1, KadCodec.encode(record.what()))
+                .bytes(2, record.from().bytes())
+                .number(3, record.epochMs());
+        record.seenAt().ifPresent(ip -> out.bytes(4, ip.toArray()));
         Bytes whole = out.toBytes();
         if (whole.length() <= Shelf.RECORD_BYTES_MAX) {
             return List.of(whole);
@@ -54,7 +54,7 @@ final class LeftHere {
         for (int i = 0; i < count; i++) {
             int begin = i * PIECE_BYTES;
             pieces.add(new ProtoWriter()
-                    .bytes(5, Bytes.of(name, 0, NAME_BYTES))
+                    .bytes(5, Bytes.of(name, 0, ENTRY_ID_BYTES))
                     .number(6, i)
                     .number(7, count)
                     .bytes(8, whole.slice(begin, Math.min(begin + PIECE_BYTES, whole.length())))
@@ -66,24 +66,24 @@ final class LeftHere {
     /** Decodes all entries, skipping corrupt ones and those with evicted pieces. */
     static List<Left> read(List<Bytes> records) {
         List<Left> all = new ArrayList<>();
-        Map<Bytes, List<Piece>> begun = new HashMap<>();
+        Map<Bytes, List<Piece>> incomplete = new HashMap<>();
         for (Bytes record : records) {
             try {
                 Optional<Piece> read = piece(record);
                 if (read.isEmpty()) {
-                    all.add(left(record));
+                    all.add(decodeRecord(record));
                     continue;
                 }
                 Piece piece = read.get();
-                List<Piece> before = begun.computeIfAbsent(piece.of, name -> new ArrayList<>());
+                List<Piece> before = incomplete.computeIfAbsent(piece.entryId, name -> new ArrayList<>());
                 if (piece.number == before.size()) {
                     before.add(piece);
                 }
                 if (before.size() == piece.count) {
-                    begun.remove(piece.of);
-                    all.add(left(Bytes.concat(before.stream().map(Piece::bytes).toArray(Bytes[]::new))));
+                    incomplete.remove(piece.entryId);
+                    all.add(decodeRecord(Bytes.concat(before.stream().map(Piece::bytes).toArray(Bytes[]::new))));
                 }
-            } catch (IllegalArgumentException spoiled) {
+            } catch (IllegalArgumentException corrupt) {
                 // A corrupt record does not affect the others.
             }
         }
@@ -98,7 +98,7 @@ final class LeftHere {
         ProtoReader in = ProtoReader.of(record);
         while (in.next()) {
             switch (in.field()) {
-                case 5 -> of = in.bytes(NAME_BYTES);
+                case 5 -> of = in.bytes(ENTRY_ID_BYTES);
                 case 6 -> number = in.number();
                 case 7 -> count = in.number();
                 case 8 -> bytes = in.bytes(PIECE_BYTES);
@@ -108,7 +108,7 @@ final class LeftHere {
         return of.isEmpty() ? Optional.empty() : Optional.of(new Piece(of, number, count, bytes));
     }
 
-    private static Left left(Bytes whole) {
+    private static Left decodeRecord(Bytes whole) {
         Bytes message = Bytes.EMPTY;
         Bytes from = Bytes.EMPTY;
         Optional<IpAddress> seenAt = Optional.empty();

@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Optional;
 
 /** Encodes the routing table for persistent storage, as a sequence of Kademlia messages with a few nodes each. */
-final class KnownMembers {
-    private static final int IN_MESSAGE = 20;
+final class RoutingTableCodec {
+    private static final int PEERS_PER_MESSAGE = 20;
 
-    private KnownMembers() {}
+    private RoutingTableCodec() {}
 
     static Bytes write(List<KadPeer> peers) {
         ProtoWriter out = new ProtoWriter();
-        for (int i = 0; i < peers.size(); i += IN_MESSAGE) {
-            List<KadPeer> some = peers.subList(i, Math.min(peers.size(), i + IN_MESSAGE));
+        for (int i = 0; i < peers.size(); i += PEERS_PER_MESSAGE) {
+            List<KadPeer> some = peers.subList(i, Math.min(peers.size(), i + PEERS_PER_MESSAGE));
             out.bytes(
                     1,
                     KadCodec.encode(
@@ -29,17 +29,17 @@ final class KnownMembers {
     }
 
     /** Decodes the nodes up to the first corrupt entry. Corruption only makes the next start slower. */
-    static List<KadPeer> read(Bytes kept) {
+    static List<KadPeer> read(Bytes stored) {
         List<KadPeer> peers = new ArrayList<>();
         try {
-            ProtoReader in = ProtoReader.of(kept);
+            ProtoReader in = ProtoReader.of(stored);
             while (in.next()) {
                 if (in.field() == 1) {
                     peers.addAll(
                             KadCodec.decode(in.bytes(KadCodec.ANSWER_BYTES_MAX)).closer());
                 }
             }
-        } catch (IllegalArgumentException spoiled) {
+        } catch (IllegalArgumentException corrupt) {
             return peers;
         }
         return peers;

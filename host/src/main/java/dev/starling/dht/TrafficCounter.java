@@ -4,14 +4,14 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts the DHT messages and bytes that this node sends. This class is thread-safe. */
-final class Said {
+final class TrafficCounter {
     private final LongAdder messages = new LongAdder();
     private final LongAdder bytes = new LongAdder();
 
-    Said() {}
+    TrafficCounter() {}
 
     /** Counts one outgoing message and returns it unchanged. */
-    ByteBuffer message(ByteBuffer framed) {
+    ByteBuffer count(ByteBuffer framed) {
         messages.increment();
         bytes.add(framed.remaining());
         return framed;

@@ -15,37 +15,37 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Sends DHT requests to other nodes, each on a new stream. */
-final class Asking {
+final class DhtClient {
     /** The connect timeout. A node that takes longer to reach is not a useful neighbour. */
-    private static final Duration CONNECT_WITHIN = Duration.ofSeconds(5);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     private final ProtocolHost host;
-    private final Addresses rule;
+    private final AddressPolicy addressPolicy;
     private final List<String> protocols;
     private final Consumer<KadInput> machine;
-    private final Said said;
+    private final TrafficCounter traffic;
 
     /** @param machine receives the responses and failures, on the host's event loop */
-    Asking(ProtocolHost host, Addresses rule, List<String> protocols, Consumer<KadInput> machine, Said said) {
+    DhtClient(ProtocolHost host, AddressPolicy addressPolicy, List<String> protocols, Consumer<KadInput> machine, TrafficCounter traffic) {
         this.host = host;
-        this.rule = rule;
+        this.addressPolicy = addressPolicy;
         this.protocols = protocols;
         this.machine = machine;
-        this.said = said;
+        this.traffic = traffic;
     }
 
-    void ask(long number, KadPeer to, KadMessage question) {
-        host.connectUntrusted(to.id(), to.addresses(), rule.source(), CONNECT_WITHIN, new ProtocolHost.Answer() {
+    void send(long number, KadPeer to, KadMessage request) {
+        host.connectUntrusted(to.id(), to.addresses(), addressPolicy.source(), CONNECT_TIMEOUT, new ProtocolHost.Answer() {
             @Override
             public void connected(HostConnection connection) {
-                ByteBuffer framed = said.message(KadStream.framed(question));
+                ByteBuffer framed = traffic.count(KadStream.framed(request));
                 connection
                         .loop()
                         .execute(() -> connection.open(
                                 protocols,
                                 new StreamUse<>(
-                                        KadStream.asking(question.type(), framed),
-                                        new Answer(number, connection, question.type()))));
+                                        KadStream.asking(request.type(), framed),
+                                        new ResponseHandler(number, connection, request.type()))));
             }
 
             @Override
@@ -57,41 +57,41 @@ final class Asking {
     }
 
     /** Receives the response to one request. Runs on the connection's event loop. */
-    private final class Answer implements StreamUse.Result<Optional<KadMessage>> {
+    private final class ResponseHandler implements StreamUse.Result<Optional<KadMessage>> {
         private final long number;
         private final HostConnection connection;
-        private final KadMessage.Type asked;
-        private boolean told;
+        private final KadMessage.Type requestType;
+        private boolean reported;
 
-        Answer(long number, HostConnection connection, KadMessage.Type asked) {
+        ResponseHandler(long number, HostConnection connection, KadMessage.Type requestType) {
             this.number = number;
             this.connection = connection;
-            this.asked = asked;
+            this.requestType = requestType;
         }
 
-        private void tell(KadInput input) {
-            if (!told) {
-                told = true;
+        private void report(KadInput input) {
+            if (!reported) {
+                reported = true;
                 host.home().execute(() -> machine.accept(input));
             }
         }
 
         @Override
         public void ready(Optional<KadMessage> answer) {
-            tell(new KadInput.Answered(number, Addresses.seenAt(connection.remoteAddress()), answer));
+            report(new KadInput.Answered(number, AddressPolicy.observedIp(connection.remoteAddress()), answer));
         }
 
         @Override
         public void ended(String code, String reason) {
-            if (asked == KadMessage.Type.ADD_PROVIDER && code.startsWith("reset")) {
+            if (requestType == KadMessage.Type.ADD_PROVIDER && code.startsWith("reset")) {
                 // ADD_PROVIDER has no response. js-libp2p stores the record and then resets the stream.
                 ready(Optional.empty());
                 return;
             }
-            if (!told) {
+            if (!reported) {
                 host.count(code.equals("kad-malformed") ? code : "kad-unanswered");
             }
-            tell(new KadInput.Unanswered(number));
+            report(new KadInput.Unanswered(number));
         }
     }
 }

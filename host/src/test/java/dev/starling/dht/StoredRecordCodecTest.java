@@ -18,7 +18,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** What others have left with a member outlives it, however long it is. */
-final class LeftHereTest {
+final class StoredRecordCodecTest {
     private static Left value(int bytes) {
         byte[] content = new byte[bytes];
         new Random(bytes).nextBytes(content);
@@ -38,7 +38,7 @@ final class LeftHereTest {
     private static List<Bytes> shelved(Left... all) {
         Shelf shelf = Shelf.inMemory();
         for (Left left : all) {
-            LeftHere.write(left).forEach(shelf::add);
+            StoredRecordCodec.write(left).forEach(shelf::add);
         }
         return shelf.records();
     }
@@ -48,14 +48,14 @@ final class LeftHereTest {
         Left shortest = value(1);
         Left longest = value(KadCodec.VALUE_BYTES_MAX);
         Left between = value(5000);
-        assertThat(LeftHere.read(shelved(shortest, longest, between))).containsExactly(shortest, longest, between);
+        assertThat(StoredRecordCodec.read(shelved(shortest, longest, between))).containsExactly(shortest, longest, between);
     }
 
     @Test
     void of_one_that_was_pushed_out_in_part_nothing_is_left() {
         List<Bytes> records = new ArrayList<>(shelved(value(KadCodec.VALUE_BYTES_MAX), value(1)));
         records.removeFirst();
-        assertThat(LeftHere.read(records)).containsExactly(value(1));
+        assertThat(StoredRecordCodec.read(records)).containsExactly(value(1));
     }
 
     @Test
@@ -63,6 +63,6 @@ final class LeftHereTest {
         List<Bytes> records = new ArrayList<>(shelved(value(KadCodec.VALUE_BYTES_MAX), value(1)));
         Collections.swap(records, 0, 1);
         records.add(Bytes.fromHex("ffff"));
-        assertThat(LeftHere.read(records)).containsExactly(value(1));
+        assertThat(StoredRecordCodec.read(records)).containsExactly(value(1));
     }
 }

@@ -46,74 +46,74 @@ import org.jspecify.annotations.Nullable;
  * Runs one DHT on a host by connecting the Kademlia state machine to the host's connections, timers and storage. Runs
  * on the host's event loop.
  */
-final class Membership implements HostProtocol {
+final class DhtService implements HostProtocol {
     private static final long SECOND = 1_000_000_000L;
     /** The interval at which the routing table is persisted and IPNS renewals are checked. */
-    private static final long LOOK_NS = 10 * SECOND;
+    private static final long MAINTENANCE_INTERVAL_NS = 10 * SECOND;
 
     /** The time for which a query waits for a first DHT node while the bootstrap peers are still being dialed. */
-    private static final long HOPE_NS = 10 * SECOND;
+    private static final long BOOTSTRAP_WAIT_NS = 10 * SECOND;
 
-    private static final KadNews LEFT = new KadNews.Failed(KadNews.Reason.LEFT, "the peer was closed");
+    private static final KadNews PEER_CLOSED = new KadNews.Failed(KadNews.Reason.LEFT, "the peer was closed");
 
     /** A query that is waiting because the routing table is empty. */
-    private record Early(long quest, LongFunction<KadWish> wish) {}
+    private record DeferredQuery(long query, LongFunction<KadWish> command) {}
 
     /** An IPNS record that is republished periodically. */
     private static final class Renewal {
-        final LongFunction<KadWish> wish;
+        final LongFunction<KadWish> command;
         long atNs;
 
-        Renewal(LongFunction<KadWish> wish, long atNs) {
-            this.wish = wish;
+        Renewal(LongFunction<KadWish> command, long atNs) {
+            this.command = command;
             this.atNs = atNs;
         }
     }
 
     private final ProtocolHost host;
     private final DhtOptions options;
-    private final Addresses rule;
+    private final AddressPolicy addressPolicy;
     private final KadMachine machine;
-    private final Said said = new Said();
-    private final Asking asking;
-    private final Answering answering;
+    private final TrafficCounter said = new TrafficCounter();
+    private final DhtClient client;
+    private final DhtServer server;
     private final LoopEnv<KadOutput> env;
     private final LinkLoop.Timer timer;
-    private final LinkLoop.Timer look;
-    private final Shelf shelf;
-    private final Map<Long, Consumer<KadNews>> quests = new HashMap<>();
+    private final LinkLoop.Timer maintenanceTimer;
+    private final Shelf store;
+    private final Map<Long, Consumer<KadNews>> queries = new HashMap<>();
     private final Map<PeerId, Renewal> renewals = new LinkedHashMap<>();
-    private final List<Early> early = new ArrayList<>();
+    private final List<DeferredQuery> deferred = new ArrayList<>();
     private final Map<Pending<Boolean>, BooleanSupplier> awaited = new LinkedHashMap<>();
     private volatile List<Multiaddr> addresses = List.of();
     private final List<PeerSearch> searches = new ArrayList<>();
-    private final LinkLoop.Timer hope;
+    private final LinkLoop.Timer bootstrapWaitTimer;
     private Runnable unwatch = () -> {};
     private @Nullable Subscription serving;
     private volatile Dht.Status status = new Dht.Status(false, 0, 0, 0);
-    private long nextQuest;
+    private long nextQuery;
     private boolean ended;
     /** Set from any thread. */
     private volatile boolean leaving;
 
-    Membership(ProtocolHost host, DhtOptions options) {
+    DhtService(ProtocolHost host, DhtOptions options) {
         this.host = host;
         this.options = options;
-        rule = new Addresses(options.withPrivateAddresses());
+        addressPolicy = new AddressPolicy(options.withPrivateAddresses());
         machine = new KadMachine(
-                host.identity().peerId(), options.config(), options.validators(), rule::mayBeDialed, rule::isCounted);
-        asking = new Asking(host, rule, options.protocols(), this::give, said);
-        answering = new Answering(host, options.protocols(), this::give, said);
+                host.identity().peerId(), options.config(), options.validators(), addressPolicy::mayBeDialed, addressPolicy::isSubnetLimited);
+        client = new DhtClient(host, addressPolicy, options.protocols(), this::feed, said);
+        server = new DhtServer(host, options.protocols(), this::feed, said);
         LinkLoop home = host.home();
         env = new LoopEnv<>(home, this::out);
-        timer = home.timer(() -> give(new KadInput.Tick()));
-        look = home.timer(this::look);
+        timer = home.timer(() -> feed(new KadInput.Tick()));
+        maintenanceTimer = home.timer(this::runMaintenance);
 
-        hope = home.timer(this::beginEarly);
-        shelf = host.shelf(nameOnShelf(options.protocols().getFirst()));
+        bootstrapWaitTimer = home.timer(this::startDeferred);
+        store = host.shelf(storeName(options.protocols().getFirst()));
     }
 
-    private static String nameOnShelf(String protocol) {
+    private static String storeName(String protocol) {
         return "kad-"
                 + Bytes.of(Hashes.sha256(protocol.getBytes(StandardCharsets.UTF_8)), 0, 8)
                         .hex();
@@ -123,13 +123,13 @@ final class Membership implements HostProtocol {
         return host;
     }
 
-    boolean speaksAnyOf(List<String> protocols) {
+    boolean usesAnyOf(List<String> protocols) {
         return options.protocols().stream().anyMatch(protocols::contains);
     }
 
     // ---- the machine
 
-    private void give(KadInput input) {
+    private void feed(KadInput input) {
         if (ended) {
             return;
         }
@@ -137,31 +137,31 @@ final class Membership implements HostProtocol {
         timer.at(machine.deadlineNs());
         int known = machine.members();
         if (known != status.known()) {
-            tellStatus();
+            updateStatus();
             if (known > 0) {
-                beginEarly();
+                startDeferred();
             }
         }
     }
 
     private void out(KadOutput output) {
         switch (output) {
-            case KadOutput.Ask(long number, KadPeer to, KadMessage question) -> asking.ask(number, to, question);
-            case KadOutput.Answer(long token, KadMessage answer) -> answering.answer(token, answer);
-            case KadOutput.NoAnswer(long token, boolean refused) -> answering.noAnswer(token, refused);
-            case KadOutput.Tell(long quest, KadNews news) -> {
-                boolean last = news instanceof KadNews.Done || news instanceof KadNews.Failed;
-                Consumer<KadNews> teller = last ? quests.remove(quest) : quests.get(quest);
-                if (teller != null) {
-                    teller.accept(news);
+            case KadOutput.Ask(long number, KadPeer to, KadMessage question) -> client.send(number, to, question);
+            case KadOutput.Answer(long token, KadMessage answer) -> server.respond(token, answer);
+            case KadOutput.NoAnswer(long token, boolean refused) -> server.completeWithoutResponse(token, refused);
+            case KadOutput.Tell(long query, KadNews event) -> {
+                boolean last = event instanceof KadNews.Done || event instanceof KadNews.Failed;
+                Consumer<KadNews> eventHandler = last ? queries.remove(query) : queries.get(query);
+                if (eventHandler != null) {
+                    eventHandler.accept(event);
                 }
             }
-            case KadOutput.Keep(Left left) -> LeftHere.write(left).forEach(shelf::add);
+            case KadOutput.Keep(Left left) -> StoredRecordCodec.write(left).forEach(store::add);
             case KadOutput.Count(String name) -> host.count(name);
         }
     }
 
-    private void tellStatus() {
+    private void updateStatus() {
         status = new Dht.Status(serving != null, machine.members(), machine.kept(), machine.networkSize());
         awaited.entrySet()
                 .removeIf(one -> one.getValue().getAsBoolean() && one.getKey().complete(true));
@@ -181,19 +181,19 @@ final class Membership implements HostProtocol {
     }
 
     /** Returns the time for which other nodes serve a provider's addresses. */
-    long addressesToldNs() {
+    long addressTtlNs() {
         return options.config().store().addressesNs();
     }
 
     /** Adds the addresses of a peer that the DHT has returned to the peer store, so that it can be dialed. */
-    void learned(KadPeer peer) {
+    void addToPeerStore(KadPeer peer) {
         host.book(book -> book.learned(
-                peer.id(), peer.addresses(), rule.teller(), host.home().nowNs()));
+                peer.id(), peer.addresses(), addressPolicy.assumedSource(), host.home().nowNs()));
     }
 
     Connection connect(KadPeer peer, Duration timeout) {
         Pending<Connection> result = host.pending();
-        host.connectUntrusted(peer.id(), peer.addresses(), rule.source(), timeout, new ProtocolHost.Answer() {
+        host.connectUntrusted(peer.id(), peer.addresses(), addressPolicy.source(), timeout, new ProtocolHost.Answer() {
             @Override
             public void connected(HostConnection connection) {
                 result.complete(connection);
@@ -209,11 +209,11 @@ final class Membership implements HostProtocol {
                 .orElseThrow(() -> new PeerException(PeerException.Code.TIMEOUT, "no connection with " + peer.id()));
     }
 
-    boolean awaitMembers(int count, Duration timeout) {
+    boolean awaitNodes(int count, Duration timeout) {
         return await(() -> status.known() >= count, timeout);
     }
 
-    boolean awaitReached(Duration timeout) {
+    boolean awaitAddresses(Duration timeout) {
         return await(() -> !addresses.isEmpty(), timeout);
     }
 
@@ -221,7 +221,7 @@ final class Membership implements HostProtocol {
         Pending<Boolean> fulfilled = host.pending();
         host.home().execute(() -> {
             awaited.put(fulfilled, condition);
-            tellStatus();
+            updateStatus();
         });
         boolean inTime = fulfilled.await(timeout).orElse(false);
         host.home().execute(() -> awaited.remove(fulfilled));
@@ -232,26 +232,26 @@ final class Membership implements HostProtocol {
 
     @Override
     public void begin(ProtocolHost given) {
-        List<KadPeer> known = KnownMembers.read(shelf.whole());
-        List<Left> left = LeftHere.read(shelf.records());
+        List<KadPeer> known = RoutingTableCodec.read(store.whole());
+        List<Left> left = StoredRecordCodec.read(store.records());
         unwatch = Reach.watch(host, this::hostChanged);
-        reached();
-        look();
+        updateReachability();
+        runMaintenance();
         if (!left.isEmpty()) {
-            give(new KadInput.Kept(left));
+            feed(new KadInput.Kept(left));
         }
         if (!known.isEmpty()) {
-            give(new KadInput.Known(known));
+            feed(new KadInput.Known(known));
         }
     }
 
     @Override
-    public void identified(HostConnection connection, Identified said) {
+    public void identified(HostConnection connection, Identified identified) {
         List<Multiaddr> addresses = new ArrayList<>();
         if (connection.outbound()) {
             addresses.add(connection.remoteAddress());
         }
-        said.message().listenAddresses().stream()
+        identified.message().listenAddresses().stream()
                 .filter(address -> !addresses.contains(address))
                 .forEach(addresses::add);
         KadPeer peer = new KadPeer(
@@ -261,11 +261,11 @@ final class Membership implements HostProtocol {
                         .toList());
         // A peer that is reachable only through a relay cannot serve many requests.
         if (options.protocols().stream().noneMatch(connection::speaks) || connection.relayed()) {
-            give(new KadInput.ServesNoMore(peer));
+            feed(new KadInput.ServesNoMore(peer));
             return;
         }
-        Optional<IpAddress> seenAt = Addresses.seenAt(connection.remoteAddress());
-        give(new KadInput.Serves(peer, seenAt));
+        Optional<IpAddress> seenAt = AddressPolicy.observedIp(connection.remoteAddress());
+        feed(new KadInput.Serves(peer, seenAt));
         searches.removeIf(PeerSearch::isOver);
         List<PeerSearch> waiting = List.copyOf(searches);
         searches.clear();
@@ -275,7 +275,7 @@ final class Membership implements HostProtocol {
     @Override
     public void hostChanged() {
         if (!ended) {
-            reached();
+            updateReachability();
         }
     }
 
@@ -293,14 +293,14 @@ final class Membership implements HostProtocol {
     private void find(PeerSearch search) {
         PeerId wanted = search.peer();
         Runnable done = search.looking();
-        begin(now -> new KadWish.FindPeer(wanted), news -> {
-            switch (news) {
+        begin(now -> new KadWish.FindPeer(wanted), event -> {
+            switch (event) {
                 case KadNews.Found(KadPeer peer) ->
                     search.foundUntrusted(
                             peer.addresses().stream()
                                     .map(address -> address.withPeerId(wanted))
                                     .toList(),
-                            rule.source());
+                            addressPolicy.source());
                 case KadNews.Done unused -> done.run();
                 case KadNews.Failed unused -> done.run();
                 case KadNews.Heard unused -> {}
@@ -310,19 +310,19 @@ final class Membership implements HostProtocol {
         });
     }
 
-    private void look() {
-        look.at(host.home().nowNs() + LOOK_NS);
-        keep();
+    private void runMaintenance() {
+        maintenanceTimer.at(host.home().nowNs() + MAINTENANCE_INTERVAL_NS);
+        persistRoutingTable();
         renewDue();
-        tellStatus();
+        updateStatus();
     }
 
     /** Updates the advertised addresses and switches between client and server mode. */
-    private void reached() {
-        addresses = host.addressesFor(rule.audience()).stream()
-                .filter(rule::mayBeDialed)
+    private void updateReachability() {
+        addresses = host.addressesFor(addressPolicy.audience()).stream()
+                .filter(addressPolicy::mayBeDialed)
                 .toList();
-        give(new KadInput.Reached(addresses));
+        feed(new KadInput.Reached(addresses));
         boolean direct = addresses.stream().anyMatch(address -> !address.has(MultiaddrProtocol.P2P_CIRCUIT));
         boolean serves = switch (options.mode()) {
             case AUTO -> direct && (options.withPrivateAddresses() || Reach.isByStrangers(host));
@@ -331,18 +331,18 @@ final class Membership implements HostProtocol {
         };
         Subscription before = serving;
         if (serves && before == null) {
-            serving = host.add(answering);
+            serving = host.add(server);
         } else if (!serves && before != null) {
             serving = null;
             before.close();
         }
-        tellStatus();
+        updateStatus();
     }
 
-    private void keep() {
+    private void persistRoutingTable() {
         List<KadPeer> known = machine.known();
         if (!known.isEmpty()) {
-            shelf.whole(KnownMembers.write(known));
+            store.whole(RoutingTableCodec.write(known));
         }
     }
 
@@ -354,52 +354,52 @@ final class Membership implements HostProtocol {
 
     @Override
     public void end() {
-        keep();
+        persistRoutingTable();
         ended = true;
         timer.at(Env.NEVER);
-        look.at(Env.NEVER);
-        hope.at(Env.NEVER);
+        maintenanceTimer.at(Env.NEVER);
+        bootstrapWaitTimer.at(Env.NEVER);
         unwatch.run();
-        List.copyOf(quests.values()).forEach(teller -> teller.accept(LEFT));
-        quests.clear();
+        List.copyOf(queries.values()).forEach(eventHandler -> eventHandler.accept(PEER_CLOSED));
+        queries.clear();
     }
 
     // ---- queries
 
     /** Starts a query, or defers it briefly if the routing table is empty. */
-    private long begin(LongFunction<KadWish> wish, Consumer<KadNews> teller) {
-        long quest = nextQuest++;
-        quests.put(quest, teller);
+    private long begin(LongFunction<KadWish> command, Consumer<KadNews> eventHandler) {
+        long query = nextQuery++;
+        queries.put(query, eventHandler);
         if (machine.members() == 0) {
-            if (early.isEmpty()) {
-                hope.at(host.home().nowNs() + HOPE_NS);
+            if (deferred.isEmpty()) {
+                bootstrapWaitTimer.at(host.home().nowNs() + BOOTSTRAP_WAIT_NS);
             }
-            early.add(new Early(quest, wish));
+            deferred.add(new DeferredQuery(query, command));
         } else {
-            hand(quest, wish);
+            submit(query, command);
         }
-        return quest;
+        return query;
     }
 
-    private void hand(long quest, LongFunction<KadWish> wish) {
+    private void submit(long query, LongFunction<KadWish> command) {
         KadWish made;
         try {
-            made = wish.apply(host.home().epochMs());
+            made = command.apply(host.home().epochMs());
         } catch (IllegalArgumentException invalid) {
             out(new KadOutput.Tell(
-                    quest, new KadNews.Failed(KadNews.Reason.INVALID, String.valueOf(invalid.getMessage()))));
+                    query, new KadNews.Failed(KadNews.Reason.INVALID, String.valueOf(invalid.getMessage()))));
             return;
         }
-        give(new KadInput.Begin(quest, made));
+        feed(new KadInput.Begin(query, made));
     }
 
     /**
      * Schedules the periodic re-signing and republishing of an IPNS record, replacing any earlier schedule for the
      * name.
      */
-    void renew(PeerId name, LongFunction<KadWish> wish) {
+    void renew(PeerId name, LongFunction<KadWish> command) {
         renewals.put(
-                name, new Renewal(wish, host.home().nowNs() + options.config().republishNs()));
+                name, new Renewal(command, host.home().nowNs() + options.config().republishNs()));
     }
 
     private void renewDue() {
@@ -407,8 +407,8 @@ final class Membership implements HostProtocol {
         for (Renewal one : List.copyOf(renewals.values())) {
             if (one.atNs <= nowNs) {
                 one.atNs = nowNs + options.config().republishNs();
-                begin(one.wish, (KadNews news) -> {
-                    if (news instanceof KadNews.Failed) {
+                begin(one.command, (KadNews event) -> {
+                    if (event instanceof KadNews.Failed) {
                         host.count("kad-not-republished");
                         one.atNs = Math.min(one.atNs, nowNs + options.config().refreshNs());
                     }
@@ -417,55 +417,55 @@ final class Membership implements HostProtocol {
         }
     }
 
-    private void beginEarly() {
-        hope.at(Env.NEVER);
-        List<Early> now = List.copyOf(early);
-        early.clear();
-        for (Early one : now) {
-            if (quests.containsKey(one.quest)) {
-                hand(one.quest, one.wish);
+    private void startDeferred() {
+        bootstrapWaitTimer.at(Env.NEVER);
+        List<DeferredQuery> now = List.copyOf(deferred);
+        deferred.clear();
+        for (DeferredQuery one : now) {
+            if (queries.containsKey(one.query)) {
+                submit(one.query, one.command);
             }
         }
     }
 
-    private void giveUp(long quest) {
-        if (quests.remove(quest) != null) {
-            give(new KadInput.GiveUp(quest));
+    private void cancel(long query) {
+        if (queries.remove(query) != null) {
+            feed(new KadInput.GiveUp(query));
         }
     }
 
-    void withdraw(KadWish wish) {
-        host.home().execute(() -> give(new KadInput.Withdraw(wish)));
+    void withdraw(KadWish command) {
+        host.home().execute(() -> feed(new KadInput.Withdraw(command)));
     }
 
-    <T> Quest<T> begin(KadWish wish, Function<KadNews.Done, T> result) {
-        return begin(wish, news -> {}, result);
+    <T> Quest<T> begin(KadWish command, Function<KadNews.Done, T> result) {
+        return begin(command, event -> {}, result);
     }
 
-    <T> Quest<T> begin(KadWish wish, Consumer<KadNews> listener, Function<KadNews.Done, T> result) {
-        return begin(now -> wish, listener, result);
+    <T> Quest<T> begin(KadWish command, Consumer<KadNews> listener, Function<KadNews.Done, T> result) {
+        return begin(now -> command, listener, result);
     }
 
     /**
      * Starts a query for the application. May be called from any thread.
      *
-     * @param wish creates the command from the wall-clock time at which the query starts
+     * @param command creates the command from the wall-clock time at which the query starts
      * @param listener receives each event before the application does
      */
-    <T> Quest<T> begin(LongFunction<KadWish> wish, Consumer<KadNews> listener, Function<KadNews.Done, T> result) {
+    <T> Quest<T> begin(LongFunction<KadWish> command, Consumer<KadNews> listener, Function<KadNews.Done, T> result) {
         Pending<T> pending = host.pending();
         long[] number = {-1};
-        Quest<T> quest = new Quest<>(pending, () -> host.home().execute(() -> giveUp(number[0])));
+        Quest<T> query = new Quest<>(pending, () -> host.home().execute(() -> cancel(number[0])));
         if (leaving) {
             // The event loop of a closed peer runs no more tasks.
             pending.fail(new PeerException(PeerException.Code.CLOSED, "the peer was closed"));
-            return quest;
+            return query;
         }
         host.home()
-                .execute(() -> number[0] = begin(wish, news -> {
-                    listener.accept(news);
-                    quest.tell(news);
-                    switch (news) {
+                .execute(() -> number[0] = begin(command, event -> {
+                    listener.accept(event);
+                    query.emit(event);
+                    switch (event) {
                         case KadNews.Done done -> pending.complete(result.apply(done));
                         case KadNews.Failed(KadNews.Reason reason, String text) ->
                             pending.fail(new PeerException(code(reason), text));
@@ -475,7 +475,7 @@ final class Membership implements HostProtocol {
                         case KadNews.Value unused -> {}
                     }
                 }));
-        return quest;
+        return query;
     }
 
     private static PeerException.Code code(KadNews.Reason reason) {

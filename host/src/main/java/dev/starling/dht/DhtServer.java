@@ -22,58 +22,58 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the DHT requests of other nodes. It is registered with the host only while this node is in server mode. */
-final class Answering implements HostProtocol {
+final class DhtServer implements HostProtocol {
     private final ProtocolHost host;
     private final List<String> protocols;
     private final Consumer<KadInput> machine;
-    private final Said said;
+    private final TrafficCounter traffic;
     /** The streams whose requests await a response, by token. Accessed on the host's event loop. */
-    private final Map<Long, Served> waiting = new HashMap<>();
+    private final Map<Long, InboundStream> waiting = new HashMap<>();
 
-    private long next;
+    private long nextToken;
 
     /** @param machine receives the requests, on the host's event loop */
-    Answering(ProtocolHost host, List<String> protocols, Consumer<KadInput> machine, Said said) {
+    DhtServer(ProtocolHost host, List<String> protocols, Consumer<KadInput> machine, TrafficCounter traffic) {
         this.host = host;
         this.protocols = protocols;
         this.machine = machine;
-        this.said = said;
+        this.traffic = traffic;
     }
 
     @Override
     public Map<String, StreamService> serves() {
         Map<String, StreamService> services = new HashMap<>();
         protocols.forEach(protocol ->
-                services.put(protocol, connection -> new StreamUse<>(KadStream.serving(), new Served(connection))));
+                services.put(protocol, connection -> new StreamUse<>(KadStream.serving(), new InboundStream(connection))));
         return services;
     }
 
     /** Sends a response. Runs on the host's event loop. */
-    void answer(long token, KadMessage answer) {
-        Served served = waiting.remove(token);
-        if (served != null) {
-            served.connection.loop().execute(() -> served.say(answer));
+    void respond(long token, KadMessage response) {
+        InboundStream inbound = waiting.remove(token);
+        if (inbound != null) {
+            inbound.connection.loop().execute(() -> inbound.sendResponse(response));
         }
     }
 
     /**
      * Completes a request without a response, and resets its stream if it was refused. Runs on the host's event loop.
      */
-    void noAnswer(long token, boolean refused) {
-        Served served = waiting.remove(token);
-        if (served != null) {
-            served.connection.loop().execute(refused ? served::refuse : served::settled);
+    void completeWithoutResponse(long token, boolean refused) {
+        InboundStream inbound = waiting.remove(token);
+        if (inbound != null) {
+            inbound.connection.loop().execute(refused ? inbound::refuse : inbound::requestCompleted);
         }
     }
 
     /** One inbound stream, which may carry several requests in sequence. Runs on the connection's event loop. */
-    private final class Served implements StreamUse.Result<Optional<KadMessage>> {
+    private final class InboundStream implements StreamUse.Result<Optional<KadMessage>> {
         private final HostConnection connection;
         private @Nullable OpenedStream stream;
-        private int open;
+        private int pendingRequests;
         private boolean finished;
 
-        Served(HostConnection connection) {
+        InboundStream(HostConnection connection) {
             this.connection = connection;
         }
 
@@ -86,25 +86,25 @@ final class Answering implements HostProtocol {
         public void received(ByteBuffer whole) {
             byte[] bytes = new byte[whole.remaining()];
             whole.get(bytes);
-            KadMessage question;
+            KadMessage request;
             try {
-                question = KadCodec.decode(Bytes.wrap(bytes));
+                request = KadCodec.decode(Bytes.wrap(bytes));
             } catch (IllegalArgumentException malformed) {
                 host.count("kad-malformed");
                 refuse();
                 return;
             }
-            open++;
-            host.home().execute(() -> named(question, peer -> ask(question, peer)));
+            pendingRequests++;
+            host.home().execute(() -> lookUpTarget(request, peer -> dispatch(request, peer)));
         }
 
         /**
          * Looks up the target of a FIND_NODE request among the connected peers. This is how client-mode nodes are
          * found.
          */
-        private void named(KadMessage question, Consumer<Optional<KadPeer>> then) {
+        private void lookUpTarget(KadMessage request, Consumer<Optional<KadPeer>> then) {
             Optional<PeerId> wanted =
-                    question.type() == KadMessage.Type.FIND_NODE ? KadCodec.peerId(question.key()) : Optional.empty();
+                    request.type() == KadMessage.Type.FIND_NODE ? KadCodec.peerId(request.key()) : Optional.empty();
             if (wanted.isEmpty()) {
                 then.accept(Optional.empty());
                 return;
@@ -118,23 +118,23 @@ final class Answering implements HostProtocol {
                                     .toList()))));
         }
 
-        private void ask(KadMessage question, Optional<KadPeer> named) {
-            long token = next++;
+        private void dispatch(KadMessage request, Optional<KadPeer> named) {
+            long token = nextToken++;
             waiting.put(token, this);
             machine.accept(new KadInput.Asked(
-                    token, connection.remote(), Addresses.seenAt(connection.remoteAddress()), question, named));
+                    token, connection.remote(), AddressPolicy.observedIp(connection.remoteAddress()), request, named));
         }
 
-        void say(KadMessage answer) {
+        void sendResponse(KadMessage response) {
             OpenedStream present = stream;
             if (present != null) {
-                present.write(said.message(KadStream.framed(answer)));
+                present.write(traffic.count(KadStream.framed(response)));
             }
-            settled();
+            requestCompleted();
         }
 
-        void settled() {
-            open--;
+        void requestCompleted() {
+            pendingRequests--;
             finishIfDone();
         }
 
@@ -153,7 +153,7 @@ final class Answering implements HostProtocol {
 
         private void finishIfDone() {
             OpenedStream present = stream;
-            if (finished && open == 0 && present != null) {
+            if (finished && pendingRequests == 0 && present != null) {
                 present.finish();
             }
         }

@@ -8,17 +8,17 @@ import java.util.List;
 import java.util.Optional;
 
 /** The DHTs that one host has joined. */
-final class Memberships implements HostProtocol {
-    private final List<Membership> all = new ArrayList<>();
+final class DhtRegistry implements HostProtocol {
+    private final List<DhtService> all = new ArrayList<>();
 
     /** Joins the requested DHT. Without options, returns the first joined DHT, or joins the public one. */
-    synchronized Membership join(ProtocolHost host, Optional<DhtOptions> wanted) {
+    synchronized DhtService join(ProtocolHost host, Optional<DhtOptions> wanted) {
         if (wanted.isEmpty() && !all.isEmpty()) {
             return all.getFirst();
         }
         DhtOptions options = wanted.orElseGet(DhtOptions::open);
-        for (Membership joined : all) {
-            if (joined.speaksAnyOf(options.protocols())) {
+        for (DhtService joined : all) {
+            if (joined.usesAnyOf(options.protocols())) {
                 throw new PeerException(
                         PeerException.Code.UNSUPPORTED,
                         "this peer has already joined the DHT "
@@ -26,7 +26,7 @@ final class Memberships implements HostProtocol {
                                 + "; Dht.on(peer) returns the first DHT that it has joined");
             }
         }
-        Membership fresh = new Membership(host, options);
+        DhtService fresh = new DhtService(host, options);
         host.add(fresh);
         all.add(fresh);
         return fresh;
