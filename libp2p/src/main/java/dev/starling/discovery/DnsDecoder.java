@@ -32,10 +32,10 @@ final class DnsDecoder {
     private static final int TOP_BIT = 0x8000;
 
     /** Thrown if the input is not a valid DNS message. */
-    static final class Malformed extends Exception {
+    static final class MalformedMessageException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        Malformed(String message) {
+        MalformedMessageException(String message) {
             // The stack trace is omitted, because an attacker can trigger this exception at a high rate.
             super(message, null, false, false);
         }
@@ -53,22 +53,22 @@ final class DnsDecoder {
     /**
      * Decodes a message.
      *
-     * @throws Malformed if {@code data} is not a valid message or exceeds a limit
+     * @throws MalformedMessageException if {@code data} is not a valid message or exceeds a limit
      */
-    static DnsMessage decode(byte[] data) throws Malformed {
+    static DnsMessage decode(byte[] data) throws MalformedMessageException {
         if (data.length > BYTES_MAX) {
-            throw new Malformed("the message has " + data.length + " bytes; the limit is " + BYTES_MAX);
+            throw new MalformedMessageException("the message has " + data.length + " bytes; the limit is " + BYTES_MAX);
         }
         return new DnsDecoder(data).message();
     }
 
-    private DnsMessage message() throws Malformed {
+    private DnsMessage message() throws MalformedMessageException {
         int id = u16();
         int flags = u16();
         int questionCount = u16();
         int[] counts = {u16(), u16(), u16()};
         if (questionCount > QUESTIONS_MAX || counts[0] + counts[1] + counts[2] > RECORDS_MAX) {
-            throw new Malformed("too many entries in one message: " + questionCount + " questions, "
+            throw new MalformedMessageException("too many entries in one message: " + questionCount + " questions, "
                     + Arrays.toString(counts) + " records");
         }
         List<DnsMessage.Question> questions = new ArrayList<>();
@@ -91,7 +91,7 @@ final class DnsDecoder {
         return bare == CLASS_IN || bare == CLASS_ANY;
     }
 
-    private List<DnsRecord> records(int count) throws Malformed {
+    private List<DnsRecord> records(int count) throws MalformedMessageException {
         List<DnsRecord> records = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             DnsName name = name();
@@ -100,13 +100,13 @@ final class DnsDecoder {
             int ttl = u16() << 16 | u16();
             int length = u16();
             int end = at + length;
-            need(length);
+            requireBytes(length);
             // RFC 2181 §8: a TTL with the top bit set counts as zero.
             DnsRecord record =
                     isIn(rrClass) ? record(name, type, (rrClass & TOP_BIT) != 0, Math.max(0, ttl), end) : null;
             if (record != null) {
                 if (at != end) {
-                    throw new Malformed("a record of type " + type + " does not match its length field");
+                    throw new MalformedMessageException("a record of type " + type + " does not match its length field");
                 }
                 records.add(record);
             }
@@ -115,7 +115,7 @@ final class DnsDecoder {
         return records;
     }
 
-    private @Nullable DnsRecord record(DnsName name, int type, boolean flush, int ttlS, int end) throws Malformed {
+    private @Nullable DnsRecord record(DnsName name, int type, boolean flush, int ttlS, int end) throws MalformedMessageException {
         return switch (type) {
             case DnsRecord.PTR -> new DnsRecord.Ptr(name, ttlS, flush, name());
             case DnsRecord.TXT -> new DnsRecord.Txt(name, ttlS, flush, strings(end));
@@ -130,15 +130,15 @@ final class DnsDecoder {
         };
     }
 
-    private List<Bytes> strings(int end) throws Malformed {
+    private List<Bytes> strings(int end) throws MalformedMessageException {
         List<Bytes> all = new ArrayList<>();
         while (at < end) {
             if (++strings > STRINGS_MAX) {
-                throw new Malformed("more than " + STRINGS_MAX + " TXT strings in one message");
+                throw new MalformedMessageException("more than " + STRINGS_MAX + " TXT strings in one message");
             }
             int length = in[at++] & 0xff;
             if (length > end - at) {
-                throw new Malformed("a TXT string reaches beyond its record");
+                throw new MalformedMessageException("a TXT string reaches beyond its record");
             }
             if (length > 0) {
                 // RFC 6763 §6.4: empty strings are ignored.
@@ -149,7 +149,7 @@ final class DnsDecoder {
         return all;
     }
 
-    private DnsName name() throws Malformed {
+    private DnsName name() throws MalformedMessageException {
         List<String> labels = new ArrayList<>();
         int wire = 1;
         int pointers = 0;
@@ -164,24 +164,24 @@ final class DnsDecoder {
                 // RFC 1035 §4.1.4: a pointer refers to a prior occurrence. Each target precedes the previous one, so
                 // the chain ends.
                 if (target >= before) {
-                    throw new Malformed("a compression pointer does not point backwards");
+                    throw new MalformedMessageException("a compression pointer does not point backwards");
                 }
                 if (++pointers > POINTERS_MAX) {
-                    throw new Malformed("more than " + POINTERS_MAX + " compression pointers in one name");
+                    throw new MalformedMessageException("more than " + POINTERS_MAX + " compression pointers in one name");
                 }
                 before = target;
                 position = target;
             } else if (length > DnsName.LABEL_BYTES_MAX) {
-                throw new Malformed("a label begins with the reserved bits 0x" + Integer.toHexString(length));
+                throw new MalformedMessageException("a label begins with the reserved bits 0x" + Integer.toHexString(length));
             } else if (length == 0) {
                 break;
             } else {
                 wire += 1 + length;
                 if (wire > DnsName.WIRE_BYTES_MAX || length > in.length - position) {
-                    throw new Malformed("a domain name is longer than 255 bytes, or than the message");
+                    throw new MalformedMessageException("a domain name is longer than 255 bytes, or than the message");
                 }
                 if (++labelsRead > LABELS_MAX) {
-                    throw new Malformed("more than " + LABELS_MAX + " labels in one message");
+                    throw new MalformedMessageException("more than " + LABELS_MAX + " labels in one message");
                 }
                 labels.add(new String(in, position, length, StandardCharsets.ISO_8859_1));
                 position += length;
@@ -191,26 +191,26 @@ final class DnsDecoder {
         return new DnsName(labels);
     }
 
-    private int byteAt(int position) throws Malformed {
+    private int byteAt(int position) throws MalformedMessageException {
         if (position >= in.length) {
-            throw new Malformed("the message ends within a name");
+            throw new MalformedMessageException("the message ends within a name");
         }
         return in[position] & 0xff;
     }
 
-    private void need(int count) throws Malformed {
+    private void requireBytes(int count) throws MalformedMessageException {
         if (count > in.length - at) {
-            throw new Malformed("the message ends within a record");
+            throw new MalformedMessageException("the message ends within a record");
         }
     }
 
-    private int u16() throws Malformed {
-        need(2);
+    private int u16() throws MalformedMessageException {
+        requireBytes(2);
         return (in[at++] & 0xff) << 8 | (in[at++] & 0xff);
     }
 
-    private byte[] bytes(int count) throws Malformed {
-        need(count);
+    private byte[] bytes(int count) throws MalformedMessageException {
+        requireBytes(count);
         at += count;
         return Arrays.copyOfRange(in, at - count, at);
     }

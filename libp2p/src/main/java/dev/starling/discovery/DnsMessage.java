@@ -23,7 +23,7 @@ record DnsMessage(int id, int flags, List<Question> questions, List<DnsRecord> a
      * @param unicast whether the querier accepts a unicast response (RFC 6762 §5.4)
      */
     record Question(DnsName name, int type, boolean unicast) {
-        boolean asks(int wanted) {
+        boolean matchesType(int wanted) {
             return type == wanted || type == DnsRecord.ANY;
         }
     }

@@ -27,11 +27,11 @@ public final class DnsaddrMachine implements Machine<DnsaddrInput, DnsaddrOutput
     private record Question(DnsaddrOutput.Kind kind, String name) {}
 
     /** An address that is waiting for the result of a lookup. */
-    private record Asker(NamedAddress address, int depth) {}
+    private record Waiter(DnsMultiaddr address, int depth) {}
 
     /** The state of one lookup: the addresses that depend on it and, eventually, its result. */
     private static final class Pending {
-        final List<Asker> askers = new ArrayList<>();
+        final List<Waiter> waiters = new ArrayList<>();
         /** The result, or null until it has arrived. */
         @Nullable
         DnsaddrInput answer;
@@ -39,7 +39,7 @@ public final class DnsaddrMachine implements Machine<DnsaddrInput, DnsaddrOutput
 
     private final DnsaddrConfig config;
     private final SequencedMap<Question, Pending> questions = new LinkedHashMap<>();
-    private final SequencedMap<Integer, Question> asked = new LinkedHashMap<>();
+    private final SequencedMap<Integer, Question> inFlight = new LinkedHashMap<>();
     private final ArrayDeque<Question> waiting = new ArrayDeque<>();
     private final SequencedSet<Multiaddr> seen = new LinkedHashSet<>();
     private final SequencedSet<Multiaddr> results = new LinkedHashSet<>();
@@ -51,7 +51,7 @@ public final class DnsaddrMachine implements Machine<DnsaddrInput, DnsaddrOutput
 
     /** Returns whether {@code address} begins with a DNS name. */
     public static boolean isNamed(Multiaddr address) {
-        return NamedAddress.of(address).isPresent();
+        return DnsMultiaddr.of(address).isPresent();
     }
 
     /** Creates a resolver that waits for {@link DnsaddrInput.Ask}. */
@@ -71,11 +71,11 @@ public final class DnsaddrMachine implements Machine<DnsaddrInput, DnsaddrOutput
                 }
                 begun = true;
                 deadlineNs = env.nowNs() + config.timeoutNs();
-                take(address, 0);
+                resolve(address, 0);
             }
-            case DnsaddrInput.Texts(int lookup, List<String> texts) -> answered(lookup, input);
-            case DnsaddrInput.Addresses(int lookup, List<IpAddress> ips) -> answered(lookup, input);
-            case DnsaddrInput.NoAnswer(int lookup, String reason) -> answered(lookup, input);
+            case DnsaddrInput.Texts(int lookup, List<String> texts) -> onResult(lookup, input);
+            case DnsaddrInput.Addresses(int lookup, List<IpAddress> ips) -> onResult(lookup, input);
+            case DnsaddrInput.NoAnswer(int lookup, String reason) -> onResult(lookup, input);
             case DnsaddrInput.Cancel() -> {
                 abandon(env);
                 done = true;
@@ -83,7 +83,7 @@ public final class DnsaddrMachine implements Machine<DnsaddrInput, DnsaddrOutput
             }
             case DnsaddrInput.Tick() -> {
                 if (env.nowNs() >= deadlineNs) {
-                    asked.values().forEach(question -> problem(question.name(), "no answer in time"));
+                    inFlight.values().forEach(question -> addProblem(question.name(), "no answer in time"));
                     waiting.clear();
                     abandon(env);
                 }
@@ -93,108 +93,108 @@ public final class DnsaddrMachine implements Machine<DnsaddrInput, DnsaddrOutput
     }
 
     private void proceed(Env<? super DnsaddrOutput> env) {
-        while (!waiting.isEmpty() && asked.size() < config.parallel()) {
+        while (!waiting.isEmpty() && inFlight.size() < config.parallel()) {
             Question question = waiting.remove();
-            asked.put(++lookups, question);
+            inFlight.put(++lookups, question);
             env.out(new DnsaddrOutput.Lookup(lookups, question.kind(), question.name()));
         }
-        if (begun && asked.isEmpty()) {
+        if (begun && inFlight.isEmpty()) {
             done = true;
             env.out(new DnsaddrOutput.Done(List.copyOf(results), List.copyOf(problems)));
         }
     }
 
     private void abandon(Env<? super DnsaddrOutput> env) {
-        asked.keySet().forEach(lookup -> env.out(new DnsaddrOutput.Abandon(lookup)));
-        asked.clear();
+        inFlight.keySet().forEach(lookup -> env.out(new DnsaddrOutput.Abandon(lookup)));
+        inFlight.clear();
     }
 
     /** Resolves an address that was requested or that was found in a response. */
-    private void take(Multiaddr address, int depth) {
+    private void resolve(Multiaddr address, int depth) {
         if (!seen.contains(address) && seen.size() >= config.addressesMost()) {
-            problem(address.toString(), "skipped: more than " + config.addressesMost() + " addresses");
+            addProblem(address.toString(), "skipped: more than " + config.addressesMost() + " addresses");
         } else if (seen.add(address)) {
-            NamedAddress.of(address).ifPresentOrElse(named -> ask(new Asker(named, depth)), () -> result(address));
+            DnsMultiaddr.of(address).ifPresentOrElse(named -> lookUp(new Waiter(named, depth)), () -> addResult(address));
         }
     }
 
-    private void result(Multiaddr address) {
+    private void addResult(Multiaddr address) {
         if (results.size() < config.resultsMost()) {
             results.add(address);
         } else {
-            problem(address.toString(), "skipped: more than " + config.resultsMost() + " results");
+            addProblem(address.toString(), "skipped: more than " + config.resultsMost() + " results");
         }
     }
 
-    private void ask(Asker asker) {
-        NamedAddress address = asker.address();
-        if (asker.depth() > config.depthMost()) {
-            problem(address.question(), "skipped: recursion deeper than " + config.depthMost() + " names");
+    private void lookUp(Waiter waiter) {
+        DnsMultiaddr address = waiter.address();
+        if (waiter.depth() > config.depthMost()) {
+            addProblem(address.queryName(), "skipped: recursion deeper than " + config.depthMost() + " names");
             return;
         }
-        if (!address.askable()) {
-            problem(address.question(), "the name exceeds the maximum length of a domain name");
+        if (!address.hasValidLength()) {
+            addProblem(address.queryName(), "the name exceeds the maximum length of a domain name");
             return;
         }
-        for (DnsaddrOutput.Kind kind : address.kinds()) {
-            Question question = new Question(kind, address.question());
+        for (DnsaddrOutput.Kind kind : address.recordTypes()) {
+            Question question = new Question(kind, address.queryName());
             Pending pending = questions.get(question);
             if (pending == null) {
                 if (questions.size() >= config.lookupsMost()) {
-                    problem(question.name(), "skipped: more than " + config.lookupsMost() + " lookups");
+                    addProblem(question.name(), "skipped: more than " + config.lookupsMost() + " lookups");
                     continue;
                 }
                 pending = new Pending();
                 questions.put(question, pending);
                 waiting.add(question);
             }
-            pending.askers.add(asker);
+            pending.waiters.add(waiter);
             if (pending.answer != null) {
-                use(pending.answer, asker);
+                use(pending.answer, waiter);
             }
         }
     }
 
-    private void answered(int lookup, DnsaddrInput answer) {
-        Question question = asked.remove(lookup);
+    private void onResult(int lookup, DnsaddrInput answer) {
+        Question question = inFlight.remove(lookup);
         Pending pending = question == null ? null : questions.get(question);
         if (question == null || pending == null) {
             // The lookup was abandoned or has already been answered.
             return;
         }
         if (answer instanceof DnsaddrInput.NoAnswer(int number, String reason)) {
-            problem(question.name(), reason);
+            addProblem(question.name(), reason);
         }
         pending.answer = answer;
         // Using the result can add waiters for the same lookup. They find the result in the entry.
-        List.copyOf(pending.askers).forEach(asker -> use(answer, asker));
+        List.copyOf(pending.waiters).forEach(waiter -> use(answer, waiter));
     }
 
-    private void use(DnsaddrInput answer, Asker asker) {
+    private void use(DnsaddrInput answer, Waiter waiter) {
         if (answer instanceof DnsaddrInput.Texts(int lookup, List<String> texts)) {
-            texts.stream().limit(config.valuesPerAnswer()).forEach(text -> text(text, asker));
+            texts.stream().limit(config.valuesPerAnswer()).forEach(text -> onTxtRecord(text, waiter));
         } else if (answer instanceof DnsaddrInput.Addresses(int lookup, List<IpAddress> ips)) {
             for (IpAddress ip : ips.subList(0, Math.min(ips.size(), config.valuesPerAnswer()))) {
-                asker.address().at(ip).ifPresent(address -> take(address, asker.depth() + 1));
+                waiter.address().withIp(ip).ifPresent(address -> resolve(address, waiter.depth() + 1));
             }
         }
     }
 
-    private void text(String text, Asker asker) {
-        if (!text.startsWith(LocalAddresses.PREFIX)) {
+    private void onTxtRecord(String text, Waiter waiter) {
+        if (!text.startsWith(MdnsAddresses.PREFIX)) {
             return;
         }
         Multiaddr found;
         try {
-            found = Multiaddr.parse(text.substring(LocalAddresses.PREFIX.length()));
+            found = Multiaddr.parse(text.substring(MdnsAddresses.PREFIX.length()));
         } catch (IllegalArgumentException e) {
-            problem(asker.address().question(), String.valueOf(e.getMessage()));
+            addProblem(waiter.address().queryName(), String.valueOf(e.getMessage()));
             return;
         }
-        asker.address().matching(found).ifPresent(address -> take(address, asker.depth() + 1));
+        waiter.address().matching(found).ifPresent(address -> resolve(address, waiter.depth() + 1));
     }
 
-    private void problem(String about, String what) {
+    private void addProblem(String about, String what) {
         if (problems.size() < PROBLEMS_MAX) {
             problems.add(about + ": " + what);
         }

@@ -18,43 +18,43 @@ final class MdnsLink {
     /**
      * A delayed response. The delay avoids collisions between responders and lets one response serve several queriers.
      */
-    private static final class Waiting {
-        final Set<OwnRecords.Part> parts = EnumSet.noneOf(OwnRecords.Part.class);
+    private static final class PendingResponse {
+        final Set<LocalMdnsRecords.RecordKind> parts = EnumSet.noneOf(LocalMdnsRecords.RecordKind.class);
         long dueNs;
         /** The querier, as long as there is only one and further known answers from it may cancel the response. */
         @Nullable
-        Endpoint sole;
+        Endpoint soleQuerier;
     }
 
     private static final int ANNOUNCEMENTS = 2;
 
     final int socket;
     final Endpoint group;
-    final TokenBucket budget;
+    final TokenBucket rateLimit;
     /** Whether we have sent records on this link, so that other hosts may have cached them. */
-    boolean spoken;
+    boolean announced;
 
     private final MdnsConfig.Timers timers;
     private List<MdnsCommand.Subnet> subnets = List.of();
-    private @Nullable Waiting waiting;
+    private @Nullable PendingResponse pending;
     private int announcementsLeft;
     private long announceNs = Env.NEVER;
     private long queryNs = Env.NEVER;
     private long queryInterval;
     private boolean skippedQuery;
     /** The time of the last response. The initial value is early enough not to delay the first one. */
-    private long answeredNs;
+    private long lastResponseNs;
 
     MdnsLink(int socket, Endpoint group, MdnsConfig config, long nowNs) {
         this.socket = socket;
         this.group = group;
         timers = config.timers();
-        budget = budgetOf(config.limits().linkDatagramsPerSecond());
-        answeredNs = nowNs - timers.spacing();
+        rateLimit = rateLimitOf(config.limits().linkDatagramsPerSecond());
+        lastResponseNs = nowNs - timers.spacing();
     }
 
     /** Returns a rate limiter with the given rate and a burst size of twice that. */
-    static TokenBucket budgetOf(int perSecond) {
+    static TokenBucket rateLimitOf(int perSecond) {
         return TokenBucket.perSecond(perSecond, 2L * perSecond);
     }
 
@@ -71,7 +71,7 @@ final class MdnsLink {
     }
 
     /** Returns whether {@code ip} is on-link: in one of the link's subnets or in a link-local range (RFC 6762 §11). */
-    boolean isNeighbour(IpAddress ip) {
+    boolean isOnLink(IpAddress ip) {
         boolean linkLocal = ip.v4() ? ip.low() >>> 16 == 0xa9fe : ip.high() >>> 54 == 0x3fa;
         return (linkLocal && ip.v4() == group.ip().v4()) || subnets.stream().anyMatch(subnet -> subnet.contains(ip));
     }
@@ -103,25 +103,25 @@ final class MdnsLink {
      * @param from the querier, or null for our own query or announcement
      * @param truncated whether more known answers follow (RFC 6762 §7.2)
      */
-    void asked(
-            Set<OwnRecords.Part> parts,
+    void scheduleResponse(
+            Set<LocalMdnsRecords.RecordKind> parts,
             @Nullable Endpoint from,
             boolean truncated,
             long nowNs,
             RandomGenerator random) {
         long delay = truncated ? random.nextLong(timers.moreKnownMin(), timers.moreKnownMax() + 1) : delay(random);
-        long due = Math.max(nowNs + delay, answeredNs + timers.spacing());
-        Waiting current = waiting;
+        long due = Math.max(nowNs + delay, lastResponseNs + timers.spacing());
+        PendingResponse current = pending;
         if (current == null) {
-            current = new Waiting();
+            current = new PendingResponse();
             current.dueNs = due;
-            current.sole = truncated ? from : null;
-            waiting = current;
+            current.soleQuerier = truncated ? from : null;
+            pending = current;
         } else {
             // The earlier time serves both queries. Known answers from one querier must then not cancel the response
             // for the other.
             current.dueNs = Math.min(current.dueNs, due);
-            current.sole = from != null && from.equals(current.sole) ? from : null;
+            current.soleQuerier = from != null && from.equals(current.soleQuerier) ? from : null;
         }
         current.parts.addAll(parts);
     }
@@ -129,20 +129,20 @@ final class MdnsLink {
     /**
      * Handles the rest of a truncated query that lists our records: cancels the response if only {@code from} needs it.
      */
-    void known(Endpoint from) {
-        if (waiting != null && from.equals(waiting.sole)) {
-            waiting = null;
+    void suppressResponse(Endpoint from) {
+        if (pending != null && from.equals(pending.soleQuerier)) {
+            pending = null;
         }
     }
 
     /** Removes and returns the records of the response that is due, or an empty set if no response is due. */
-    Set<OwnRecords.Part> dueAnswer(long nowNs) {
-        Waiting current = waiting;
+    Set<LocalMdnsRecords.RecordKind> takeDueResponse(long nowNs) {
+        PendingResponse current = pending;
         if (current == null || current.dueNs > nowNs) {
             return Set.of();
         }
-        waiting = null;
-        answeredNs = nowNs;
+        pending = null;
+        lastResponseNs = nowNs;
         return current.parts;
     }
 
@@ -172,7 +172,7 @@ final class MdnsLink {
      * answers, it counts as ours. This never happens twice in a row, so that an attacker cannot suppress all our
      * queries.
      */
-    void askedByOther(Endpoint from, long nowNs) {
+    void onDuplicateQuestion(Endpoint from, long nowNs) {
         if (!skippedQuery && queryNs - nowNs < queryInterval / 2 && !isOwn(from.ip())) {
             dueQuery(queryNs);
             skippedQuery = true;
@@ -186,6 +186,6 @@ final class MdnsLink {
 
     long deadlineNs() {
         long next = Math.min(queryNs, announceNs);
-        return waiting == null ? next : Math.min(next, waiting.dueNs);
+        return pending == null ? next : Math.min(next, pending.dueNs);
     }
 }

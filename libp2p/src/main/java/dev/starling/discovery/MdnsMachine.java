@@ -33,10 +33,10 @@ public final class MdnsMachine implements Machine<DatagramInput<MdnsCommand>, Da
     private final MdnsConfig config;
     private final SequencedMap<Integer, MdnsLink> links = new LinkedHashMap<>();
     private final SequencedMap<IpAddress, TokenBucket> sources = new LinkedHashMap<>();
-    private final Sightings sightings;
-    private final ResponseReader reader;
+    private final MdnsPeerCache cache;
+    private final MdnsResponseReader reader;
     private final EnumMap<MdnsRejection, Long> rejected = new EnumMap<>(MdnsRejection.class);
-    private @Nullable OwnRecords records;
+    private @Nullable LocalMdnsRecords records;
     private boolean stopped;
     private long queriesOut;
     private long answersOut;
@@ -45,8 +45,8 @@ public final class MdnsMachine implements Machine<DatagramInput<MdnsCommand>, Da
     public MdnsMachine(PeerId self, MdnsConfig config) {
         this.self = self;
         this.config = config;
-        sightings = new Sightings(config);
-        reader = new ResponseReader(self, config, this::reject);
+        cache = new MdnsPeerCache(config);
+        reader = new MdnsResponseReader(self, config, this::reject);
     }
 
     @Override
@@ -54,50 +54,50 @@ public final class MdnsMachine implements Machine<DatagramInput<MdnsCommand>, Da
         if (stopped) {
             return;
         }
-        OwnRecords present = records;
-        if (present == null) {
-            present = new OwnRecords(self, config, env.random());
-            records = present;
+        LocalMdnsRecords local = records;
+        if (local == null) {
+            local = new LocalMdnsRecords(self, config, env.random());
+            records = local;
         }
         switch (input) {
             case DatagramInput.Received<MdnsCommand>(int socket, Endpoint from, byte[] data) ->
-                received(socket, from, data, present, env);
-            case DatagramInput.Command<MdnsCommand>(MdnsCommand command) -> command(command, present, env);
+                onDatagram(socket, from, data, local, env);
+            case DatagramInput.Command<MdnsCommand>(MdnsCommand command) -> command(command, local, env);
             case DatagramInput.SocketFailed<MdnsCommand>(int socket, String reason) -> detach(socket, env);
             case DatagramInput.SocketOpened<MdnsCommand> attachedByCommand -> {}
             case DatagramInput.Tick<MdnsCommand>() -> {}
         }
-        work(present, env);
+        runTimers(local, env);
     }
 
-    private void command(MdnsCommand command, OwnRecords present, Env<? super DatagramOutput<MdnsEvent>> env) {
+    private void command(MdnsCommand command, LocalMdnsRecords local, Env<? super DatagramOutput<MdnsEvent>> env) {
         switch (command) {
             case MdnsCommand.Attach attach -> attach(attach, env);
             case MdnsCommand.Detach(int socket) -> detach(socket, env);
             case MdnsCommand.Addresses(List<Multiaddr> addresses) -> {
-                if (present.addresses(addresses)) {
-                    links.values().forEach(link -> changed(link, present, env));
+                if (local.setAddresses(addresses)) {
+                    links.values().forEach(link -> onAddressesChanged(link, local, env));
                 }
             }
             case MdnsCommand.Stop() -> {
-                links.values().forEach(link -> goodbye(link, present, env));
+                links.values().forEach(link -> goodbye(link, local, env));
                 stopped = true;
             }
         }
     }
 
-    private static void changed(MdnsLink link, OwnRecords present, Env<? super DatagramOutput<MdnsEvent>> env) {
-        if (present.any(link)) {
+    private static void onAddressesChanged(MdnsLink link, LocalMdnsRecords local, Env<? super DatagramOutput<MdnsEvent>> env) {
+        if (local.hasAddressFor(link)) {
             link.announce(env.nowNs());
         } else {
-            goodbye(link, present, env);
+            goodbye(link, local, env);
         }
     }
 
-    private static void goodbye(MdnsLink link, OwnRecords present, Env<? super DatagramOutput<MdnsEvent>> env) {
-        if (link.spoken) {
-            link.spoken = false;
-            send(link, present.goodbye(), env);
+    private static void goodbye(MdnsLink link, LocalMdnsRecords local, Env<? super DatagramOutput<MdnsEvent>> env) {
+        if (link.announced) {
+            link.announced = false;
+            send(link, local.goodbye(), env);
         }
     }
 
@@ -117,7 +117,7 @@ public final class MdnsMachine implements Machine<DatagramInput<MdnsCommand>, Da
 
     private void detach(int socket, Env<? super DatagramOutput<MdnsEvent>> env) {
         if (links.remove(socket) != null) {
-            sightings.detach(socket, events(env));
+            cache.detach(socket, events(env));
         }
     }
 
@@ -125,39 +125,39 @@ public final class MdnsMachine implements Machine<DatagramInput<MdnsCommand>, Da
         return env.as(event -> env.out(new DatagramOutput.Notify<>(event)));
     }
 
-    private void work(OwnRecords present, Env<? super DatagramOutput<MdnsEvent>> env) {
+    private void runTimers(LocalMdnsRecords local, Env<? super DatagramOutput<MdnsEvent>> env) {
         if (stopped) {
             return;
         }
         long now = env.nowNs();
-        Set<Integer> ask = sightings.tick(events(env));
+        Set<Integer> refreshSockets = cache.tick(events(env));
         for (MdnsLink link : links.values()) {
-            if (ask.contains(link.socket)) {
+            if (refreshSockets.contains(link.socket)) {
                 link.querySoon(now, env.random());
             }
             if (link.dueQuery(now)) {
-                query(link, present, env);
+                query(link, local, env);
                 // discovery/mdns.md, Request: a peer responds to its own query, so that other peers discover it
                 // passively.
-                link.asked(Set.of(OwnRecords.Part.PTR), null, false, now, env.random());
+                link.scheduleResponse(Set.of(LocalMdnsRecords.RecordKind.PTR), null, false, now, env.random());
             }
             if (link.dueAnnouncement(now)) {
-                link.asked(Set.of(OwnRecords.Part.PTR), null, false, now, env.random());
+                link.scheduleResponse(Set.of(LocalMdnsRecords.RecordKind.PTR), null, false, now, env.random());
             }
-            Set<OwnRecords.Part> due = link.dueAnswer(now);
+            Set<LocalMdnsRecords.RecordKind> due = link.takeDueResponse(now);
             if (!due.isEmpty()) {
-                for (DnsMessage message : present.messages(due, link)) {
+                for (DnsMessage message : local.messages(due, link)) {
                     answersOut++;
-                    link.spoken = true;
+                    link.announced = true;
                     send(link, message, env);
                 }
             }
         }
     }
 
-    private void query(MdnsLink link, OwnRecords present, Env<? super DatagramOutput<MdnsEvent>> env) {
-        List<DnsMessage.Question> question = List.of(new DnsMessage.Question(present.service, DnsRecord.PTR, false));
-        List<DnsRecord> known = sightings.known(link.socket, present.service, env.nowNs());
+    private void query(MdnsLink link, LocalMdnsRecords local, Env<? super DatagramOutput<MdnsEvent>> env) {
+        List<DnsMessage.Question> question = List.of(new DnsMessage.Question(local.service, DnsRecord.PTR, false));
+        List<DnsRecord> known = cache.knownAnswers(link.socket, local.service, env.nowNs());
         DnsMessage message = DnsMessage.query(question, known);
         // Drop known answers that do not fit. Those peers merely respond again, which refreshes their records.
         while (!known.isEmpty()
@@ -173,8 +173,8 @@ public final class MdnsMachine implements Machine<DatagramInput<MdnsCommand>, Da
         env.out(new DatagramOutput.Send<>(link.socket, link.group, DnsEncoder.encode(message)));
     }
 
-    private void received(
-            int socket, Endpoint from, byte[] data, OwnRecords present, Env<? super DatagramOutput<MdnsEvent>> env) {
+    private void onDatagram(
+            int socket, Endpoint from, byte[] data, LocalMdnsRecords local, Env<? super DatagramOutput<MdnsEvent>> env) {
         MdnsLink link = links.get(socket);
         if (link == null) {
             reject(MdnsRejection.NO_LINK);
@@ -182,39 +182,39 @@ public final class MdnsMachine implements Machine<DatagramInput<MdnsCommand>, Da
         }
         // RFC 6762 §11. Contrary to §6, the source port is not checked, because rust-libp2p does not respond from port
         // 5353.
-        if (!link.isNeighbour(from.ip())) {
+        if (!link.isOnLink(from.ip())) {
             reject(MdnsRejection.NOT_LOCAL);
             return;
         }
-        if (!budget(from.ip(), link).take(1, env.nowNs()) || !link.budget.take(1, env.nowNs())) {
+        if (!rateLimit(from.ip(), link).take(1, env.nowNs()) || !link.rateLimit.take(1, env.nowNs())) {
             reject(MdnsRejection.RATE);
             return;
         }
         DnsMessage message;
         try {
             message = DnsDecoder.decode(data);
-        } catch (DnsDecoder.Malformed e) {
+        } catch (DnsDecoder.MalformedMessageException e) {
             reject(MdnsRejection.MALFORMED);
             return;
         }
         // RFC 6762 §18.3, §18.11: messages with a non-zero opcode or response code are silently ignored.
         if ((message.flags() & (DnsMessage.OPCODE | DnsMessage.RCODE)) == 0) {
             if (message.isResponse()) {
-                response(link, from, message, present, env);
+                onResponse(link, from, message, local, env);
             } else {
-                question(link, from, message, present, env);
+                onQuery(link, from, message, local, env);
             }
         }
     }
 
-    private TokenBucket budget(IpAddress ip, MdnsLink link) {
+    private TokenBucket rateLimit(IpAddress ip, MdnsLink link) {
         TokenBucket budget = sources.remove(ip);
         if (budget == null) {
             MdnsConfig.Limits limits = config.limits();
             // All peers on this machine share one source address, such as loopback, so that address gets a higher
             // limit.
             int rate = link.isOwn(ip) ? limits.linkDatagramsPerSecond() / 2 : limits.datagramsPerSecond();
-            budget = MdnsLink.budgetOf(rate);
+            budget = MdnsLink.rateLimitOf(rate);
             if (sources.size() >= config.limits().sources()) {
                 sources.pollFirstEntry();
             }
@@ -223,45 +223,45 @@ public final class MdnsMachine implements Machine<DatagramInput<MdnsCommand>, Da
         return budget;
     }
 
-    private void question(
+    private void onQuery(
             MdnsLink link,
             Endpoint from,
             DnsMessage message,
-            OwnRecords present,
+            LocalMdnsRecords local,
             Env<? super DatagramOutput<MdnsEvent>> env) {
-        boolean known = present.isKnown(message.answers());
+        boolean known = local.isKnownAnswer(message.answers());
         if (message.questions().isEmpty() && known) {
-            link.known(from);
+            link.suppressResponse(from);
             return;
         }
         for (DnsMessage.Question question : message.questions()) {
-            Set<OwnRecords.Part> asked = present.asked(question);
-            if (asked.contains(OwnRecords.Part.PTR)) {
+            Set<LocalMdnsRecords.RecordKind> asked = local.matching(question);
+            if (asked.contains(LocalMdnsRecords.RecordKind.PTR)) {
                 if (message.answers().isEmpty()) {
-                    link.askedByOther(from, env.nowNs());
+                    link.onDuplicateQuestion(from, env.nowNs());
                 }
                 if (known) {
-                    asked.remove(OwnRecords.Part.PTR);
+                    asked.remove(LocalMdnsRecords.RecordKind.PTR);
                 }
             }
             if (!asked.isEmpty()) {
-                link.asked(asked, from, message.truncated(), env.nowNs(), env.random());
+                link.scheduleResponse(asked, from, message.truncated(), env.nowNs(), env.random());
             }
         }
     }
 
-    private void response(
+    private void onResponse(
             MdnsLink link,
             Endpoint from,
             DnsMessage message,
-            OwnRecords present,
+            LocalMdnsRecords local,
             Env<? super DatagramOutput<MdnsEvent>> env) {
         List<DnsRecord> all = new ArrayList<>(message.answers());
         all.addAll(message.additionals());
-        Sightings.Source source = new Sightings.Source(link.socket, from.ip());
-        sightings.goodbye(source, reader.goodbyes(all, present), env.nowNs());
-        for (Sightings.Announcement news : reader.announcements(all, link, from, present)) {
-            if (!sightings.heard(source, news, events(env))) {
+        MdnsPeerCache.Source source = new MdnsPeerCache.Source(link.socket, from.ip());
+        cache.goodbye(source, reader.goodbyes(all, local), env.nowNs());
+        for (MdnsPeerCache.Announcement announcement : reader.announcements(all, link, from, local)) {
+            if (!cache.add(source, announcement, events(env))) {
                 reject(MdnsRejection.TABLE_FULL);
             }
         }
@@ -276,7 +276,7 @@ public final class MdnsMachine implements Machine<DatagramInput<MdnsCommand>, Da
         if (stopped) {
             return Env.NEVER;
         }
-        long next = sightings.nextNs();
+        long next = cache.nextNs();
         for (MdnsLink link : links.values()) {
             next = Math.min(next, link.deadlineNs());
         }
@@ -289,7 +289,7 @@ public final class MdnsMachine implements Machine<DatagramInput<MdnsCommand>, Da
         rejected.forEach((reason, count) -> all.put("rejected." + reason.code(), count));
         all.put("out.queries", queriesOut);
         all.put("out.answers", answersOut);
-        all.put("peers", (long) sightings.size());
+        all.put("peers", (long) cache.size());
         return all;
     }
 }

@@ -16,7 +16,7 @@ final class HostileDnsTest {
 
     private static void refused(String hex, String why) {
         assertThatThrownBy(() -> DnsDecoder.decode(Bytes.fromHex(hex).toArray()))
-                .isInstanceOf(DnsDecoder.Malformed.class)
+                .isInstanceOf(DnsDecoder.MalformedMessageException.class)
                 .hasMessageContaining(why);
     }
 
@@ -74,7 +74,7 @@ final class HostileDnsTest {
         byte[] whole = Segment.announcement("name", 120, true, "dnsaddr=/ip4/192.168.1.1/tcp/1", "other");
         for (int length = 0; length < whole.length; length++) {
             byte[] part = Arrays.copyOf(whole, length);
-            assertThatThrownBy(() -> DnsDecoder.decode(part)).isInstanceOf(DnsDecoder.Malformed.class);
+            assertThatThrownBy(() -> DnsDecoder.decode(part)).isInstanceOf(DnsDecoder.MalformedMessageException.class);
         }
     }
 
@@ -137,7 +137,7 @@ final class HostileDnsTest {
         DnsMessage message;
         try {
             message = DnsDecoder.decode(bytes);
-        } catch (DnsDecoder.Malformed refused) {
+        } catch (DnsDecoder.MalformedMessageException refused) {
             return;
         }
         assertThat(DnsDecoder.decode(DnsEncoder.encode(message))).isEqualTo(message);

@@ -193,7 +193,7 @@ final class Segment {
     static DnsMessage decode(byte[] data) {
         try {
             return DnsDecoder.decode(data);
-        } catch (DnsDecoder.Malformed e) {
+        } catch (DnsDecoder.MalformedMessageException e) {
             throw new AssertionError(e);
         }
     }

@@ -55,7 +55,7 @@ public final class MdnsScript implements Env<DatagramOutput<MdnsEvent>> {
         DnsMessage message;
         try {
             message = DnsDecoder.decode(input);
-        } catch (DnsDecoder.Malformed refused) {
+        } catch (DnsDecoder.MalformedMessageException refused) {
             assertThat(refused.getMessage()).isNotBlank();
             return;
         }
@@ -63,7 +63,7 @@ public final class MdnsScript implements Env<DatagramOutput<MdnsEvent>> {
         assertThat(message.answers().size() + message.additionals().size()).isLessThanOrEqualTo(DnsDecoder.RECORDS_MAX);
         try {
             assertThat(DnsDecoder.decode(DnsEncoder.encode(message))).isEqualTo(message);
-        } catch (DnsDecoder.Malformed e) {
+        } catch (DnsDecoder.MalformedMessageException e) {
             throw new AssertionError(e);
         }
     }
@@ -223,7 +223,7 @@ public final class MdnsScript implements Env<DatagramOutput<MdnsEvent>> {
                     lastName = ptr.target();
                 }
             }
-        } catch (DnsDecoder.Malformed e) {
+        } catch (DnsDecoder.MalformedMessageException e) {
             throw new AssertionError(e);
         }
     }

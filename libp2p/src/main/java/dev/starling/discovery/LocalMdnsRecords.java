@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** The local peer's mDNS records. This class decides which questions they answer and builds the responses. */
-final class OwnRecords {
+final class LocalMdnsRecords {
     /** A kind of record that a query can request. */
-    enum Part {
+    enum RecordKind {
         /** {@code _services._dns-sd._udp.local PTR}: service type enumeration (RFC 6763 §9). */
         META,
         /** {@code _p2p._udp.local PTR}: the peer's name. */
@@ -44,7 +44,7 @@ final class OwnRecords {
     private final DnsName host;
     private List<Multiaddr> addresses = List.of();
 
-    OwnRecords(PeerId self, MdnsConfig config, RandomGenerator random) {
+    LocalMdnsRecords(PeerId self, MdnsConfig config, RandomGenerator random) {
         this.self = self;
         this.config = config;
         StringBuilder name = new StringBuilder(NAME_CHARS);
@@ -57,7 +57,7 @@ final class OwnRecords {
     }
 
     /** Replaces the local addresses, and returns whether they have changed. */
-    boolean addresses(List<Multiaddr> own) {
+    boolean setAddresses(List<Multiaddr> own) {
         List<Multiaddr> next = own.stream()
                 .filter(address ->
                         address.peerId().isEmpty() || address.peerId().get().equals(self))
@@ -70,39 +70,39 @@ final class OwnRecords {
     }
 
     /** Returns whether any address may be announced on {@code link}. */
-    boolean any(MdnsLink link) {
+    boolean hasAddressFor(MdnsLink link) {
         return addresses.stream().anyMatch(address -> permitted(address, link));
     }
 
     private boolean permitted(Multiaddr address, MdnsLink link) {
-        return LocalAddresses.permitted(address, link, false, config.publicAddresses());
+        return MdnsAddresses.permitted(address, link, false, config.publicAddresses());
     }
 
     /** Returns the records that answer {@code question}, or an empty set if it does not concern this peer. */
-    Set<Part> asked(DnsMessage.Question question) {
-        Set<Part> parts = EnumSet.noneOf(Part.class);
-        if (question.name().equals(META) && question.asks(DnsRecord.PTR)) {
-            parts.add(Part.META);
+    Set<RecordKind> matching(DnsMessage.Question question) {
+        Set<RecordKind> parts = EnumSet.noneOf(RecordKind.class);
+        if (question.name().equals(META) && question.matchesType(DnsRecord.PTR)) {
+            parts.add(RecordKind.META);
         }
-        if (question.name().equals(service) && question.asks(DnsRecord.PTR)) {
-            parts.add(Part.PTR);
+        if (question.name().equals(service) && question.matchesType(DnsRecord.PTR)) {
+            parts.add(RecordKind.PTR);
         }
         if (question.name().equals(instance)) {
-            if (question.asks(DnsRecord.TXT)) {
-                parts.add(Part.TXT);
+            if (question.matchesType(DnsRecord.TXT)) {
+                parts.add(RecordKind.TXT);
             }
-            if (question.asks(DnsRecord.SRV)) {
-                parts.add(Part.SRV);
+            if (question.matchesType(DnsRecord.SRV)) {
+                parts.add(RecordKind.SRV);
             }
         }
-        if (question.name().equals(host) && (question.asks(DnsRecord.A) || question.asks(DnsRecord.AAAA))) {
-            parts.add(Part.ADDRESS);
+        if (question.name().equals(host) && (question.matchesType(DnsRecord.A) || question.matchesType(DnsRecord.AAAA))) {
+            parts.add(RecordKind.ADDRESS);
         }
         return parts;
     }
 
     /** Returns whether the known answers include our PTR record with at least half of its TTL left (RFC 6762 §7.1). */
-    boolean isKnown(List<DnsRecord> known) {
+    boolean isKnownAnswer(List<DnsRecord> known) {
         return known.stream()
                 .anyMatch(record -> record instanceof DnsRecord.Ptr ptr
                         && ptr.name().equals(service)
@@ -120,33 +120,33 @@ final class OwnRecords {
      * those that a querier would request next into the additional section (discovery/mdns.md, Response). Addresses that
      * do not fit into the first message follow in further self-contained messages.
      */
-    List<DnsMessage> messages(Set<Part> parts, MdnsLink link) {
-        if (!any(link)) {
+    List<DnsMessage> messages(Set<RecordKind> parts, MdnsLink link) {
+        if (!hasAddressFor(link)) {
             return List.of();
         }
         List<DnsRecord> answers = new ArrayList<>();
         List<DnsRecord> additionals = new ArrayList<>();
-        if (parts.contains(Part.META)) {
+        if (parts.contains(RecordKind.META)) {
             answers.add(new DnsRecord.Ptr(META, config.timers().ttlS(), false, service));
             if (parts.size() == 1) {
                 return List.of(DnsMessage.response(answers, additionals));
             }
         }
-        if (parts.contains(Part.PTR)) {
+        if (parts.contains(RecordKind.PTR)) {
             answers.add(pointer());
         }
-        (parts.contains(Part.SRV) ? answers : additionals).add(srv(link));
-        (parts.contains(Part.ADDRESS) ? answers : additionals).addAll(interfaces(link));
+        (parts.contains(RecordKind.SRV) ? answers : additionals).add(srv(link));
+        (parts.contains(RecordKind.ADDRESS) ? answers : additionals).addAll(interfaces(link));
         List<DnsMessage> messages = new ArrayList<>();
         List<Bytes> left = strings(link);
         while (!left.isEmpty()) {
             int count = fitting(answers, additionals, left);
             DnsRecord txt = txt(left.subList(0, count));
-            List<DnsRecord> target = parts.contains(Part.TXT) ? answers : additionals;
+            List<DnsRecord> target = parts.contains(RecordKind.TXT) ? answers : additionals;
             target.addFirst(txt);
             messages.add(DnsMessage.response(answers, additionals));
             left = left.subList(count, left.size());
-            answers = new ArrayList<>(parts.contains(Part.PTR) ? List.of(pointer()) : List.of());
+            answers = new ArrayList<>(parts.contains(RecordKind.PTR) ? List.of(pointer()) : List.of());
             additionals = new ArrayList<>();
         }
         return messages;
@@ -181,7 +181,7 @@ final class OwnRecords {
     private List<Bytes> strings(MdnsLink link) {
         return addresses.stream()
                 .filter(address -> permitted(address, link))
-                .map(address -> LocalAddresses.announcement(address, self))
+                .map(address -> MdnsAddresses.announcement(address, self))
                 .flatMap(Optional::stream)
                 .map(Bytes::utf8)
                 .toList();

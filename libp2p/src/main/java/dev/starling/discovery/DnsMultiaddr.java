@@ -17,11 +17,11 @@ import java.util.Optional;
  * @param rest the components after the name, up to any {@code /p2p-circuit}
  * @param circuit the components from {@code /p2p-circuit} on, which describe the path beyond the named relay
  */
-record NamedAddress(MultiaddrProtocol protocol, String name, List<Component> rest, List<Component> circuit) {
+record DnsMultiaddr(MultiaddrProtocol protocol, String name, List<Component> rest, List<Component> circuit) {
     private static final int NAME_CHARS_MAX = 253;
 
     /** Splits {@code address}, or returns empty if it does not begin with a DNS name. */
-    static Optional<NamedAddress> of(Multiaddr address) {
+    static Optional<DnsMultiaddr> of(Multiaddr address) {
         Component first = address.components().getFirst();
         boolean named = switch (first.protocol()) {
             case DNS, DNS4, DNS6, DNSADDR -> true;
@@ -35,12 +35,12 @@ record NamedAddress(MultiaddrProtocol protocol, String name, List<Component> res
         for (int i = all.size() - 1; i > 0; i--) {
             circuit = all.get(i).protocol() == MultiaddrProtocol.P2P_CIRCUIT ? i : circuit;
         }
-        return Optional.of(new NamedAddress(
+        return Optional.of(new DnsMultiaddr(
                 first.protocol(), first.text(), all.subList(1, circuit), all.subList(circuit, all.size())));
     }
 
-    /** Returns the record types to look up for the name {@link #question()}. */
-    List<DnsaddrOutput.Kind> kinds() {
+    /** Returns the record types to look up for the name {@link #queryName()}. */
+    List<DnsaddrOutput.Kind> recordTypes() {
         return switch (protocol) {
             case DNS4 -> List.of(DnsaddrOutput.Kind.A);
             case DNS6 -> List.of(DnsaddrOutput.Kind.AAAA);
@@ -50,12 +50,12 @@ record NamedAddress(MultiaddrProtocol protocol, String name, List<Component> res
     }
 
     /** Returns the domain name to query (libp2p addressing, dnsaddr). */
-    String question() {
+    String queryName() {
         return protocol == MultiaddrProtocol.DNSADDR ? "_dnsaddr." + name : name;
     }
 
-    boolean askable() {
-        return question().length() <= NAME_CHARS_MAX;
+    boolean hasValidLength() {
+        return queryName().length() <= NAME_CHARS_MAX;
     }
 
     /**
@@ -70,7 +70,7 @@ record NamedAddress(MultiaddrProtocol protocol, String name, List<Component> res
     }
 
     /** Returns the address with the name replaced by {@code ip}. */
-    Optional<Multiaddr> at(IpAddress ip) {
+    Optional<Multiaddr> withIp(IpAddress ip) {
         List<Component> all = new ArrayList<>();
         all.add(new Component(ip.v4() ? MultiaddrProtocol.IP4 : MultiaddrProtocol.IP6, Bytes.wrap(ip.toArray())));
         all.addAll(withServerName());

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The cache of peers discovered by mDNS. Records are stored per source, and one source can neither replace nor withdraw
  * the records of another. A malicious neighbour can therefore add addresses for a peer but cannot remove any.
  */
-final class Sightings {
+final class MdnsPeerCache {
     /**
      * The addresses that one response announces for one peer.
      *
@@ -40,30 +40,30 @@ final class Sightings {
     private static final int REFRESH_JITTER_PERMILLE = 20;
 
     /** The times at which an address was received and at which it expires. */
-    private record Life(long heardNs, long expiresNs) {}
+    private record Validity(long receivedNs, long expiresNs) {}
 
     /** The records that one source has announced for one peer. */
-    private static final class Sighting {
+    private static final class SourceEntry {
         final DnsName name;
-        final SequencedMap<Multiaddr, Life> addresses = new LinkedHashMap<>();
-        long heardNs;
+        final SequencedMap<Multiaddr, Validity> addresses = new LinkedHashMap<>();
+        long receivedNs;
         long ttlNs;
         int refreshes;
         int jitterPermille;
 
-        Sighting(DnsName name) {
+        SourceEntry(DnsName name) {
             this.name = name;
         }
 
         long expiresNs() {
-            return addresses.values().stream().mapToLong(Life::expiresNs).max().orElse(0);
+            return addresses.values().stream().mapToLong(Validity::expiresNs).max().orElse(0);
         }
 
         long refreshNs() {
             if (refreshes >= REFRESHES) {
                 return Env.NEVER;
             }
-            return heardNs
+            return receivedNs
                     + ttlNs
                             / 1000
                             * (REFRESH_FIRST_PERMILLE + (long) REFRESH_STEP_PERMILLE * refreshes + jitterPermille);
@@ -71,28 +71,28 @@ final class Sightings {
 
         long nextNs() {
             long next = refreshNs();
-            for (Life life : addresses.values()) {
-                next = Math.min(next, life.expiresNs);
+            for (Validity validity : addresses.values()) {
+                next = Math.min(next, validity.expiresNs);
             }
             return next;
         }
     }
 
     /** The records of one peer from all sources. */
-    private static final class Seen {
-        final SequencedMap<Source, Sighting> bySource = new LinkedHashMap<>();
-        List<Multiaddr> told = List.of();
+    private static final class PeerEntry {
+        final SequencedMap<Source, SourceEntry> bySource = new LinkedHashMap<>();
+        List<Multiaddr> reported = List.of();
 
         /**
          * Returns the entry for {@code source}. A new instance name means that the peer has restarted; its old
          * addresses are carried over until they expire.
          */
-        Sighting sighting(Source source, DnsName name) {
-            Sighting present = bySource.get(source);
+        SourceEntry entryFor(Source source, DnsName name) {
+            SourceEntry present = bySource.get(source);
             if (present != null && present.name.equals(name)) {
                 return present;
             }
-            Sighting next = new Sighting(name);
+            SourceEntry next = new SourceEntry(name);
             if (present != null) {
                 next.addresses.putAll(present.addresses);
             }
@@ -102,11 +102,11 @@ final class Sightings {
     }
 
     private final MdnsConfig config;
-    private final SequencedMap<PeerId, Seen> peers = new LinkedHashMap<>();
+    private final SequencedMap<PeerId, PeerEntry> peers = new LinkedHashMap<>();
     private final Map<Source, Integer> peersBySource = new HashMap<>();
     private long nextNs = Env.NEVER;
 
-    Sightings(MdnsConfig config) {
+    MdnsPeerCache(MdnsConfig config) {
         this.config = config;
     }
 
@@ -116,56 +116,56 @@ final class Sightings {
     }
 
     /** Caches an announcement. Returns false if a table is full, so that some or all of it was dropped. */
-    boolean heard(Source source, Announcement news, Env<MdnsEvent> env) {
-        Seen known = peers.get(news.peer());
-        Seen seen = known == null ? new Seen() : known;
-        boolean heardBefore = seen.bySource.containsKey(source);
-        if (!heardBefore && !room(known, source)) {
+    boolean add(Source source, Announcement announcement, Env<MdnsEvent> env) {
+        PeerEntry known = peers.get(announcement.peer());
+        PeerEntry peerEntry = known == null ? new PeerEntry() : known;
+        boolean knownSource = peerEntry.bySource.containsKey(source);
+        if (!knownSource && !hasRoom(known, source)) {
             return false;
         }
-        if (!heardBefore) {
-            peers.put(news.peer(), seen);
+        if (!knownSource) {
+            peers.put(announcement.peer(), peerEntry);
             peersBySource.merge(source, 1, Integer::sum);
         }
-        Sighting sighting = seen.sighting(source, news.name());
-        boolean all = renew(sighting, news, env.nowNs());
-        sighting.jitterPermille = env.random().nextInt(REFRESH_JITTER_PERMILLE + 1);
-        nextNs = Math.min(nextNs, sighting.nextNs());
-        tell(news.peer(), seen, env);
+        SourceEntry sourceEntry = peerEntry.entryFor(source, announcement.name());
+        boolean all = renew(sourceEntry, announcement, env.nowNs());
+        sourceEntry.jitterPermille = env.random().nextInt(REFRESH_JITTER_PERMILLE + 1);
+        nextNs = Math.min(nextNs, sourceEntry.nextNs());
+        reportChanges(announcement.peer(), peerEntry, env);
         return all;
     }
 
-    private boolean room(@Nullable Seen known, Source source) {
+    private boolean hasRoom(@Nullable PeerEntry known, Source source) {
         MdnsConfig.Limits limits = config.limits();
         return peersBySource.getOrDefault(source, 0) < limits.peersPerSource()
                 && (known == null ? peers.size() < limits.peers() : known.bySource.size() < limits.sourcesPerPeer());
     }
 
-    private boolean renew(Sighting sighting, Announcement news, long nowNs) {
+    private boolean renew(SourceEntry sourceEntry, Announcement announcement, long nowNs) {
         boolean all = true;
-        sighting.heardNs = nowNs;
-        sighting.refreshes = 0;
-        sighting.ttlNs = 0;
-        for (Map.Entry<Multiaddr, Integer> entry : news.ttlsS().entrySet()) {
-            if (!sighting.addresses.containsKey(entry.getKey())
-                    && sighting.addresses.size() >= config.limits().addressesPerPeer()) {
+        sourceEntry.receivedNs = nowNs;
+        sourceEntry.refreshes = 0;
+        sourceEntry.ttlNs = 0;
+        for (Map.Entry<Multiaddr, Integer> entry : announcement.ttlsS().entrySet()) {
+            if (!sourceEntry.addresses.containsKey(entry.getKey())
+                    && sourceEntry.addresses.size() >= config.limits().addressesPerPeer()) {
                 all = false;
                 continue;
             }
             long ttlNs = Math.min(entry.getValue(), config.timers().ttlMostS()) * SECOND;
-            sighting.ttlNs = Math.max(sighting.ttlNs, ttlNs);
-            sighting.addresses.put(entry.getKey(), new Life(nowNs, nowNs + ttlNs));
+            sourceEntry.ttlNs = Math.max(sourceEntry.ttlNs, ttlNs);
+            sourceEntry.addresses.put(entry.getKey(), new Validity(nowNs, nowNs + ttlNs));
         }
-        if (news.flush()) {
+        if (announcement.flush()) {
             // RFC 6762 §10.2: records older than one second do not belong to this response and expire in one second.
-            sighting.addresses.replaceAll(
-                    (address, life) -> life.heardNs < nowNs - SECOND ? ending(life, nowNs) : life);
+            sourceEntry.addresses.replaceAll(
+                    (address, validity) -> validity.receivedNs < nowNs - SECOND ? expiringSoon(validity, nowNs) : validity);
         }
         return all;
     }
 
-    private static Life ending(Life life, long nowNs) {
-        return new Life(life.heardNs, Math.min(life.expiresNs, nowNs + SECOND));
+    private static Validity expiringSoon(Validity validity, long nowNs) {
+        return new Validity(validity.receivedNs, Math.min(validity.expiresNs, nowNs + SECOND));
     }
 
     /** Handles goodbyes for the given names. Their records expire in one second (RFC 6762 §10.1). */
@@ -173,12 +173,12 @@ final class Sightings {
         if (names.isEmpty() || !peersBySource.containsKey(source)) {
             return;
         }
-        for (Seen seen : peers.values()) {
-            Sighting sighting = seen.bySource.get(source);
-            if (sighting != null && names.contains(sighting.name)) {
-                sighting.addresses.replaceAll((address, life) -> ending(life, nowNs));
-                sighting.refreshes = REFRESHES;
-                nextNs = Math.min(nextNs, sighting.nextNs());
+        for (PeerEntry peerEntry : peers.values()) {
+            SourceEntry sourceEntry = peerEntry.bySource.get(source);
+            if (sourceEntry != null && names.contains(sourceEntry.name)) {
+                sourceEntry.addresses.replaceAll((address, validity) -> expiringSoon(validity, nowNs));
+                sourceEntry.refreshes = REFRESHES;
+                nextNs = Math.min(nextNs, sourceEntry.nextNs());
             }
         }
     }
@@ -186,64 +186,64 @@ final class Sightings {
     /** Removes expired records. Returns the sockets that need a query because a record there is about to expire. */
     Set<Integer> tick(Env<MdnsEvent> env) {
         long nowNs = env.nowNs();
-        Set<Integer> ask = new TreeSet<>();
+        Set<Integer> refreshSockets = new TreeSet<>();
         if (nowNs < nextNs) {
-            return ask;
+            return refreshSockets;
         }
         nextNs = Env.NEVER;
-        for (Map.Entry<PeerId, Seen> entry : List.copyOf(peers.entrySet())) {
-            Seen seen = entry.getValue();
-            for (Source source : List.copyOf(seen.bySource.keySet())) {
-                if (refresh(seen, source, nowNs)) {
-                    ask.add(source.socket());
+        for (Map.Entry<PeerId, PeerEntry> entry : List.copyOf(peers.entrySet())) {
+            PeerEntry peerEntry = entry.getValue();
+            for (Source source : List.copyOf(peerEntry.bySource.keySet())) {
+                if (refresh(peerEntry, source, nowNs)) {
+                    refreshSockets.add(source.socket());
                 }
             }
-            tell(entry.getKey(), seen, env);
+            reportChanges(entry.getKey(), peerEntry, env);
         }
-        return ask;
+        return refreshSockets;
     }
 
     /** Removes the source's expired addresses, and returns whether the remaining ones are due for a refresh. */
-    private boolean refresh(Seen seen, Source source, long nowNs) {
-        Sighting sighting = seen.bySource.get(source);
-        if (sighting == null) {
+    private boolean refresh(PeerEntry peerEntry, Source source, long nowNs) {
+        SourceEntry sourceEntry = peerEntry.bySource.get(source);
+        if (sourceEntry == null) {
             return false;
         }
-        sighting.addresses.values().removeIf(life -> life.expiresNs <= nowNs);
-        if (sighting.addresses.isEmpty()) {
-            forget(seen, source);
+        sourceEntry.addresses.values().removeIf(validity -> validity.expiresNs <= nowNs);
+        if (sourceEntry.addresses.isEmpty()) {
+            forget(peerEntry, source);
             return false;
         }
-        boolean due = sighting.refreshNs() <= nowNs;
-        while (sighting.refreshNs() <= nowNs) {
-            sighting.refreshes++;
+        boolean due = sourceEntry.refreshNs() <= nowNs;
+        while (sourceEntry.refreshNs() <= nowNs) {
+            sourceEntry.refreshes++;
         }
-        nextNs = Math.min(nextNs, sighting.nextNs());
+        nextNs = Math.min(nextNs, sourceEntry.nextNs());
         return due;
     }
 
     /** Removes all records that were received on {@code socket}. */
     void detach(int socket, Env<MdnsEvent> env) {
-        for (Map.Entry<PeerId, Seen> entry : List.copyOf(peers.entrySet())) {
-            Seen seen = entry.getValue();
-            for (Source source : List.copyOf(seen.bySource.keySet())) {
+        for (Map.Entry<PeerId, PeerEntry> entry : List.copyOf(peers.entrySet())) {
+            PeerEntry peerEntry = entry.getValue();
+            for (Source source : List.copyOf(peerEntry.bySource.keySet())) {
                 if (source.socket() == socket) {
-                    forget(seen, source);
+                    forget(peerEntry, source);
                 }
             }
-            tell(entry.getKey(), seen, env);
+            reportChanges(entry.getKey(), peerEntry, env);
         }
     }
 
-    private void forget(Seen seen, Source source) {
-        seen.bySource.remove(source);
+    private void forget(PeerEntry peerEntry, Source source) {
+        peerEntry.bySource.remove(source);
         peersBySource.computeIfPresent(source, (key, count) -> count == 1 ? null : count - 1);
     }
 
-    private void tell(PeerId peer, Seen seen, Env<MdnsEvent> env) {
+    private void reportChanges(PeerId peer, PeerEntry peerEntry, Env<MdnsEvent> env) {
         Set<Multiaddr> now = new LinkedHashSet<>();
-        for (Sighting sighting : seen.bySource.values()) {
-            for (Multiaddr address : sighting.addresses.keySet()) {
+        for (SourceEntry sourceEntry : peerEntry.bySource.values()) {
+            for (Multiaddr address : sourceEntry.addresses.keySet()) {
                 if (now.size() < config.limits().addressesPerPeer()) {
                     now.add(address);
                 }
@@ -251,12 +251,12 @@ final class Sightings {
         }
         if (now.isEmpty()) {
             peers.remove(peer);
-            if (!seen.told.isEmpty()) {
+            if (!peerEntry.reported.isEmpty()) {
                 env.out(new MdnsEvent.Lost(peer));
             }
-        } else if (!now.equals(new LinkedHashSet<>(seen.told))) {
-            seen.told = List.copyOf(now);
-            env.out(new MdnsEvent.Found(peer, seen.told));
+        } else if (!now.equals(new LinkedHashSet<>(peerEntry.reported))) {
+            peerEntry.reported = List.copyOf(now);
+            env.out(new MdnsEvent.Found(peer, peerEntry.reported));
         }
     }
 
@@ -264,14 +264,14 @@ final class Sightings {
      * Returns the known answers for a query on {@code socket}: the names with more than half of their TTL left (RFC
      * 6762 §7.1).
      */
-    List<DnsRecord> known(int socket, DnsName service, long nowNs) {
+    List<DnsRecord> knownAnswers(int socket, DnsName service, long nowNs) {
         List<DnsRecord> known = new ArrayList<>();
         Set<DnsName> names = new LinkedHashSet<>();
-        for (Seen seen : peers.values()) {
-            seen.bySource.forEach((source, sighting) -> {
-                long left = sighting.expiresNs() - nowNs;
-                if (source.socket() == socket && left > sighting.ttlNs / 2 && names.add(sighting.name)) {
-                    known.add(new DnsRecord.Ptr(service, (int) (left / SECOND), false, sighting.name));
+        for (PeerEntry peerEntry : peers.values()) {
+            peerEntry.bySource.forEach((source, sourceEntry) -> {
+                long left = sourceEntry.expiresNs() - nowNs;
+                if (source.socket() == socket && left > sourceEntry.ttlNs / 2 && names.add(sourceEntry.name)) {
+                    known.add(new DnsRecord.Ptr(service, (int) (left / SECOND), false, sourceEntry.name));
                 }
             });
         }

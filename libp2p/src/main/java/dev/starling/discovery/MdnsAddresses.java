@@ -12,12 +12,12 @@ import java.util.regex.Pattern;
  * Selects the addresses that may appear in multicast DNS, and converts them to and from TXT strings of the form
  * {@code dnsaddr=…/p2p/ID}.
  */
-final class LocalAddresses {
+final class MdnsAddresses {
     static final String PREFIX = "dnsaddr=";
 
     private static final Pattern PRINTABLE = Pattern.compile("[\\x21-\\x7e]*");
 
-    private LocalAddresses() {}
+    private MdnsAddresses() {}
 
     /**
      * Returns the TXT string that announces {@code address} for the peer {@code self}, or empty if it would be too
@@ -43,7 +43,7 @@ final class LocalAddresses {
         try {
             Multiaddr address = Multiaddr.parse(text.substring(PREFIX.length()));
             return address.peerId().isPresent() ? Optional.of(address) : Optional.empty();
-        } catch (IllegalArgumentException strange) {
+        } catch (IllegalArgumentException invalid) {
             return Optional.empty();
         }
     }
@@ -53,7 +53,7 @@ final class LocalAddresses {
      *
      * @param sameMachine whether the announcement comes from this machine, in which case loopback addresses are usable
      */
-    static boolean permitted(Multiaddr address, MdnsLink link, boolean sameMachine, boolean publicToo) {
+    static boolean permitted(Multiaddr address, MdnsLink link, boolean sameMachine, boolean allowPublic) {
         Multiaddr.Component first = address.components().getFirst();
         boolean ip = first.protocol() == MultiaddrProtocol.IP4 || first.protocol() == MultiaddrProtocol.IP6;
         if (!ip || address.components().size() < 2 || address.has(MultiaddrProtocol.P2P_CIRCUIT)) {
@@ -66,7 +66,7 @@ final class LocalAddresses {
         if (host.isLoopback()) {
             return sameMachine || link.isLoopback();
         }
-        return publicToo || host.isPrivate() || link.isNeighbour(host);
+        return allowPublic || host.isPrivate() || link.isOnLink(host);
     }
 
     /**
