@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  * class is not thread-safe.
  */
 public final class Awareness {
-    private static final long GONE_MS = 30_000;
+    private static final long TIMEOUT_MS = 30_000;
     private static final int CLIENTS_MAX = 10_000;
 
     /** The clock of a client's last update and the time at which it arrived. */
-    private record Told(long clock, long atMs) {}
+    private record LastUpdate(long clock, long atMs) {}
 
     /**
      * The ids of the clients whose state was added, updated or removed.
@@ -44,12 +44,12 @@ public final class Awareness {
     @FunctionalInterface
     public interface Listener {
         /** Handles one event, on the thread that caused it. */
-        void changed(News news);
+        void changed(News event);
     }
 
     private final long client;
     private final Map<Long, Map<String, @Nullable Object>> states = new LinkedHashMap<>();
-    private final Map<Long, Told> told = new LinkedHashMap<>();
+    private final Map<Long, LastUpdate> lastUpdates = new LinkedHashMap<>();
     private final List<Listener> listeners = new ArrayList<>();
 
     /** Creates an instance whose local client has an empty state. */
@@ -74,31 +74,31 @@ public final class Awareness {
     /** Returns the clock of each client's last update, including the clients that have left. */
     public Map<Long, Long> clocks() {
         Map<Long, Long> clocks = new LinkedHashMap<>();
-        told.forEach((who, last) -> clocks.put(who, last.clock));
+        lastUpdates.forEach((clientId, last) -> clocks.put(clientId, last.clock));
         return clocks;
     }
 
     /** Sets the local client's state. Null announces that the client has left. */
     public void show(@Nullable Map<String, @Nullable Object> state, long nowMs) {
-        Told before = told.get(client);
+        LastUpdate before = lastUpdates.get(client);
         Map<String, @Nullable Object> shown = states.get(client);
-        told.put(client, new Told(before == null ? 0 : before.clock + 1, nowMs));
+        lastUpdates.put(client, new LastUpdate(before == null ? 0 : before.clock + 1, nowMs));
         List<Long> self = List.of(client);
         if (state == null) {
             states.remove(client);
-            tell(
+            notifyListeners(
                     new News(List.of(), List.of(), self, "local", true),
                     new News(List.of(), List.of(), self, "local", false));
             return;
         }
         states.put(client, state);
         if (shown == null) {
-            tell(
+            notifyListeners(
                     new News(self, List.of(), List.of(), "local", true),
                     new News(self, List.of(), List.of(), "local", false));
         } else {
             List<Long> different = Objects.equals(shown, state) ? List.of() : self;
-            tell(
+            notifyListeners(
                     new News(List.of(), different, List.of(), "local", true),
                     new News(List.of(), self, List.of(), "local", false));
         }
@@ -117,16 +117,16 @@ public final class Awareness {
     /** Removes the states of the given clients, for example because their connection has ended. */
     public void remove(Collection<Long> clients, @Nullable Object origin, long nowMs) {
         List<Long> removed = new ArrayList<>();
-        for (Long who : clients) {
-            if (states.remove(who) != null) {
-                removed.add(who);
-                if (who == client) {
-                    told.compute(client, (same, last) -> new Told(last == null ? 0 : last.clock + 1, nowMs));
+        for (Long clientId : clients) {
+            if (states.remove(clientId) != null) {
+                removed.add(clientId);
+                if (clientId == client) {
+                    lastUpdates.compute(client, (same, last) -> new LastUpdate(last == null ? 0 : last.clock + 1, nowMs));
                 }
             }
         }
         if (!removed.isEmpty()) {
-            tell(
+            notifyListeners(
                     new News(List.of(), List.of(), removed, origin, true),
                     new News(List.of(), List.of(), removed, origin, false));
         }
@@ -135,13 +135,13 @@ public final class Awareness {
     /** Renews the local state every 15 seconds, and removes clients that have been silent for 30 seconds. */
     public void tick(long nowMs) {
         Map<String, @Nullable Object> own = states.get(client);
-        if (own != null && nowMs - Objects.requireNonNull(told.get(client)).atMs >= GONE_MS / 2) {
+        if (own != null && nowMs - Objects.requireNonNull(lastUpdates.get(client)).atMs >= TIMEOUT_MS / 2) {
             show(own, nowMs);
         }
         List<Long> silent = new ArrayList<>();
-        told.forEach((who, last) -> {
-            if (who != client && nowMs - last.atMs >= GONE_MS && states.containsKey(who)) {
-                silent.add(who);
+        lastUpdates.forEach((clientId, last) -> {
+            if (clientId != client && nowMs - last.atMs >= TIMEOUT_MS && states.containsKey(clientId)) {
+                silent.add(clientId);
             }
         });
         remove(silent, "timeout", nowMs);
@@ -150,12 +150,12 @@ public final class Awareness {
     /** Encodes the states of the given clients as an awareness update. */
     public byte[] encode(Collection<Long> clients) {
         ByteWriter out = new ByteWriter();
-        List<Long> known = clients.stream().filter(told::containsKey).toList();
+        List<Long> known = clients.stream().filter(lastUpdates::containsKey).toList();
         out.varUint(known.size());
-        for (Long who : known) {
-            out.varUint(who);
-            out.varUint(Objects.requireNonNull(told.get(who)).clock);
-            out.string(Json.write(states.get(who)));
+        for (Long clientId : known) {
+            out.varUint(clientId);
+            out.varUint(Objects.requireNonNull(lastUpdates.get(clientId)).clock);
+            out.string(Json.write(states.get(clientId)));
         }
         return out.toBytes();
     }
@@ -172,40 +172,40 @@ public final class Awareness {
         List<Long> different = new ArrayList<>();
         List<Long> removed = new ArrayList<>();
         for (int left = in.count(); left > 0; left--) {
-            long who = in.varUint();
+            long clientId = in.varUint();
             long clock = in.varUint();
             Map<String, @Nullable Object> state = state(Json.parse(in.string()));
-            Told last = told.get(who);
+            LastUpdate last = lastUpdates.get(clientId);
             long known = last == null ? 0 : last.clock;
-            boolean leaves = clock == known && state == null && states.containsKey(who);
-            if ((clock <= known && !leaves) || (last == null && told.size() >= CLIENTS_MAX)) {
+            boolean leaves = clock == known && state == null && states.containsKey(clientId);
+            if ((clock <= known && !leaves) || (last == null && lastUpdates.size() >= CLIENTS_MAX)) {
                 continue;
             }
-            Map<String, @Nullable Object> before = states.get(who);
+            Map<String, @Nullable Object> before = states.get(clientId);
             if (state != null) {
-                states.put(who, state);
-            } else if (who == client && before != null) {
+                states.put(clientId, state);
+            } else if (clientId == client && before != null) {
                 // Another peer cannot remove the local client. The higher clock makes the next update override the
                 // removal.
                 clock++;
             } else {
-                states.remove(who);
+                states.remove(clientId);
             }
-            told.put(who, new Told(clock, nowMs));
+            lastUpdates.put(clientId, new LastUpdate(clock, nowMs));
             if (state == null) {
                 if (last != null) {
-                    removed.add(who);
+                    removed.add(clientId);
                 }
             } else if (last == null) {
-                added.add(who);
+                added.add(clientId);
             } else {
-                updated.add(who);
+                updated.add(clientId);
                 if (!state.equals(before)) {
-                    different.add(who);
+                    different.add(clientId);
                 }
             }
         }
-        tell(new News(added, different, removed, origin, true), new News(added, updated, removed, origin, false));
+        notifyListeners(new News(added, different, removed, origin, true), new News(added, updated, removed, origin, false));
     }
 
     @SuppressWarnings("unchecked") // JSON objects have string keys.
@@ -214,10 +214,10 @@ public final class Awareness {
         return json == null ? null : json instanceof Map<?, ?> map ? (Map<String, @Nullable Object>) map : Map.of();
     }
 
-    private void tell(News different, News all) {
-        for (News news : List.of(different, all)) {
-            if (!news.added.isEmpty() || !news.updated.isEmpty() || !news.removed.isEmpty()) {
-                List.copyOf(listeners).forEach(listener -> listener.changed(news));
+    private void notifyListeners(News different, News all) {
+        for (News event : List.of(different, all)) {
+            if (!event.added.isEmpty() || !event.updated.isEmpty() || !event.removed.isEmpty()) {
+                List.copyOf(listeners).forEach(listener -> listener.changed(event));
             }
         }
     }

@@ -15,35 +15,35 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Change {
     private final Transaction transaction;
-    private final Node node;
+    private final TypeNode node;
     private final Set<@Nullable String> keys;
 
-    private Change(Transaction transaction, Node node, Set<@Nullable String> keys) {
+    private Change(Transaction transaction, TypeNode node, Set<@Nullable String> keys) {
         this.transaction = transaction;
         this.node = node;
         this.keys = keys;
     }
 
     /** Runs a listener, so that an exception from it does not keep the other listeners from running. */
-    interface Teller {
-        void tell(Runnable listener);
+    interface ListenerRunner {
+        void run(Runnable listener);
     }
 
     /**
      * Notifies the observers of each changed type, and then the deep observers of the enclosing types, with the
      * outermost changes first.
      */
-    static void tell(Transaction transaction, Teller teller) {
-        Map<Node, List<Change>> around = new LinkedHashMap<>();
+    static void notifyObservers(Transaction transaction, ListenerRunner runner) {
+        Map<TypeNode, List<Change>> around = new LinkedHashMap<>();
         transaction.changed().forEach((node, keys) -> {
             if (node.isDeleted()) {
                 return;
             }
             Change change = new Change(transaction, node, keys);
             for (Consumer<? super Change> observer : node.observers(false)) {
-                teller.tell(() -> observer.accept(change));
+                runner.run(() -> observer.accept(change));
             }
-            for (Node outer = node; outer != null; outer = outer(outer)) {
+            for (TypeNode outer = node; outer != null; outer = outer(outer)) {
                 if (!outer.observers(true).isEmpty()) {
                     around.computeIfAbsent(outer, any -> new ArrayList<>()).add(change);
                 }
@@ -52,14 +52,14 @@ public final class Change {
         around.forEach((outer, changes) -> {
             changes.sort(Comparator.comparingInt(change -> change.path().size()));
             for (Consumer<? super Change> observer : outer.observers(true)) {
-                changes.forEach(change -> teller.tell(() -> observer.accept(change)));
+                changes.forEach(change -> runner.run(() -> observer.accept(change)));
             }
         });
     }
 
-    private static @Nullable Node outer(Node node) {
+    private static @Nullable TypeNode outer(TypeNode node) {
         Item holder = node.holder();
-        return holder == null ? null : holder.home();
+        return holder == null ? null : holder.parentType();
     }
 
     /** Returns the shared type that changed. */
@@ -82,20 +82,20 @@ public final class Change {
         return path(node, null);
     }
 
-    static List<Object> path(Node of, @Nullable Node from) {
+    static List<Object> path(TypeNode of, @Nullable TypeNode from) {
         List<Object> path = new ArrayList<>();
-        Node node = of;
+        TypeNode node = of;
         for (Item holder = node.holder(); holder != null && node != from; holder = node.holder()) {
             if (holder.key != null) {
                 path.addFirst(holder.key);
             } else {
                 long before = 0;
                 for (Item item = holder.left; item != null; item = item.left) {
-                    before += item.isThere() ? item.length : 0;
+                    before += item.isVisible() ? item.length : 0;
                 }
                 path.addFirst((int) before);
             }
-            node = holder.home();
+            node = holder.parentType();
         }
         return path;
     }
@@ -129,11 +129,11 @@ public final class Change {
             while (before != null && transaction.adds(before)) {
                 before = before.left;
             }
-            boolean was = before != null && transaction.wasThere(before);
+            boolean was = before != null && transaction.existedBefore(before);
             Object value = was && before != null ? before.content.value(before.length - 1) : null;
-            if (!transaction.isThere(now) && was) {
+            if (!transaction.existsAfter(now) && was) {
                 all.put(key, new Entry(Action.DELETED, value));
-            } else if (transaction.isThere(now) && transaction.adds(now)) {
+            } else if (transaction.existsAfter(now) && transaction.adds(now)) {
                 all.put(key, new Entry(was ? Action.UPDATED : Action.ADDED, value));
             }
         }
@@ -142,15 +142,15 @@ public final class Change {
 
     /** Returns the delta that transforms the previous content into the current content. */
     public List<Delta> steps() {
-        return node.kind().isText() ? new TextSteps(transaction, node).all() : listSteps();
+        return node.kind().isText() ? new TextDeltaBuilder(transaction, node).all() : listSteps();
     }
 
     private List<Delta> listSteps() {
         List<Delta> steps = new ArrayList<>();
         List<@Nullable Object> inserted = new ArrayList<>();
         for (Item item = node.first; item != null; item = item.right) {
-            boolean was = item.content.counts() && transaction.wasThere(item);
-            boolean is = item.content.counts() && transaction.isThere(item);
+            boolean was = item.content.isCountable() && transaction.existedBefore(item);
+            boolean is = item.content.isCountable() && transaction.existsAfter(item);
             Delta last = steps.isEmpty() ? null : steps.getLast();
             if (was && is) {
                 long before = last instanceof Delta.Retain retain ? retain.length() : 0;

@@ -48,15 +48,15 @@ public final class Document {
     /** The subdocuments that a transaction added and removed. */
     public record SubDocuments(Set<SubDocument> added, Set<SubDocument> removed) {}
 
-    private final Store store;
-    private final Map<String, Node> roots = new LinkedHashMap<>();
+    private final StructStore store;
+    private final Map<String, TypeNode> roots = new LinkedHashMap<>();
     private final boolean collecting;
-    private final Replica own;
-    private final Pending pending = new Pending();
+    private final ClientStructs own;
+    private final PendingUpdates pending = new PendingUpdates();
     private final List<UpdateListener> listeners = new ArrayList<>();
     private final List<UpdateListener> listeners2 = new ArrayList<>();
     private final List<Consumer<? super SubDocuments>> subDocumentListeners = new ArrayList<>();
-    private final List<Consumer<? super Transaction>> endings = new ArrayList<>();
+    private final List<Consumer<? super Transaction>> endListeners = new ArrayList<>();
     private final Deque<Transaction> finished = new ArrayDeque<>(1);
     /** Finished transactions whose cleanup is postponed until the observers of later transactions have run. */
     private final List<Transaction> uncleaned = new ArrayList<>();
@@ -89,7 +89,7 @@ public final class Document {
         if (client < 0 || client > CLIENT_MAX) {
             throw new IllegalArgumentException("a client id must be between 0 and 2^53 - 1, not " + client);
         }
-        store = new Store(client);
+        store = new StructStore(client);
         own = store.of(client);
         this.collecting = collecting;
     }
@@ -125,15 +125,15 @@ public final class Document {
         return dropped;
     }
 
-    Replica own() {
+    ClientStructs own() {
         return own;
     }
 
-    Store store() {
+    StructStore store() {
         return store;
     }
 
-    void observed() {
+    void markObserved() {
         observed = true;
     }
 
@@ -147,50 +147,50 @@ public final class Document {
      * @throws IllegalArgumentException if the name is already in use for another kind of type
      */
     public SharedText text(String name) {
-        return (SharedText) open(name, Node.Kind.TEXT);
+        return (SharedText) open(name, TypeNode.Kind.TEXT);
     }
 
     /** Returns the root array with this name. See {@link #text}. */
     public SharedArray array(String name) {
-        return (SharedArray) open(name, Node.Kind.ARRAY);
+        return (SharedArray) open(name, TypeNode.Kind.ARRAY);
     }
 
     /** Returns the root map with this name. See {@link #text}. */
     public SharedMap map(String name) {
-        return (SharedMap) open(name, Node.Kind.MAP);
+        return (SharedMap) open(name, TypeNode.Kind.MAP);
     }
 
     /**
      * Returns the root XML fragment with this name, which is the type that rich-text editors use. See {@link #text}.
      */
     public XmlFragment xml(String name) {
-        return (XmlFragment) open(name, Node.Kind.FRAGMENT);
+        return (XmlFragment) open(name, TypeNode.Kind.FRAGMENT);
     }
 
     /** Returns the root XML element with this name. See {@link #text}. */
     public XmlElement element(String name) {
-        return (XmlElement) open(name, Node.Kind.ELEMENT);
+        return (XmlElement) open(name, TypeNode.Kind.ELEMENT);
     }
 
     /** Returns the root XML text with this name. See {@link #text}. */
     public SharedText xmlText(String name) {
-        return (SharedText) open(name, Node.Kind.XML_TEXT);
+        return (SharedText) open(name, TypeNode.Kind.XML_TEXT);
     }
 
-    private SharedType open(String name, Node.Kind kind) {
-        Node node = root(LocalValues.string(name));
+    private SharedType open(String name, TypeNode.Kind kind) {
+        TypeNode node = root(LocalValues.string(name));
         node.open(kind);
         return node.view();
     }
 
     /** Returns the root with this name, whatever its kind. */
-    Node root(String name) {
-        Node present = roots.get(name);
+    TypeNode root(String name) {
+        TypeNode present = roots.get(name);
         if (present == null) {
-            present = new Node(Node.Kind.UNKNOWN, name);
+            present = new TypeNode(TypeNode.Kind.UNKNOWN, name);
             present.rootOf(this);
             roots.put(name, present);
-            store.weigh(present.weight());
+            store.addWeight(present.weight());
         }
         return present;
     }
@@ -212,7 +212,7 @@ public final class Document {
 
     /** Adds a listener that runs after each transaction, before garbage collection. */
     void onEnd(Consumer<? super Transaction> listener) {
-        endings.add(listener);
+        endListeners.add(listener);
     }
 
     /**
@@ -264,7 +264,7 @@ public final class Document {
      * Runs an edit in a transaction of its own. An open transaction ends before it and continues as a new one
      * afterwards.
      */
-    <T> T editApart(Object origin, Edit<T> edit) {
+    <T> T editSeparately(Object origin, Edit<T> edit) {
         Transaction around = current;
         if (around == null) {
             return edit(origin, edit);
@@ -291,8 +291,8 @@ public final class Document {
         cleaning = true;
         RuntimeException thrown = null;
         try {
-            for (Transaction over = finished.poll(); over != null; over = finished.poll()) {
-                thrown = end(over, thrown);
+            for (Transaction completed = finished.poll(); completed != null; completed = finished.poll()) {
+                thrown = end(completed, thrown);
             }
         } finally {
             cleaning = false;
@@ -305,50 +305,50 @@ public final class Document {
     /**
      * Notifies all observers and listeners, even if one throws. Returns the first exception, which the caller rethrows.
      */
-    private @Nullable RuntimeException end(Transaction over, @Nullable RuntimeException before) {
-        Told told = new Told(before);
-        for (Item rest : over.split()) {
-            rest.mendCut();
+    private @Nullable RuntimeException end(Transaction completed, @Nullable RuntimeException before) {
+        ListenerErrors errors = new ListenerErrors(before);
+        for (Item rest : completed.split()) {
+            rest.repairSplit();
         }
         if (observed) {
-            Change.tell(over, told::tell);
+            Change.notifyObservers(completed, errors::tell);
         }
-        for (Consumer<? super Transaction> listener : List.copyOf(endings)) {
-            told.tell(() -> listener.accept(over));
+        for (Consumer<? super Transaction> listener : List.copyOf(endListeners)) {
+            errors.tell(() -> listener.accept(completed));
         }
-        uncleaned.add(over);
+        uncleaned.add(completed);
         if (finished.isEmpty()) {
             for (Transaction each : uncleaned) {
-                Cleaning.after(each, collecting);
+                TransactionCleanup.after(each, collecting);
             }
             uncleaned.clear();
         }
-        if (over.hasContent()) {
+        if (completed.hasContent()) {
             // Both formats are encoded first, because a listener may edit the document.
-            byte[] update = listeners.isEmpty() ? null : update(over, StructWriter.format1());
-            byte[] update2 = listeners2.isEmpty() ? null : update(over, StructWriter.format2());
-            tell(listeners, update, over, told);
-            tell(listeners2, update2, over, told);
+            byte[] update = listeners.isEmpty() ? null : update(completed, StructWriter.format1());
+            byte[] update2 = listeners2.isEmpty() ? null : update(completed, StructWriter.format2());
+            notifyListeners(listeners, update, completed, errors);
+            notifyListeners(listeners2, update2, completed, errors);
         }
-        if (!over.added().isEmpty() || !over.removed().isEmpty()) {
-            SubDocuments news = new SubDocuments(Set.copyOf(over.added()), Set.copyOf(over.removed()));
-            List.copyOf(subDocumentListeners).forEach(listener -> told.tell(() -> listener.accept(news)));
+        if (!completed.added().isEmpty() || !completed.removed().isEmpty()) {
+            SubDocuments event = new SubDocuments(Set.copyOf(completed.added()), Set.copyOf(completed.removed()));
+            List.copyOf(subDocumentListeners).forEach(listener -> errors.tell(() -> listener.accept(event)));
         }
-        for (Transaction.Growth growth : over.grown()) {
-            growth.client.settle();
+        for (Transaction.ClockAdvance growth : completed.grown()) {
+            growth.client.finishOldestTransaction();
         }
-        return told.first;
+        return errors.first;
     }
 
-    private static byte[] update(Transaction over, StructWriter out) {
-        Structs.write(out, over);
-        over.deleted().write(out);
+    private static byte[] update(Transaction completed, StructWriter out) {
+        StructCodec.write(out, completed);
+        completed.deleted().write(out);
         return out.toBytes();
     }
 
-    private static void tell(List<UpdateListener> all, byte @Nullable [] update, Transaction over, Told told) {
+    private static void notifyListeners(List<UpdateListener> all, byte @Nullable [] update, Transaction completed, ListenerErrors errors) {
         if (update != null) {
-            List.copyOf(all).forEach(listener -> told.tell(() -> listener.updated(update, over.origin())));
+            List.copyOf(all).forEach(listener -> errors.tell(() -> listener.updated(update, completed.origin())));
         }
     }
 
@@ -357,10 +357,10 @@ public final class Document {
         return !finished.isEmpty() && finished.stream().anyMatch(later -> later.deletes(item));
     }
 
-    private static final class Told {
+    private static final class ListenerErrors {
         private @Nullable RuntimeException first;
 
-        Told(@Nullable RuntimeException before) {
+        ListenerErrors(@Nullable RuntimeException before) {
             first = before;
         }
 
@@ -405,7 +405,7 @@ public final class Document {
             // This also applies within a local transaction, because the indices of remote edits are not known.
             transaction.local(false);
             try {
-                takeIn(opening.get(), transaction);
+                integrateUpdate(opening.get(), transaction);
             } finally {
                 transaction.local(local);
             }
@@ -413,18 +413,18 @@ public final class Document {
         });
     }
 
-    private void takeIn(StructReader in, Transaction transaction) {
+    private void integrateUpdate(StructReader in, Transaction transaction) {
         in.in().allow(store.weightMax);
-        Map<Replica, List<Struct>> structs = Structs.read(in, store);
-        makeRoom(Structs.weightOfNews(structs));
-        pending.add(Arrivals.integrate(transaction, structs));
-        Ranges waiting = pending.takeDeletions();
+        Map<ClientStructs, List<Struct>> structs = StructCodec.read(in, store);
+        makeRoom(StructCodec.weightOfNewStructs(structs));
+        pending.add(StructIntegrator.integrate(transaction, structs));
+        DeleteSet waiting = pending.takeDeletions();
         try {
-            Ranges.read(in, store, (client, from, length) -> delete(transaction, client, from, from + length));
+            DeleteSet.read(in, store, (client, from, length) -> delete(transaction, client, from, from + length));
         } finally {
             delete(transaction, waiting);
             while (pending.isReady()) {
-                pending.add(Arrivals.integrate(transaction, pending.take()));
+                pending.add(StructIntegrator.integrate(transaction, pending.take()));
                 delete(transaction, pending.takeDeletions());
             }
             dropIfBeyond(store.weightMax);
@@ -447,9 +447,9 @@ public final class Document {
         }
     }
 
-    private void delete(Transaction transaction, Ranges ranges) {
-        for (Replica client : ranges.clients()) {
-            Ranges.Spans spans = ranges.of(client);
+    private void delete(Transaction transaction, DeleteSet ranges) {
+        for (ClientStructs client : ranges.clients()) {
+            DeleteSet.ClockRanges spans = ranges.of(client);
             for (int i = 0; i < spans.size(); i++) {
                 delete(transaction, client, spans.from(i), spans.until(i));
             }
@@ -457,8 +457,8 @@ public final class Document {
     }
 
     /** Deletes the known part of a clock range, and keeps the rest as a pending deletion. */
-    private void delete(Transaction transaction, Replica client, long from, long until) {
-        long known = client.next();
+    private void delete(Transaction transaction, ClientStructs client, long from, long until) {
+        long known = client.nextClock();
         if (until > Math.max(from, known)) {
             pending.deletions().add(client, Math.max(from, known), until - Math.max(from, known));
         }
@@ -485,7 +485,7 @@ public final class Document {
         }
     }
 
-    private static boolean cuts(Replica client, long from, long until) {
+    private static boolean cuts(ClientStructs client, long from, long until) {
         Struct first = client.at(client.find(from));
         Struct last = client.at(client.find(until - 1));
         return (!first.isDeleted() && first.clock < from) || (!last.isDeleted() && last.end() > until);
@@ -517,12 +517,12 @@ public final class Document {
     }
 
     private byte[] difference(StructWriter out, Map<Long, Long> known) {
-        Ranges deleted = Ranges.deletedIn(store);
+        DeleteSet deleted = DeleteSet.deletedIn(store);
         if (pending.isEmpty()) {
-            Structs.write(out, store, client -> known.getOrDefault(client.id, 0L));
+            StructCodec.write(out, store, client -> known.getOrDefault(client.id, 0L));
         } else {
             deleted.addAll(pending.deletions());
-            Structs.write(out, Union.withPending(store, pending.structs(), known));
+            StructCodec.write(out, UpdateMerger.withPending(store, pending.structs(), known));
         }
         deleted.write(out);
         return out.toBytes();
@@ -534,11 +534,11 @@ public final class Document {
      */
     public byte[] stateVector() {
         ByteWriter out = new ByteWriter();
-        List<Replica> writers = store.writers();
+        List<ClientStructs> writers = store.writers();
         out.varUint(writers.size());
-        for (Replica client : writers) {
+        for (ClientStructs client : writers) {
             out.varUint(client.id);
-            out.varUint(client.next());
+            out.varUint(client.nextClock());
         }
         return out.toBytes();
     }

@@ -23,20 +23,20 @@ final class Item extends Struct {
     Item right;
 
     /** The client and clock of the left origin: the unit to the left at the time of insertion. */
-    private @Nullable Replica originClient;
+    private @Nullable ClientStructs originClient;
 
     private long originClock;
     /** The client and clock of the right origin: the unit to the right at the time of insertion. */
-    private @Nullable Replica rightClient;
+    private @Nullable ClientStructs rightClient;
 
     private long rightClock;
-    private @Nullable Parent parent;
+    private @Nullable ItemParent parent;
 
     /** The key, if this item is a map entry or an attribute. */
     @Nullable
     String key;
 
-    Content content;
+    ItemContent content;
     private boolean deleted;
     /** Whether garbage collection must keep the content, because an undo may restore it. */
     boolean keep;
@@ -47,13 +47,13 @@ final class Item extends Struct {
 
     /** Creates an item as it is decoded from an update. */
     Item(
-            Replica client,
+            ClientStructs client,
             long clock,
-            @Nullable Id origin,
-            @Nullable Id rightOrigin,
-            @Nullable Parent parent,
+            @Nullable StructId origin,
+            @Nullable StructId rightOrigin,
+            @Nullable ItemParent parent,
             @Nullable String key,
-            Content content) {
+            ItemContent content) {
         super(client, clock, content.length());
         if (origin != null) {
             originClient = origin.client();
@@ -69,10 +69,10 @@ final class Item extends Struct {
     }
 
     /** Creates a local item between two neighbours. */
-    Item(Transaction by, @Nullable Item left, @Nullable Item right, Node parent, @Nullable String key, Content of) {
+    Item(Transaction by, @Nullable Item left, @Nullable Item right, TypeNode parent, @Nullable String key, ItemContent of) {
         this(
                 by.document().own(),
-                by.document().own().next(),
+                by.document().own().nextClock(),
                 left == null ? null : left.last(),
                 right == null ? null : right.first(),
                 parent,
@@ -82,45 +82,45 @@ final class Item extends Struct {
         this.right = right;
     }
 
-    Id first() {
-        return new Id(client, clock);
+    StructId first() {
+        return new StructId(client, clock);
     }
 
-    Id last() {
-        return new Id(client, end() - 1);
-    }
-
-    @Nullable
-    Id origin() {
-        return originClient == null ? null : new Id(originClient, originClock);
+    StructId last() {
+        return new StructId(client, end() - 1);
     }
 
     @Nullable
-    Id rightOrigin() {
-        return rightClient == null ? null : new Id(rightClient, rightClock);
+    StructId origin() {
+        return originClient == null ? null : new StructId(originClient, originClock);
+    }
+
+    @Nullable
+    StructId rightOrigin() {
+        return rightClient == null ? null : new StructId(rightClient, rightClock);
     }
 
     /** Returns the parent type. The item must be integrated. */
-    Node home() {
-        if (parent instanceof Node type) {
+    TypeNode parentType() {
+        if (parent instanceof TypeNode type) {
             return type;
         }
         throw new IllegalStateException("not in a document");
     }
 
-    private Store store() {
-        return Objects.requireNonNull(home().document()).store();
+    private StructStore store() {
+        return Objects.requireNonNull(parentType().document()).store();
     }
 
     boolean isRedone() {
         return redone;
     }
 
-    Id redone() {
+    StructId redone() {
         return Objects.requireNonNull(store().redone().get(this));
     }
 
-    void redoneBy(Id again) {
+    void redoneBy(StructId again) {
         redone = true;
         store().redone().put(this, again);
     }
@@ -132,7 +132,7 @@ final class Item extends Struct {
 
     @Override
     long weight() {
-        return ownWeight() + content.weight() + (parent instanceof Parent.Root(String name) ? 2L * name.length() : 0);
+        return ownWeight() + content.weight() + (parent instanceof ItemParent.Root(String name) ? 2L * name.length() : 0);
     }
 
     @Override
@@ -145,34 +145,34 @@ final class Item extends Struct {
     }
 
     /** Returns whether the item is visible to readers. */
-    boolean isThere() {
-        return !deleted && content.counts();
+    boolean isVisible() {
+        return !deleted && content.isCountable();
     }
 
     /** Returns a client whose missing structs this item depends on, or null if there is none. */
     @Nullable
-    Replica missing() {
+    ClientStructs missingDependency() {
         if (lacks(originClient, originClock)) {
             return originClient;
         }
         if (lacks(rightClient, rightClock)) {
             return rightClient;
         }
-        return parent instanceof Id(Replica holder, long at) && lacks(holder, at) ? holder : null;
+        return parent instanceof StructId(ClientStructs holder, long at) && lacks(holder, at) ? holder : null;
     }
 
-    private boolean lacks(@Nullable Replica of, long at) {
-        return of != null && of != client && at >= of.next();
+    private boolean lacks(@Nullable ClientStructs of, long at) {
+        return of != null && of != client && at >= of.nextClock();
     }
 
     @Override
     void integrate(Transaction transaction, long known) {
-        Store store = transaction.document().store();
+        StructStore store = transaction.document().store();
         if (known > 0) {
             clock += known;
             length -= known;
             content = content.split(known);
-            mend();
+            replaceSplitSurrogates();
             originClient = client;
             originClock = clock - 1;
             // The rest continues the known part, so the parent in the update is ignored.
@@ -180,18 +180,18 @@ final class Item extends Struct {
         }
         Struct leftStruct = originClient == null ? null : store.endingAt(originClient, originClock, transaction);
         Struct rightStruct = rightClient == null ? null : store.beginningAt(rightClient, rightClock, transaction);
-        Node type = leftStruct instanceof Collected || rightStruct instanceof Collected
+        TypeNode type = leftStruct instanceof GcStruct || rightStruct instanceof GcStruct
                 ? null
                 : parent(store, leftStruct, rightStruct, transaction);
-        if (type != null && content instanceof Content.Nested && !type.hasRoomForTypes()) {
+        if (type != null && content instanceof ItemContent.Nested && !type.hasRoomForTypes()) {
             if (transaction.isLocal()) {
-                throw new IllegalArgumentException("types lie " + Node.DEPTH_MAX + " deep at most");
+                throw new IllegalArgumentException("types lie " + TypeNode.DEPTH_MAX + " deep at most");
             }
             type = null;
         }
         if (type == null) {
             // The parent is garbage-collected, or the item is nested too deeply.
-            new Collected(client, clock, length).integrate(transaction, 0);
+            new GcStruct(client, clock, length).integrate(transaction, 0);
             return;
         }
         parent = type;
@@ -200,25 +200,25 @@ final class Item extends Struct {
         place(transaction, type);
     }
 
-    private @Nullable Node parent(
-            Store store, @Nullable Struct leftStruct, @Nullable Struct rightStruct, Transaction transaction) {
+    private @Nullable TypeNode parent(
+            StructStore store, @Nullable Struct leftStruct, @Nullable Struct rightStruct, Transaction transaction) {
         // A pattern switch would be slower here, because a new process must first generate its code while it loads a
         // document.
-        if (parent instanceof Node type) {
+        if (parent instanceof TypeNode type) {
             return type;
         }
-        if (parent instanceof Parent.Root root) {
+        if (parent instanceof ItemParent.Root root) {
             return transaction.document().root(root.name());
         }
-        if (parent instanceof Id holder) {
+        if (parent instanceof StructId holder) {
             return store.at(holder.client(), holder.clock()) instanceof Item item
-                            && item.content instanceof Content.Nested nested
+                            && item.content instanceof ItemContent.Nested nested
                     ? nested.type
                     : null;
         }
         if ((leftStruct == null ? rightStruct : leftStruct) instanceof Item neighbour) {
             key = neighbour.key;
-            return neighbour.home();
+            return neighbour.parentType();
         }
         return null;
     }
@@ -226,10 +226,10 @@ final class Item extends Struct {
     /**
      * Links the item between its neighbours, and resolves conflicts with concurrent insertions at the same position.
      */
-    void place(Transaction transaction, Node type) {
+    void place(Transaction transaction, TypeNode type) {
         Item first = left == null ? first(type) : left.right;
         if (first != right && first != null) {
-            left = among(first);
+            left = resolveConflicts(first);
         }
         if (left != null) {
             right = left.right;
@@ -252,14 +252,14 @@ final class Item extends Struct {
                 left.delete(transaction);
             }
         }
-        if (key == null && isThere()) {
+        if (key == null && isVisible()) {
             type.length += length;
             if (!transaction.isLocal()) {
-                type.movedByOthers(this, length);
+                type.movedRemotely(this, length);
             }
         }
         transaction.append(this);
-        content.placed(transaction, this);
+        content.onIntegrated(transaction, this);
         transaction.changed(type, key);
         if (type.isDeleted() || (key != null && right != null)) {
             delete(transaction);
@@ -267,7 +267,7 @@ final class Item extends Struct {
     }
 
     /** Returns the first item of the type, or the oldest item of this item's key. */
-    private @Nullable Item first(Node type) {
+    private @Nullable Item first(TypeNode type) {
         return key == null ? type.first : type.oldest(key);
     }
 
@@ -275,7 +275,7 @@ final class Item extends Struct {
      * Returns the concurrent item after which this one belongs. Items with the same left origin are ordered by client
      * id, and an item stays with the item after which it was inserted.
      */
-    private @Nullable Item among(Item first) {
+    private @Nullable Item resolveConflicts(Item first) {
         Item place = left;
         // Sequence numbers stand for YATA's two sets: every scanned item has one, and those above placeNumber are the
         // conflicting items. The map is built only when origins differ.
@@ -317,37 +317,37 @@ final class Item extends Struct {
         if (deleted) {
             return;
         }
-        Node type = home();
-        if (key == null && content.counts()) {
+        TypeNode type = parentType();
+        if (key == null && content.isCountable()) {
             type.length -= length;
             if (!transaction.isLocal()) {
-                type.movedByOthers(this, -length);
+                type.movedRemotely(this, -length);
             }
         }
         deleted = true;
         transaction.deleted(this);
         transaction.changed(type, key);
-        content.deleted(transaction);
+        content.onDeleted(transaction);
     }
 
     /** Splits the item, and returns the part from {@code at} onwards. The caller must add that part to the store. */
     Item split(Transaction transaction, long at) {
         Item rest = new Item(
-                client, clock + at, new Id(client, clock + at - 1), rightOrigin(), parent, key, content.split(at));
+                client, clock + at, new StructId(client, clock + at - 1), rightOrigin(), parent, key, content.split(at));
         length = at;
         rest.left = this;
         rest.right = right;
         rest.deleted = deleted;
         rest.keep = keep;
         if (redone) {
-            rest.redoneBy(new Id(redone().client(), redone().clock() + at));
+            rest.redoneBy(new StructId(redone().client(), redone().clock() + at));
         }
-        transaction.document().store().weigh(rest.ownWeight());
+        transaction.document().store().addWeight(rest.ownWeight());
         right = rest;
         if (rest.right != null) {
             rest.right.left = rest;
         } else if (key != null) {
-            home().entries().put(key, rest);
+            parentType().entries().put(key, rest);
         }
         transaction.split(rest);
         return rest;
@@ -366,21 +366,21 @@ final class Item extends Struct {
                 && !next.redone;
     }
 
-    private void mend() {
-        if (content instanceof Content.Text text) {
-            text.mend();
+    private void replaceSplitSurrogates() {
+        if (content instanceof ItemContent.Text text) {
+            text.replaceSplitSurrogates();
         }
     }
 
     /** Repairs a surrogate pair that a split has separated, if the two parts cannot be merged again. */
-    void mendCut() {
+    void repairSplit() {
         int index = client.find(clock);
         if (index > 0
                 && client.at(index) == this
                 && client.at(index - 1) instanceof Item before
                 && (before.isDeleted() != isDeleted() || !before.continues(this))) {
-            before.mend();
-            mend();
+            before.replaceSplitSurrogates();
+            replaceSplitSurrogates();
         }
     }
 
@@ -389,17 +389,17 @@ final class Item extends Struct {
         return next instanceof Item item
                 && continues(item)
                 && deleted == item.deleted
-                && content.grows()
+                && content.isMergeable()
                 && content.ref() == item.content.ref();
     }
 
     @Override
     void merge(Struct next) {
         Item item = (Item) next;
-        content = content.own();
+        content = content.mutable();
         content.merge(item.content);
         if (item.marked) {
-            home().merged(this, item);
+            parentType().merged(this, item);
         }
         if (item.keep) {
             keep = true;
@@ -407,8 +407,8 @@ final class Item extends Struct {
         right = item.right;
         if (right != null) {
             right.left = this;
-        } else if (key != null && home().entry(key) == item) {
-            home().entries().put(key, this);
+        } else if (key != null && parentType().entry(key) == item) {
+            parentType().entries().put(key, this);
         }
         length += item.length;
     }
@@ -416,17 +416,17 @@ final class Item extends Struct {
     /** Garbage-collects the content. */
     void collect(boolean withItsType) {
         content.collect();
-        store().weigh(withItsType ? WEIGHT - weight() : -content.weight());
+        store().addWeight(withItsType ? WEIGHT - weight() : -content.weight());
         if (withItsType) {
-            client.replace(client.find(clock), new Collected(client, clock, length));
+            client.replace(client.find(clock), new GcStruct(client, clock, length));
         } else {
-            content = new Content.Deleted(length);
+            content = new ItemContent.Deleted(length);
         }
     }
 
     @Override
     void write(StructWriter out, long from) {
-        Replica before = from > 0 ? client : originClient;
+        ClientStructs before = from > 0 ? client : originClient;
         int info = (content.ref() & REFS)
                 | (before == null ? 0 : HAS_ORIGIN)
                 | (rightClient == null ? 0 : HAS_RIGHT_ORIGIN)
@@ -448,24 +448,24 @@ final class Item extends Struct {
     }
 
     private void writeParent(StructWriter out) {
-        Parent holder = parent instanceof Node type ? type.identity() : parent;
+        ItemParent holder = parent instanceof TypeNode type ? type.identity() : parent;
         switch (holder) {
-            case Parent.Root(String name) -> {
+            case ItemParent.Root(String name) -> {
                 out.root(true);
                 out.string(name);
             }
-            case Id(Replica of, long at) -> {
+            case StructId(ClientStructs of, long at) -> {
                 out.root(false);
                 out.left(of.id, at);
             }
-            case Node nobody -> throw new IllegalStateException("a type without an identity");
+            case TypeNode unresolved -> throw new IllegalStateException("a type without an identity");
             case null -> throw new IllegalStateException("an item without a parent");
         }
     }
 
     @Override
     Item without(long first) {
-        Content rest = content.copy().split(first);
-        return new Item(client, clock + first, new Id(client, clock + first - 1), rightOrigin(), parent, key, rest);
+        ItemContent rest = content.copy().split(first);
+        return new Item(client, clock + first, new StructId(client, clock + first - 1), rightOrigin(), parent, key, rest);
     }
 }

@@ -42,17 +42,17 @@ public final class Position {
      * @param left whether the position sticks to the unit on its left instead of the one on its right
      */
     public static Position at(SharedType type, int index, boolean left) {
-        Node node = type.node;
+        TypeNode node = type.node;
         long side = left ? -1 : 0;
         if (left ? index > 0 && node.length > 0 : index < node.length) {
             long unit = Math.min(left ? index - 1 : index, node.length - 1);
-            Places.Place place = node.unit(unit);
+            SearchMarkers.Marker place = node.unit(unit);
             return new Position(true, place.item().client.id, place.item().clock + unit - place.before(), null, side);
         }
         return switch (node.identity()) {
-            case Parent.Root(String name) -> new Position(false, 0, 0, name, side);
-            case Id(Replica holder, long at) -> new Position(false, holder.id, at, null, side);
-            case Node node2 -> throw new IllegalStateException("no identity");
+            case ItemParent.Root(String name) -> new Position(false, 0, 0, name, side);
+            case StructId(ClientStructs holder, long at) -> new Position(false, holder.id, at, null, side);
+            case TypeNode node2 -> throw new IllegalStateException("no identity");
         };
     }
 
@@ -99,29 +99,29 @@ public final class Position {
         if (root != null) {
             return Optional.of(end(document.root(root)));
         }
-        Replica of = document.store().known(client);
-        if (of == null || of.next() <= clock) {
+        ClientStructs of = document.store().known(client);
+        if (of == null || of.nextClock() <= clock) {
             return Optional.empty();
         }
-        Store.Found found = document.store().followed(of, clock);
+        StructStore.Found found = document.store().followRedone(of, clock);
         if (!(found.struct() instanceof Item item)) {
             return Optional.empty();
         }
         if (!atUnit) {
-            return item.content instanceof Content.Nested nested ? Optional.of(end(nested.type)) : Optional.empty();
+            return item.content instanceof ItemContent.Nested nested ? Optional.of(end(nested.type)) : Optional.empty();
         }
-        Node type = item.home();
+        TypeNode type = item.parentType();
         long index = 0;
         if (!type.isDeleted()) {
-            index = item.isThere() ? found.unit() + (side < 0 ? 1 : 0) : 0;
+            index = item.isVisible() ? found.unit() + (side < 0 ? 1 : 0) : 0;
             for (Item before = item.left; before != null; before = before.left) {
-                index += before.isThere() ? before.length : 0;
+                index += before.isVisible() ? before.length : 0;
             }
         }
         return Optional.of(new Place(type.view(), (int) index));
     }
 
-    private Place end(Node type) {
+    private Place end(TypeNode type) {
         return new Place(type.view(), side < 0 ? 0 : (int) type.length);
     }
 

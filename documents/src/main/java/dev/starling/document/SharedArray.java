@@ -10,16 +10,16 @@ import org.jspecify.annotations.Nullable;
  * {@link SharedMap#set} describes, except a {@code BigInteger}. It is not thread-safe.
  */
 public final class SharedArray extends SharedType {
-    private final List<@Nullable Object> early = new ArrayList<>(0);
+    private final List<@Nullable Object> preliminary = new ArrayList<>(0);
 
     /** Creates a list that can be inserted into a document. */
     public SharedArray(Object... values) {
-        super(new Node(Node.Kind.ARRAY, ""));
-        early.addAll(LocalValues.elements(Arrays.asList(values)));
-        node.early(() -> insert(0, early));
+        super(new TypeNode(TypeNode.Kind.ARRAY, ""));
+        preliminary.addAll(LocalValues.elements(Arrays.asList(values)));
+        node.deferEdits(() -> insert(0, preliminary));
     }
 
-    SharedArray(Node node) {
+    SharedArray(TypeNode node) {
         super(node);
     }
 
@@ -37,7 +37,7 @@ public final class SharedArray extends SharedType {
         if (index < 0 || index >= node.length) {
             throw new IndexOutOfBoundsException("index " + index + " in a list of " + node.length);
         }
-        Places.Place place = node.unit(index);
+        SearchMarkers.Marker place = node.unit(index);
         return place.item().content.value(index - place.before());
     }
 
@@ -49,9 +49,9 @@ public final class SharedArray extends SharedType {
      */
     public void insert(int index, List<?> values) {
         if (node.document() == null) {
-            early.addAll(index, LocalValues.elements(values));
+            preliminary.addAll(index, LocalValues.elements(values));
         } else if (!values.isEmpty()) {
-            edit(transaction -> ListEdit.insert(transaction, node, index, values));
+            edit(transaction -> CollectionEdits.insert(transaction, node, index, values));
         }
     }
 
@@ -63,9 +63,9 @@ public final class SharedArray extends SharedType {
      */
     public void push(Object... values) {
         if (node.document() == null) {
-            early.addAll(LocalValues.elements(Arrays.asList(values)));
+            preliminary.addAll(LocalValues.elements(Arrays.asList(values)));
         } else {
-            edit(transaction -> ListEdit.push(transaction, node, Arrays.asList(values)));
+            edit(transaction -> CollectionEdits.push(transaction, node, Arrays.asList(values)));
         }
     }
 
@@ -76,15 +76,15 @@ public final class SharedArray extends SharedType {
      */
     public void delete(int index, int count) {
         if (node.document() == null) {
-            early.subList(index, index + count).clear();
+            preliminary.subList(index, index + count).clear();
         } else {
-            edit(transaction -> ListEdit.delete(transaction, node, index, count));
+            edit(transaction -> CollectionEdits.delete(transaction, node, index, count));
         }
     }
 
     /** Returns a snapshot, which the caller may change without affecting the document. Lists and maps within it are unmodifiable. */
     public List<@Nullable Object> toList() {
-        return ListEdit.values(node);
+        return CollectionEdits.values(node);
     }
 
     @Override

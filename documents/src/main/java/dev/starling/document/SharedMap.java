@@ -9,15 +9,15 @@ import org.jspecify.annotations.Nullable;
  * concurrently, the same value wins in every replica. It is not thread-safe.
  */
 public final class SharedMap extends SharedType {
-    private final Map<String, @Nullable Object> early = new LinkedHashMap<>(0);
+    private final Map<String, @Nullable Object> preliminary = new LinkedHashMap<>(0);
 
     /** Creates a map that can be inserted into a document. */
     public SharedMap() {
-        super(new Node(Node.Kind.MAP, ""));
-        node.early(() -> early.forEach(this::set));
+        super(new TypeNode(TypeNode.Kind.MAP, ""));
+        node.deferEdits(() -> preliminary.forEach(this::set));
     }
 
-    SharedMap(Node node) {
+    SharedMap(TypeNode node) {
         super(node);
     }
 
@@ -44,18 +44,18 @@ public final class SharedMap extends SharedType {
      */
     public void set(String key, @Nullable Object value) {
         if (node.document() == null) {
-            early.put(LocalValues.string(key), LocalValues.entry(value));
+            preliminary.put(LocalValues.string(key), LocalValues.entry(value));
         } else {
-            edit(transaction -> ListEdit.set(transaction, node, key, value));
+            edit(transaction -> CollectionEdits.set(transaction, node, key, value));
         }
     }
 
     /** Removes a key. A concurrent {@link #set} of that key wins over the removal. */
     public void delete(String key) {
         if (node.document() == null) {
-            early.remove(LocalValues.string(key));
+            preliminary.remove(LocalValues.string(key));
         } else {
-            edit(transaction -> ListEdit.remove(transaction, node, key));
+            edit(transaction -> CollectionEdits.remove(transaction, node, key));
         }
     }
 
@@ -65,7 +65,7 @@ public final class SharedMap extends SharedType {
      * @throws IllegalStateException if the map is not part of a document
      */
     public void clear() {
-        edit(transaction -> toMap().keySet().forEach(key -> ListEdit.remove(transaction, node, key)));
+        edit(transaction -> toMap().keySet().forEach(key -> CollectionEdits.remove(transaction, node, key)));
     }
 
     /** Returns the number of entries. This takes linear time. */
@@ -75,7 +75,7 @@ public final class SharedMap extends SharedType {
 
     /** Returns a snapshot, which the caller may change without affecting the document. Lists and maps within it are unmodifiable. */
     public Map<String, @Nullable Object> toMap() {
-        return ListEdit.entries(node);
+        return CollectionEdits.entries(node);
     }
 
     @Override

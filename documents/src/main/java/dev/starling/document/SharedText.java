@@ -12,32 +12,32 @@ import org.jspecify.annotations.Nullable;
  * {@link String}. It is not thread-safe.
  */
 public final class SharedText extends SharedType {
-    private final List<Runnable> early = new ArrayList<>(0);
+    private final List<Runnable> preliminaryEdits = new ArrayList<>(0);
 
     /** Creates a text that can be inserted into a document. */
     public SharedText(String text) {
-        this(text, Node.Kind.TEXT);
+        this(text, TypeNode.Kind.TEXT);
     }
 
-    private SharedText(String text, Node.Kind kind) {
-        super(new Node(kind, ""));
-        node.early(() -> early.forEach(Runnable::run));
+    private SharedText(String text, TypeNode.Kind kind) {
+        super(new TypeNode(kind, ""));
+        node.deferEdits(() -> preliminaryEdits.forEach(Runnable::run));
         insert(0, text);
     }
 
-    SharedText(Node node) {
+    SharedText(TypeNode node) {
         super(node);
     }
 
     /** Creates an XML text that can be inserted into an {@link XmlFragment}. */
     public static SharedText ofXml(String text) {
-        return new SharedText(text, Node.Kind.XML_TEXT);
+        return new SharedText(text, TypeNode.Kind.XML_TEXT);
     }
 
     /** Runs an edit now, or when the text is added to a document. */
     private void change(Consumer<Transaction> edit) {
         if (node.document() == null) {
-            early.add(() -> edit(edit));
+            preliminaryEdits.add(() -> edit(edit));
         } else {
             edit(edit);
         }
@@ -56,7 +56,7 @@ public final class SharedText extends SharedType {
         if (!text.isEmpty()) {
             change(transaction -> {
                 TextCursor cursor = TextCursor.at(transaction, node, index);
-                cursor.insert(Content.Text.of(LocalValues.string(text)), Formats.copy(cursor.inForce()));
+                cursor.insert(ItemContent.Text.of(LocalValues.string(text)), TextAttributes.copy(cursor.attributes()));
             });
         }
     }
@@ -70,7 +70,7 @@ public final class SharedText extends SharedType {
         if (!text.isEmpty()) {
             Map<String, @Nullable Object> converted = LocalValues.formats(formats);
             change(transaction -> TextCursor.at(transaction, node, index)
-                    .insert(Content.Text.of(LocalValues.string(text)), converted));
+                    .insert(ItemContent.Text.of(LocalValues.string(text)), converted));
         }
     }
 
@@ -89,8 +89,8 @@ public final class SharedText extends SharedType {
         return value instanceof SharedType ? value : LocalValues.json(value);
     }
 
-    private static Content embedded(@Nullable Object value) {
-        return value instanceof SharedType type ? new Content.Nested(type.free()) : new Content.Embed(value);
+    private static ItemContent embedded(@Nullable Object value) {
+        return value instanceof SharedType type ? new ItemContent.Nested(type.detachedNode()) : new ItemContent.Embed(value);
     }
 
     /** Deletes up to {@code count} units from an index onwards. */
@@ -125,7 +125,7 @@ public final class SharedText extends SharedType {
                 switch (step) {
                     case Delta.Insert(String text, Map<String, @Nullable Object> formats) -> {
                         if (!text.isEmpty()) {
-                            cursor.insert(Content.Text.of(LocalValues.string(text)), LocalValues.formats(formats));
+                            cursor.insert(ItemContent.Text.of(LocalValues.string(text)), LocalValues.formats(formats));
                         }
                     }
                     case Delta.Insert(Object value, Map<String, @Nullable Object> formats) ->
@@ -147,45 +147,45 @@ public final class SharedText extends SharedType {
             if (item.isDeleted()) {
                 continue;
             }
-            if (item.content instanceof Content.Text text) {
+            if (item.content instanceof ItemContent.Text text) {
                 run.append(text.chars());
                 continue;
             }
             if (!run.isEmpty()) {
-                all.add(new Delta.Insert(run.toString(), Formats.copy(inForce)));
+                all.add(new Delta.Insert(run.toString(), TextAttributes.copy(inForce)));
                 run.setLength(0);
             }
-            if (item.content instanceof Content.Format format) {
-                Formats.apply(inForce, format);
-            } else if (item.content.counts()) {
-                all.add(new Delta.Insert(item.content.value(0), Formats.copy(inForce)));
+            if (item.content instanceof ItemContent.Format format) {
+                TextAttributes.apply(inForce, format);
+            } else if (item.content.isCountable()) {
+                all.add(new Delta.Insert(item.content.value(0), TextAttributes.copy(inForce)));
             }
         }
         if (!run.isEmpty()) {
-            all.add(new Delta.Insert(run.toString(), Formats.copy(inForce)));
+            all.add(new Delta.Insert(run.toString(), TextAttributes.copy(inForce)));
         }
         return all;
     }
 
     /** Returns a copy of the attributes of the text as a whole. */
     public Map<String, @Nullable Object> attributes() {
-        return ListEdit.entries(node);
+        return CollectionEdits.entries(node);
     }
 
     /** Sets an attribute of the text as a whole, with a value as in {@link SharedMap#set}. */
     public void attribute(String key, @Nullable Object value) {
         Object converted = LocalValues.entry(value);
-        change(transaction -> ListEdit.set(transaction, node, key, converted));
+        change(transaction -> CollectionEdits.set(transaction, node, key, converted));
     }
 
     /** Removes an attribute of the text as a whole. */
     public void removeAttribute(String key) {
-        change(transaction -> ListEdit.remove(transaction, node, key));
+        change(transaction -> CollectionEdits.remove(transaction, node, key));
     }
 
     /** Returns whether this is an XML text. */
     public boolean isXml() {
-        return node.kind() == Node.Kind.XML_TEXT;
+        return node.kind() == TypeNode.Kind.XML_TEXT;
     }
 
     /** Returns the plain text, without embedded values and formatting. */
@@ -193,7 +193,7 @@ public final class SharedText extends SharedType {
     public String toString() {
         StringBuilder all = new StringBuilder((int) Math.min(node.length, 1 << 20));
         for (Item item = node.first; item != null; item = item.right) {
-            if (!item.isDeleted() && item.content instanceof Content.Text text) {
+            if (!item.isDeleted() && item.content instanceof ItemContent.Text text) {
                 all.append(text.chars());
             }
         }

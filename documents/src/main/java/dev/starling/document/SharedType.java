@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
  * it has been inserted into a type that is part of a document. Shared types are not thread-safe.
  */
 public abstract sealed class SharedType permits SharedText, SharedArray, SharedMap, XmlFragment, XmlHook {
-    final Node node;
+    final TypeNode node;
 
-    SharedType(Node node) {
+    SharedType(TypeNode node) {
         this.node = node;
         node.view(this);
     }
 
-    static SharedType of(Node node) {
+    static SharedType of(TypeNode node) {
         return switch (node.kind()) {
             case TEXT, XML_TEXT -> new SharedText(node);
             case ARRAY -> new SharedArray(node);
@@ -29,7 +29,7 @@ public abstract sealed class SharedType permits SharedText, SharedArray, SharedM
     }
 
     /** Returns the node for insertion into a document, which is allowed only once. */
-    Node free() {
+    TypeNode detachedNode() {
         if (node.document() != null) {
             throw new IllegalArgumentException("this shared type is already part of a document; create a new one");
         }
@@ -66,13 +66,13 @@ public abstract sealed class SharedType permits SharedText, SharedArray, SharedM
      */
     public Observation observe(Consumer<? super Change> observer) {
         node.observe(observer, false);
-        return () -> node.forget(observer);
+        return () -> node.unobserve(observer);
     }
 
     /** Like {@link #observe}, but also reports the changes of all nested types. */
     public Observation observeDeep(Consumer<? super Change> observer) {
         node.observe(observer, true);
-        return () -> node.forget(observer);
+        return () -> node.unobserve(observer);
     }
 
     /** Returns the keys and indices that lead from the root to this type. The list is empty for a root. */

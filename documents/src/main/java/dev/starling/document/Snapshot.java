@@ -17,11 +17,11 @@ public record Snapshot(byte[] format1, byte[] format2) {
     }
 
     private static byte[] write(Document document, boolean second) {
-        Ranges deleted = Ranges.deletedIn(document.store());
+        DeleteSet deleted = DeleteSet.deletedIn(document.store());
         ByteWriter out = new ByteWriter();
         out.varUint(deleted.clients().size());
-        for (Replica client : deleted.clients()) {
-            Ranges.Spans spans = deleted.of(client);
+        for (ClientStructs client : deleted.clients()) {
+            DeleteSet.ClockRanges spans = deleted.of(client);
             out.varUint(client.id);
             out.varUint(spans.size());
             long before = 0;

@@ -3,18 +3,18 @@ package dev.starling.document;
 import dev.starling.document.wire.StructWriter;
 
 /** The unit of the Yjs data model: {@code length} consecutive clocks of one client, starting at {@code clock}. */
-abstract sealed class Struct permits Item, Collected, Skipped {
+abstract sealed class Struct permits Item, GcStruct, SkipStruct {
     /** The highest clock that the formats can represent. */
     static final long CLOCK_MAX = (1L << 53) - 1;
 
     /** The approximate memory use of a struct without its content, in bytes. */
     static final int WEIGHT = 130;
 
-    final Replica client;
+    final ClientStructs client;
     long clock;
     long length;
 
-    Struct(Replica client, long clock, long length) {
+    Struct(ClientStructs client, long clock, long length) {
         this.client = client;
         this.clock = clock;
         this.length = length;

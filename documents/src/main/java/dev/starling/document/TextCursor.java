@@ -11,25 +11,25 @@ import org.jspecify.annotations.Nullable;
  */
 final class TextCursor {
     private final Transaction transaction;
-    private final Node text;
+    private final TypeNode text;
     private @Nullable Item left;
     private @Nullable Item right;
     private long index;
-    private final Map<String, @Nullable Object> inForce = new LinkedHashMap<>();
+    private final Map<String, @Nullable Object> attributes = new LinkedHashMap<>();
 
     /** Creates a cursor at the start of the text. */
-    TextCursor(Transaction transaction, Node text) {
+    TextCursor(Transaction transaction, TypeNode text) {
         this.transaction = transaction;
         this.text = text;
         right = text.first;
     }
 
     /** Returns a cursor at an index, or at the end if the text is shorter. */
-    static TextCursor at(Transaction transaction, Node text, long index) {
+    static TextCursor at(Transaction transaction, TypeNode text, long index) {
         TextCursor cursor = new TextCursor(transaction, text);
         if (!text.isFormatted() && text.length > 0) {
             // Start directly before the unit, which avoids scanning the deleted items before it.
-            Places.Place place = text.unit(Math.min(index, text.length - 1));
+            SearchMarkers.Marker place = text.unit(Math.min(index, text.length - 1));
             cursor.left = place.item().left;
             cursor.right = place.item();
             cursor.index = place.before();
@@ -41,7 +41,7 @@ final class TextCursor {
     private void move(long units) {
         long left = units;
         while (right != null && left > 0) {
-            if (right.isThere()) {
+            if (right.isVisible()) {
                 cutRight(left);
                 left -= right.length;
             }
@@ -52,7 +52,7 @@ final class TextCursor {
     /** Splits the item to the right if it is longer than {@code units}. */
     private void cutRight(long units) {
         if (right != null && units < right.length) {
-            Store.cut(right, units, transaction);
+            StructStore.splitItem(right, units, transaction);
         }
     }
 
@@ -62,8 +62,8 @@ final class TextCursor {
             throw new IllegalStateException("the cursor is at the end of the text");
         }
         if (!item.isDeleted()) {
-            if (item.content instanceof Content.Format format) {
-                Formats.apply(inForce, format);
+            if (item.content instanceof ItemContent.Format format) {
+                TextAttributes.apply(attributes, format);
             } else {
                 index += item.length;
             }
@@ -72,15 +72,15 @@ final class TextCursor {
         right = item.right;
     }
 
-    Map<String, @Nullable Object> inForce() {
-        return inForce;
+    Map<String, @Nullable Object> attributes() {
+        return attributes;
     }
 
     boolean isAtEnd() {
         return right == null;
     }
 
-    private Item put(Content content) {
+    private Item put(ItemContent content) {
         Item item = new Item(transaction, left, right, text, null, content);
         item.integrate(transaction, 0);
         right = item;
@@ -88,26 +88,26 @@ final class TextCursor {
     }
 
     /** Inserts content with exactly these attributes. Other current attributes are ended before it. */
-    void insert(Content content, Map<String, @Nullable Object> formats) {
+    void insert(ItemContent content, Map<String, @Nullable Object> formats) {
         if (formats.isEmpty() && !text.isFormatted()) {
-            passWhatIsSaid(formats);
+            skipRedundant(formats);
             putUnits(content);
-            passWhatIsSaid(formats);
+            skipRedundant(formats);
             return;
         }
         Map<String, @Nullable Object> wanted = new LinkedHashMap<>(formats);
-        inForce.keySet().forEach(key -> {
+        attributes.keySet().forEach(key -> {
             if (!wanted.containsKey(key)) {
                 wanted.put(key, null);
             }
         });
-        passWhatIsSaid(wanted);
+        skipRedundant(wanted);
         Map<String, @Nullable Object> before = begin(wanted);
         putUnits(content);
         end(before);
     }
 
-    private void putUnits(Content content) {
+    private void putUnits(ItemContent content) {
         long length = content.length();
         put(content);
         text.moved(index, length);
@@ -115,11 +115,11 @@ final class TextCursor {
     }
 
     /** Skips deleted items, and markers that already set the wanted values. */
-    private void passWhatIsSaid(Map<String, @Nullable Object> wanted) {
+    private void skipRedundant(Map<String, @Nullable Object> wanted) {
         while (right != null
                 && (right.isDeleted()
-                        || (right.content instanceof Content.Format format
-                                && Formats.same(wanted.get(format.key), format.value)))) {
+                        || (right.content instanceof ItemContent.Format format
+                                && TextAttributes.same(wanted.get(format.key), format.value)))) {
             forward();
         }
     }
@@ -128,10 +128,10 @@ final class TextCursor {
     private Map<String, @Nullable Object> begin(Map<String, @Nullable Object> wanted) {
         Map<String, @Nullable Object> before = new LinkedHashMap<>();
         wanted.forEach((key, value) -> {
-            Object now = inForce.get(key);
-            if (!Formats.same(now, value)) {
+            Object now = attributes.get(key);
+            if (!TextAttributes.same(now, value)) {
                 before.put(key, now);
-                put(new Content.Format(key, value));
+                put(new ItemContent.Format(key, value));
                 forward();
             }
         });
@@ -143,9 +143,9 @@ final class TextCursor {
         while (right != null) {
             if (right.isDeleted()) {
                 forward();
-            } else if (right.content instanceof Content.Format format
+            } else if (right.content instanceof ItemContent.Format format
                     && before.containsKey(format.key)
-                    && Formats.same(before.get(format.key), format.value)) {
+                    && TextAttributes.same(before.get(format.key), format.value)) {
                 before.remove(format.key);
                 forward();
             } else {
@@ -153,26 +153,26 @@ final class TextCursor {
             }
         }
         before.forEach((key, value) -> {
-            put(new Content.Format(key, value));
+            put(new ItemContent.Format(key, value));
             forward();
         });
     }
 
     /** Sets attributes on {@code units} units. Beyond the end of the text, it appends line breaks. */
     void format(long units, Map<String, @Nullable Object> formats) {
-        passWhatIsSaid(formats);
+        skipRedundant(formats);
         Map<String, @Nullable Object> before = begin(formats);
         long rest = units;
         while (right != null
                 && (rest > 0
-                        || (!before.isEmpty() && (right.isDeleted() || right.content instanceof Content.Format)))) {
+                        || (!before.isEmpty() && (right.isDeleted() || right.content instanceof ItemContent.Format)))) {
             if (right.isDeleted()) {
                 forward();
                 continue;
             }
-            if (right.content instanceof Content.Format format) {
+            if (right.content instanceof ItemContent.Format format) {
                 boolean concerned = formats.containsKey(format.key);
-                if (concerned && Formats.same(formats.get(format.key), format.value)) {
+                if (concerned && TextAttributes.same(formats.get(format.key), format.value)) {
                     before.remove(format.key);
                 } else if (concerned && rest == 0) {
                     break;
@@ -189,19 +189,19 @@ final class TextCursor {
             forward();
         }
         if (rest > 0) {
-            putUnits(Content.Text.of("\n".repeat((int) rest)));
+            putUnits(ItemContent.Text.of("\n".repeat((int) rest)));
         }
         end(before);
     }
 
     /** Deletes up to {@code units} units, and the markers that become redundant. */
     void delete(long units) {
-        Map<String, @Nullable Object> formatsBefore = Formats.copy(inForce);
+        Map<String, @Nullable Object> formatsBefore = TextAttributes.copy(attributes);
         Item first = right;
         long at = index;
         long rest = units;
         while (rest > 0 && right != null) {
-            if (right.isThere()) {
+            if (right.isVisible()) {
                 cutRight(rest);
                 rest -= right.length;
                 right.delete(transaction);
@@ -209,7 +209,7 @@ final class TextCursor {
             forward();
         }
         if (first != null && text.isFormatted()) {
-            tidy(first, formatsBefore);
+            removeRedundantMarkers(first, formatsBefore);
         }
         text.moved(at, rest - units);
     }
@@ -218,33 +218,33 @@ final class TextCursor {
      * Removes redundant markers. Between two visible units, only the last marker of each attribute matters, and only if
      * it changes the value.
      */
-    private void tidy(Item first, Map<String, @Nullable Object> formatsBefore) {
-        Map<String, Content.Format> last = new HashMap<>(0);
-        for (Item item = first; item != null && !item.isThere(); item = item.right) {
-            if (!item.isDeleted() && item.content instanceof Content.Format format) {
+    private void removeRedundantMarkers(Item first, Map<String, @Nullable Object> formatsBefore) {
+        Map<String, ItemContent.Format> last = new HashMap<>(0);
+        for (Item item = first; item != null && !item.isVisible(); item = item.right) {
+            if (!item.isDeleted() && item.content instanceof ItemContent.Format format) {
                 last.put(format.key, format);
             }
         }
         boolean behind = false;
-        for (Item item = first; item != null && !item.isThere(); item = item.right) {
+        for (Item item = first; item != null && !item.isVisible(); item = item.right) {
             behind |= item == right;
-            if (item.isDeleted() || !(item.content instanceof Content.Format format)) {
+            if (item.isDeleted() || !(item.content instanceof ItemContent.Format format)) {
                 continue;
             }
             Object before = formatsBefore.get(format.key);
-            if (last.get(format.key) != format || Formats.identical(before, format.value)) {
+            if (last.get(format.key) != format || TextAttributes.identical(before, format.value)) {
                 item.delete(transaction);
                 if (!behind
-                        && Formats.identical(inForce.get(format.key), format.value)
-                        && !Formats.identical(before, format.value)) {
+                        && TextAttributes.identical(attributes.get(format.key), format.value)
+                        && !TextAttributes.identical(before, format.value)) {
                     if (before == null) {
-                        inForce.remove(format.key);
+                        attributes.remove(format.key);
                     } else {
-                        inForce.put(format.key, before);
+                        attributes.put(format.key, before);
                     }
                 }
             } else if (!behind) {
-                Formats.apply(inForce, format);
+                TextAttributes.apply(attributes, format);
             }
         }
     }

@@ -14,16 +14,16 @@ final class Transaction {
      * The clock that a client had before an unfinished transaction added structs to it. There can be several, because
      * observers may start further transactions.
      */
-    static final class Growth {
+    static final class ClockAdvance {
         final Transaction by;
-        final Replica client;
+        final ClientStructs client;
         final long before;
 
         /** The record of the same client in a later transaction. */
         @Nullable
-        Growth next;
+        ClockAdvance next;
 
-        Growth(Transaction by, Replica client, long before) {
+        ClockAdvance(Transaction by, ClientStructs client, long before) {
             this.by = by;
             this.client = client;
             this.before = before;
@@ -37,14 +37,14 @@ final class Transaction {
     private final @Nullable Object origin;
     private boolean local;
     private boolean deletedContent;
-    private final Ranges deleted = new Ranges();
-    private final List<Growth> grown = new ArrayList<>(1);
+    private final DeleteSet deleted = new DeleteSet();
+    private final List<ClockAdvance> grown = new ArrayList<>(1);
     private final List<Item> split = new ArrayList<>(0);
     /** The changed keys of each type. A null key stands for the type's list. */
-    private final Map<Node, Set<@Nullable String>> changed = new LinkedHashMap<>();
+    private final Map<TypeNode, Set<@Nullable String>> changed = new LinkedHashMap<>();
 
     /** The last type whose list was recorded in {@code changed}. */
-    private @Nullable Node lastList;
+    private @Nullable TypeNode lastList;
 
     private final Set<SubDocument> added = new LinkedHashSet<>(0);
     private final Set<SubDocument> removed = new LinkedHashSet<>(0);
@@ -75,16 +75,16 @@ final class Transaction {
     }
 
     void append(Struct struct) {
-        Growth first = struct.client.append(struct, this);
+        ClockAdvance first = struct.client.append(struct, this);
         if (first != null) {
             grown.add(first);
         }
-        document.store().weigh(struct.weight());
+        document.store().addWeight(struct.weight());
     }
 
     void deleted(Item item) {
         deleted.add(item.client, item.clock, item.length);
-        deletedContent |= !(item.content instanceof Content.Deleted);
+        deletedContent |= !(item.content instanceof ItemContent.Deleted);
     }
 
     /** Returns false if all deleted items arrived without content, as when a document is loaded. */
@@ -92,11 +92,11 @@ final class Transaction {
         return deletedContent;
     }
 
-    Ranges deleted() {
+    DeleteSet deleted() {
         return deleted;
     }
 
-    List<Growth> grown() {
+    List<ClockAdvance> grown() {
         return grown;
     }
 
@@ -110,7 +110,7 @@ final class Transaction {
     }
 
     /** Records a change, unless the type itself was added or deleted in this transaction. */
-    void changed(Node type, @Nullable String key) {
+    void changed(TypeNode type, @Nullable String key) {
         if (key == null && type == lastList) {
             return;
         }
@@ -121,11 +121,11 @@ final class Transaction {
         }
     }
 
-    void forget(Node type) {
+    void forget(TypeNode type) {
         changed.remove(type);
     }
 
-    Map<Node, Set<@Nullable String>> changed() {
+    Map<TypeNode, Set<@Nullable String>> changed() {
         return changed;
     }
 
@@ -167,12 +167,12 @@ final class Transaction {
     }
 
     /** Returns whether the item existed and was not deleted when this transaction began. */
-    boolean wasThere(Item item) {
+    boolean existedBefore(Item item) {
         return !adds(item) && (!item.isDeleted() || deletes(item) || document.deletesLater(item));
     }
 
     /** Returns whether the item existed and was not deleted when this transaction ended. */
-    boolean isThere(Item item) {
+    boolean existsAfter(Item item) {
         return !comesLater(item) && (!item.isDeleted() || document.deletesLater(item));
     }
 }

@@ -39,21 +39,21 @@ public final class UndoHistory {
     }
 
     /** The clock ranges that one step inserted and deleted. */
-    private record Step(Ranges inserted, Ranges deleted) {}
+    private record Step(DeleteSet inserted, DeleteSet deleted) {}
 
     private final Document document;
-    private final Set<Node> scope = new HashSet<>();
+    private final Set<TypeNode> scope = new HashSet<>();
     private final Options options;
     private final LongSupplier nowMs;
     private final Deque<Step> done = new ArrayDeque<>();
     private final Deque<Step> undone = new ArrayDeque<>();
     /** The stack that records the undo or redo in progress, or null if there is none. */
-    private @Nullable Deque<Step> turning;
+    private @Nullable Deque<Step> targetStack;
     /**
      * The same stack by transaction, because a transaction that an observer starts ends only after its undo has
      * returned.
      */
-    private final Map<Transaction, Deque<Step>> turns = new HashMap<>();
+    private final Map<Transaction, Deque<Step>> targetStacks = new HashMap<>();
 
     private long lastMs = Long.MIN_VALUE;
 
@@ -85,12 +85,12 @@ public final class UndoHistory {
 
     /** Reverts the last step that still has an effect. Returns false if there is none. */
     public boolean undo() {
-        return turn(done, undone, true);
+        return popStep(done, undone, true);
     }
 
     /** Repeats the step that was last undone. Returns false if there is none. */
     public boolean redo() {
-        return turn(undone, done, false);
+        return popStep(undone, done, false);
     }
 
     /** Makes the next edit start a new step. */
@@ -99,8 +99,8 @@ public final class UndoHistory {
     }
 
     private boolean isWithin(Item item) {
-        for (Item at = item; at != null; at = at.home().holder()) {
-            if (scope.contains(at.home())) {
+        for (Item at = item; at != null; at = at.parentType().holder()) {
+            if (scope.contains(at.parentType())) {
                 return true;
             }
         }
@@ -108,7 +108,7 @@ public final class UndoHistory {
     }
 
     private void ended(Transaction transaction) {
-        Deque<Step> turnedTo = turns.containsKey(transaction) ? turns.remove(transaction) : turning;
+        Deque<Step> target = targetStacks.containsKey(transaction) ? targetStacks.remove(transaction) : targetStack;
         // A remote update may also lack an origin.
         boolean remembered = (transaction.isLocal() || transaction.origin() != null)
                 && options.origins().contains(transaction.origin());
@@ -116,22 +116,22 @@ public final class UndoHistory {
         if (!ours || transaction.changed().keySet().stream().noneMatch(this::concerns)) {
             return;
         }
-        Ranges inserted = new Ranges();
-        for (Transaction.Growth growth : transaction.grown()) {
+        DeleteSet inserted = new DeleteSet();
+        for (Transaction.ClockAdvance growth : transaction.grown()) {
             inserted.add(growth.client, growth.before, growth.client.after(transaction) - growth.before);
         }
-        Deque<Step> stack = turnedTo == null ? done : turnedTo;
+        Deque<Step> stack = target == null ? done : target;
         long now = nowMs.getAsLong();
         Step last = stack.peek();
-        if (turnedTo == null && last != null && lastMs != Long.MIN_VALUE && now - lastMs < options.joinMs()) {
+        if (target == null && last != null && lastMs != Long.MIN_VALUE && now - lastMs < options.joinMs()) {
             last.inserted.addAll(inserted);
             last.deleted.addAll(transaction.deleted());
         } else {
-            Ranges deleted = new Ranges();
+            DeleteSet deleted = new DeleteSet();
             deleted.addAll(transaction.deleted());
             stack.push(new Step(inserted, deleted));
         }
-        if (turnedTo == null) {
+        if (target == null) {
             lastMs = now;
             forget(transaction, undone);
         }
@@ -142,7 +142,7 @@ public final class UndoHistory {
         });
     }
 
-    private boolean concerns(Node changed) {
+    private boolean concerns(TypeNode changed) {
         return scope.contains(changed) || (changed.holder() != null && isWithin(changed.holder()));
     }
 
@@ -161,54 +161,54 @@ public final class UndoHistory {
     private static void keep(Item from, boolean kept) {
         for (Item item = from;
                 item != null && item.keep != kept;
-                item = item.home().holder()) {
+                item = item.parentType().holder()) {
             item.keep = kept;
         }
     }
 
-    private boolean turn(Deque<Step> stack, Deque<Step> other, boolean undoing) {
+    private boolean popStep(Deque<Step> stack, Deque<Step> other, boolean undoing) {
         try {
-            return document.editApart(this, transaction -> {
-                turning = other;
-                turns.put(transaction, other);
+            return document.editSeparately(this, transaction -> {
+                targetStack = other;
+                targetStacks.put(transaction, other);
                 boolean changed = false;
                 while (!changed && !stack.isEmpty()) {
-                    changed = takeBack(stack.pop(), transaction);
+                    changed = revert(stack.pop(), transaction);
                 }
-                transaction.changed().keySet().forEach(Node::forgetPlaces);
+                transaction.changed().keySet().forEach(TypeNode::clearMarkers);
                 return changed;
             });
         } finally {
             if (undoing) {
                 separate();
             }
-            turning = null;
+            targetStack = null;
         }
     }
 
-    private boolean takeBack(Step step, Transaction transaction) {
+    private boolean revert(Step step, Transaction transaction) {
         List<Item> toDelete = new ArrayList<>();
         step.inserted.visit(transaction, struct -> {
             Struct now = struct;
             if (struct instanceof Item item && item.isRedone()) {
-                Store.Found found = document.store().followed(item.client, item.clock);
+                StructStore.Found found = document.store().followRedone(item.client, item.clock);
                 now = found.unit() > 0 && found.struct() instanceof Item whole
-                        ? Store.cut(whole, found.unit(), transaction)
+                        ? StructStore.splitItem(whole, found.unit(), transaction)
                         : found.struct();
             }
             if (now instanceof Item item && !item.isDeleted() && isWithin(item)) {
                 toDelete.add(item);
             }
         });
-        Set<Item> toBring = new LinkedHashSet<>();
+        Set<Item> toRestore = new LinkedHashSet<>();
         step.deleted.visit(transaction, struct -> {
             if (struct instanceof Item item && isWithin(item) && !step.inserted.contains(item.client, item.clock)) {
-                toBring.add(item);
+                toRestore.add(item);
             }
         });
         boolean changed = false;
-        for (Item item : toBring) {
-            changed |= bringBack(item, toBring, step.inserted, transaction) != null;
+        for (Item item : toRestore) {
+            changed |= restore(item, toRestore, step.inserted, transaction) != null;
         }
         // Nested items are deleted before their parents.
         for (Item item : toDelete.reversed()) {
@@ -219,19 +219,19 @@ public final class UndoHistory {
     }
 
     /** Inserts a copy of a deleted item. Returns null if the item cannot be restored. */
-    private @Nullable Item bringBack(Item gone, Set<Item> others, Ranges toDelete, Transaction transaction) {
+    private @Nullable Item restore(Item gone, Set<Item> others, DeleteSet toDelete, Transaction transaction) {
         if (gone.isRedone()) {
             return at(gone.redone(), transaction);
         }
-        Item holder = gone.home().holder();
+        Item holder = gone.parentType().holder();
         if (holder != null && holder.isDeleted()) {
             if (!holder.isRedone()
-                    && (!others.contains(holder) || bringBack(holder, others, toDelete, transaction) == null)) {
+                    && (!others.contains(holder) || restore(holder, others, toDelete, transaction) == null)) {
                 return null;
             }
             holder = latest(holder, transaction);
         }
-        Node type = holder != null && holder.content instanceof Content.Nested nested ? nested.type : gone.home();
+        TypeNode type = holder != null && holder.content instanceof ItemContent.Nested nested ? nested.type : gone.parentType();
         Item left;
         Item right = null;
         if (gone.key == null) {
@@ -249,7 +249,7 @@ public final class UndoHistory {
         } else {
             left = type.entry(gone.key);
         }
-        if (gone.key != null && left != null && left.home().holder() != holder) {
+        if (gone.key != null && left != null && left.parentType().holder() != holder) {
             left = type.entry(gone.key);
         }
         Item again = new Item(transaction, left, right, type, gone.key, gone.content.copy());
@@ -259,14 +259,14 @@ public final class UndoHistory {
         return again;
     }
 
-    private boolean isOurs(Item later, Ranges toDelete) {
+    private boolean isOurs(Item later, DeleteSet toDelete) {
         return later.isRedone()
                 || toDelete.contains(later.client, later.clock)
                 || done.stream().anyMatch(step -> step.deleted.contains(later.client, later.clock))
                 || undone.stream().anyMatch(step -> step.deleted.contains(later.client, later.clock));
     }
 
-    private Item at(Id id, Transaction transaction) {
+    private Item at(StructId id, Transaction transaction) {
         if (document.store().beginningAt(id.client(), id.clock(), transaction) instanceof Item item) {
             return item;
         }
@@ -286,7 +286,7 @@ public final class UndoHistory {
             @Nullable Item from, boolean right, @Nullable Item holder, Transaction transaction) {
         for (Item item = from; item != null; item = right ? item.right : item.left) {
             Item trace = item;
-            while (trace != null && trace.home().holder() != holder) {
+            while (trace != null && trace.parentType().holder() != holder) {
                 trace = trace.isRedone() ? at(trace.redone(), transaction) : null;
             }
             if (trace != null) {

@@ -17,24 +17,24 @@ import java.util.function.Function;
 public final class Updates {
     private Updates() {}
 
-    private record Parts(Map<Replica, List<Struct>> structs, Ranges deleted) {
-        static Parts read(StructReader in, Store store) {
-            Map<Replica, List<Struct>> structs = Structs.read(in, store);
-            Ranges deleted = new Ranges();
-            Ranges.read(in, store, deleted::add);
+    private record Parts(Map<ClientStructs, List<Struct>> structs, DeleteSet deleted) {
+        static Parts read(StructReader in, StructStore store) {
+            Map<ClientStructs, List<Struct>> structs = StructCodec.read(in, store);
+            DeleteSet deleted = new DeleteSet();
+            DeleteSet.read(in, store, deleted::add);
             return new Parts(structs, deleted);
         }
 
-        Ranges written() {
-            Ranges written = new Ranges();
+        DeleteSet written() {
+            DeleteSet written = new DeleteSet();
             structs.forEach((client, all) -> all.stream()
-                    .filter(struct -> !(struct instanceof Skipped))
+                    .filter(struct -> !(struct instanceof SkipStruct))
                     .forEach(struct -> written.add(client, struct.clock, struct.length)));
             return written;
         }
 
         byte[] write(StructWriter out) {
-            Structs.write(out, structs);
+            StructCodec.write(out, structs);
             deleted.write(out);
             return out.toBytes();
         }
@@ -51,22 +51,22 @@ public final class Updates {
     }
 
     private static byte[] merge(List<byte[]> updates, Function<byte[], StructReader> format, StructWriter out) {
-        Store store = new Store(0);
-        List<Map<Replica, List<Struct>>> all = new ArrayList<>();
-        Ranges deleted = new Ranges();
+        StructStore store = new StructStore(0);
+        List<Map<ClientStructs, List<Struct>>> all = new ArrayList<>();
+        DeleteSet deleted = new DeleteSet();
         for (byte[] update : updates) {
             Parts parts = Parts.read(format.apply(update), store);
             all.add(parts.structs);
             deleted.addAll(parts.deleted);
         }
-        return new Parts(Union.of(all), deleted).write(out);
+        return new Parts(UpdateMerger.of(all), deleted).write(out);
     }
 
     /** Returns the part of an update in format 1 that a replica with this state vector lacks. */
     public static byte[] difference(byte[] update, byte[] stateVector) {
-        Parts parts = Parts.read(StructReader.format1(update), new Store(0));
+        Parts parts = Parts.read(StructReader.format1(update), new StructStore(0));
         Map<Long, Long> known = Document.readVector(new ByteReader(stateVector));
-        return new Parts(Union.after(parts.structs, known), parts.deleted).write(StructWriter.format1());
+        return new Parts(UpdateMerger.after(parts.structs, known), parts.deleted).write(StructWriter.format1());
     }
 
     /**
@@ -77,13 +77,13 @@ public final class Updates {
         StructReader in = StructReader.format1(update);
         in.in().allow(document.weightMax());
         Map<Long, Long> known = Document.readVector(new ByteReader(document.stateVector()));
-        Map<Replica, List<Struct>> news = Union.after(Structs.read(in, new Store(0)), known);
-        return news.isEmpty() ? 0 : new Parts(news, new Ranges()).write(StructWriter.format1()).length;
+        Map<ClientStructs, List<Struct>> missing = UpdateMerger.after(StructCodec.read(in, new StructStore(0)), known);
+        return missing.isEmpty() ? 0 : new Parts(missing, new DeleteSet()).write(StructWriter.format1()).length;
     }
 
     /** Returns an update in format 1 without its delete set. */
     public static byte[] withoutDeletions(byte[] update) {
-        return new Parts(Structs.read(StructReader.format1(update), new Store(0)), new Ranges())
+        return new Parts(StructCodec.read(StructReader.format1(update), new StructStore(0)), new DeleteSet())
                 .write(StructWriter.format1());
     }
 
@@ -92,9 +92,9 @@ public final class Updates {
      * 1.
      */
     public static boolean isWithin(byte[] update, List<byte[]> others) {
-        Store store = new Store(0);
-        Ranges written = new Ranges();
-        Ranges deleted = new Ranges();
+        StructStore store = new StructStore(0);
+        DeleteSet written = new DeleteSet();
+        DeleteSet deleted = new DeleteSet();
         for (byte[] other : others) {
             Parts parts = Parts.read(StructReader.format1(other), store);
             written.addAll(parts.written());
@@ -106,21 +106,21 @@ public final class Updates {
 
     /** Converts an update from format 1 to format 2. */
     public static byte[] toFormat2(byte[] update) {
-        return Parts.read(StructReader.format1(update), new Store(0)).write(StructWriter.format2());
+        return Parts.read(StructReader.format1(update), new StructStore(0)).write(StructWriter.format2());
     }
 
     /** Converts an update from format 2 to format 1. */
     public static byte[] toFormat1(byte[] update) {
-        return Parts.read(StructReader.format2(update), new Store(0)).write(StructWriter.format1());
+        return Parts.read(StructReader.format2(update), new StructStore(0)).write(StructWriter.format1());
     }
 
     /** Returns the state vector of a document that has applied only this update, which is in format 1. */
     public static byte[] stateVector(byte[] update) {
-        Map<Replica, Long> known = new HashMap<>();
-        Structs.read(StructReader.format1(update), new Store(0)).forEach((client, structs) -> {
+        Map<ClientStructs, Long> known = new HashMap<>();
+        StructCodec.read(StructReader.format1(update), new StructStore(0)).forEach((client, structs) -> {
             long next = 0;
             for (Struct struct : structs) {
-                if (struct instanceof Skipped || struct.clock != next) {
+                if (struct instanceof SkipStruct || struct.clock != next) {
                     break;
                 }
                 next = struct.end();
@@ -131,7 +131,7 @@ public final class Updates {
         });
         ByteWriter out = new ByteWriter();
         out.varUint(known.size());
-        known.keySet().stream().sorted(Store.HIGHEST_FIRST).forEach(client -> {
+        known.keySet().stream().sorted(StructStore.HIGHEST_FIRST).forEach(client -> {
             out.varUint(client.id);
             out.varUint(known.getOrDefault(client, 0L));
         });

@@ -11,18 +11,18 @@ public final class XmlElement extends XmlFragment {
     /** The name that Yjs gives an element that is a root. */
     private static final String ROOT = "UNDEFINED";
 
-    private final Map<String, @Nullable Object> earlyAttributes = new LinkedHashMap<>(0);
+    private final Map<String, @Nullable Object> preliminaryAttributes = new LinkedHashMap<>(0);
 
     /** Creates an element that can be inserted into a document. */
     public XmlElement(String name) {
-        this(new Node(Node.Kind.ELEMENT, LocalValues.string(name)));
-        node.early(() -> {
-            begin();
-            earlyAttributes.forEach(this::attribute);
+        this(new TypeNode(TypeNode.Kind.ELEMENT, LocalValues.string(name)));
+        node.deferEdits(() -> {
+            insertPreliminary();
+            preliminaryAttributes.forEach(this::attribute);
         });
     }
 
-    XmlElement(Node node) {
+    XmlElement(TypeNode node) {
         super(node);
     }
 
@@ -33,15 +33,15 @@ public final class XmlElement extends XmlFragment {
 
     /** Returns a copy of the attributes. */
     public Map<String, @Nullable Object> attributes() {
-        return ListEdit.entries(node);
+        return CollectionEdits.entries(node);
     }
 
     /** Sets an attribute, with a value as in {@link SharedMap#set}. */
     public void attribute(String key, @Nullable Object value) {
         if (node.document() == null) {
-            earlyAttributes.put(key, LocalValues.entry(value));
+            preliminaryAttributes.put(key, LocalValues.entry(value));
         } else {
-            edit(transaction -> ListEdit.set(transaction, node, key, value));
+            edit(transaction -> CollectionEdits.set(transaction, node, key, value));
         }
     }
 
@@ -51,7 +51,7 @@ public final class XmlElement extends XmlFragment {
      * @throws IllegalStateException if the element is not part of a document
      */
     public void removeAttribute(String key) {
-        edit(transaction -> ListEdit.remove(transaction, node, key));
+        edit(transaction -> CollectionEdits.remove(transaction, node, key));
     }
 
     @Override

@@ -8,22 +8,22 @@ import org.jspecify.annotations.Nullable;
 
 /** A shared sequence of XML elements and texts ({@code Y.XmlFragment} in Yjs). It is not thread-safe. */
 public sealed class XmlFragment extends SharedType permits XmlElement {
-    final List<SharedType> early = new ArrayList<>(0);
+    final List<SharedType> preliminary = new ArrayList<>(0);
 
     /** Creates a fragment that can be inserted into a document. */
     public XmlFragment() {
-        this(new Node(Node.Kind.FRAGMENT, ""));
-        node.early(this::begin);
+        this(new TypeNode(TypeNode.Kind.FRAGMENT, ""));
+        node.deferEdits(this::insertPreliminary);
     }
 
-    XmlFragment(Node node) {
+    XmlFragment(TypeNode node) {
         super(node);
     }
 
     /** Inserts the children that were added before this fragment was part of a document. */
-    void begin() {
-        if (!early.isEmpty()) {
-            insert(0, early);
+    void insertPreliminary() {
+        if (!preliminary.isEmpty()) {
+            insert(0, preliminary);
         }
     }
 
@@ -44,13 +44,13 @@ public sealed class XmlFragment extends SharedType permits XmlElement {
                     || child instanceof XmlHook
                     || (child instanceof SharedText text && text.isXml()))) {
                 throw new IllegalArgumentException(
-                        "an XML fragment can contain only elements and XML texts, not " + child.node.kind().words);
+                        "an XML fragment can contain only elements and XML texts, not " + child.node.kind().description);
             }
         }
         if (node.document() == null) {
-            early.addAll(index, children);
+            preliminary.addAll(index, children);
         } else {
-            edit(transaction -> ListEdit.insert(transaction, node, index, children));
+            edit(transaction -> CollectionEdits.insert(transaction, node, index, children));
         }
     }
 
@@ -60,13 +60,13 @@ public sealed class XmlFragment extends SharedType permits XmlElement {
      * @throws IndexOutOfBoundsException if there are fewer
      */
     public void delete(int index, int count) {
-        edit(transaction -> ListEdit.delete(transaction, node, index, count));
+        edit(transaction -> CollectionEdits.delete(transaction, node, index, count));
     }
 
     /** Returns a copy of the list of children. */
     public List<SharedType> children() {
         List<SharedType> all = new ArrayList<>();
-        for (Object child : ListEdit.values(node)) {
+        for (Object child : CollectionEdits.values(node)) {
             if (child instanceof SharedType type) {
                 all.add(type);
             }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * programs, and is read-only here. It is not thread-safe.
  */
 public final class XmlHook extends SharedType {
-    XmlHook(Node node) {
+    XmlHook(TypeNode node) {
         super(node);
     }
 
@@ -19,7 +19,7 @@ public final class XmlHook extends SharedType {
 
     @Override
     public Map<String, @Nullable Object> toPlain() {
-        Map<String, @Nullable Object> all = ListEdit.entries(node);
+        Map<String, @Nullable Object> all = CollectionEdits.entries(node);
         all.replaceAll((key, value) -> plain(value, SharedType::toPlain));
         return all;
     }

@@ -10,26 +10,26 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** All structs of a document, by client. */
-final class Store {
-    static final Comparator<Replica> HIGHEST_FIRST = (one, other) -> Long.compare(other.id, one.id);
+final class StructStore {
+    static final Comparator<ClientStructs> HIGHEST_FIRST = (one, other) -> Long.compare(other.id, one.id);
 
     private static final int REPLICA_WEIGHT = 80;
 
     /** An open-addressing hash table by client id. A map entry would need as much memory as a client's single edit. */
-    private @Nullable Replica[] replicas = new Replica[4];
+    private @Nullable ClientStructs[] replicas = new ClientStructs[4];
 
     private int count;
     /** An odd multiplier that differs between replicas, so that a remote peer cannot choose colliding ids. */
-    private final long scatter;
+    private final long hashMultiplier;
 
     /** The id of the item that replaced each restored item. */
-    private final IdentityHashMap<Item, Id> redone = new IdentityHashMap<>(0);
+    private final IdentityHashMap<Item, StructId> redone = new IdentityHashMap<>(0);
 
     private long weight;
     long weightMax = ByteReader.WEIGHT_MAX;
 
-    Store(long seed) {
-        scatter = (seed + 1) * 0x9e37_79b9_7f4a_7c15L | 1;
+    StructStore(long seed) {
+        hashMultiplier = (seed + 1) * 0x9e37_79b9_7f4a_7c15L | 1;
     }
 
     /** Returns the approximate memory use in bytes. */
@@ -37,35 +37,35 @@ final class Store {
         return weight;
     }
 
-    void weigh(long more) {
+    void addWeight(long more) {
         weight += more;
     }
 
-    private int place(long client) {
-        int at = (int) ((client * scatter) >>> (Long.SIZE - Integer.numberOfTrailingZeros(replicas.length)));
-        for (Replica other = replicas[at]; other != null && other.id != client; other = replicas[at]) {
+    private int slot(long client) {
+        int at = (int) ((client * hashMultiplier) >>> (Long.SIZE - Integer.numberOfTrailingZeros(replicas.length)));
+        for (ClientStructs other = replicas[at]; other != null && other.id != client; other = replicas[at]) {
             at = (at + 1) & (replicas.length - 1);
         }
         return at;
     }
 
     @Nullable
-    Replica known(long client) {
-        return replicas[place(client)];
+    ClientStructs known(long client) {
+        return replicas[slot(client)];
     }
 
-    Replica of(long client) {
-        Replica replica = known(client);
+    ClientStructs of(long client) {
+        ClientStructs replica = known(client);
         if (replica == null) {
-            replica = new Replica(client);
-            replicas[place(client)] = replica;
+            replica = new ClientStructs(client);
+            replicas[slot(client)] = replica;
             weight += REPLICA_WEIGHT;
             if (++count > replicas.length / 2) {
-                @Nullable Replica[] before = replicas;
-                replicas = new Replica[2 * before.length];
-                for (Replica each : before) {
+                @Nullable ClientStructs[] before = replicas;
+                replicas = new ClientStructs[2 * before.length];
+                for (ClientStructs each : before) {
                     if (each != null) {
-                        replicas[place(each.id)] = each;
+                        replicas[slot(each.id)] = each;
                     }
                 }
             }
@@ -77,22 +77,22 @@ final class Store {
      * Returns the entry for a client that an update mentions. New ids count against the memory limit, even if they
      * bring no content.
      */
-    Replica named(long client) {
-        Replica replica = known(client);
+    ClientStructs named(long client) {
+        ClientStructs replica = known(client);
         if (replica == null && weight + REPLICA_WEIGHT > weightMax) {
             throw new DocumentFull(weightMax);
         }
         return replica == null ? of(client) : replica;
     }
 
-    IdentityHashMap<Item, Id> redone() {
+    IdentityHashMap<Item, StructId> redone() {
         return redone;
     }
 
     /** Returns the clients that have structs, with the highest id first, as updates order them. */
-    List<Replica> writers() {
-        List<Replica> writers = new ArrayList<>(count);
-        for (Replica replica : replicas) {
+    List<ClientStructs> writers() {
+        List<ClientStructs> writers = new ArrayList<>(count);
+        for (ClientStructs replica : replicas) {
             if (replica != null && replica.size() > 0) {
                 writers.add(replica);
             }
@@ -101,19 +101,19 @@ final class Store {
         return writers;
     }
 
-    private static int find(Replica replica, long clock) {
-        if (clock >= replica.next()) {
+    private static int find(ClientStructs replica, long clock) {
+        if (clock >= replica.nextClock()) {
             throw new MalformedUpdate("a struct refers to itself or to a later struct");
         }
         return replica.find(clock);
     }
 
-    Struct at(Replica replica, long clock) {
+    Struct at(ClientStructs replica, long clock) {
         return replica.at(find(replica, clock));
     }
 
     /** Returns the struct that ends at this clock, splitting an item if necessary. */
-    Struct endingAt(Replica replica, long clock, Transaction transaction) {
+    Struct endingAt(ClientStructs replica, long clock, Transaction transaction) {
         int index = find(replica, clock);
         Struct struct = replica.at(index);
         if (struct instanceof Item item && clock != struct.end() - 1) {
@@ -123,7 +123,7 @@ final class Store {
     }
 
     /** Returns the struct that starts at this clock, splitting an item if necessary. */
-    Struct beginningAt(Replica replica, long clock, Transaction transaction) {
+    Struct beginningAt(ClientStructs replica, long clock, Transaction transaction) {
         int index = find(replica, clock);
         Struct struct = replica.at(index);
         if (struct instanceof Item item && struct.clock < clock) {
@@ -137,11 +137,11 @@ final class Store {
     /** A struct and an offset in it: the current location of a unit that an undo may have restored. */
     record Found(Struct struct, long unit) {}
 
-    Found followed(Replica replica, long clock) {
+    Found followRedone(ClientStructs replica, long clock) {
         Struct struct = at(replica, clock);
         long unit = clock - struct.clock;
         while (struct instanceof Item item && item.isRedone()) {
-            Id again = item.redone();
+            StructId again = item.redone();
             struct = at(again.client(), again.clock() + unit);
             unit = again.clock() + unit - struct.clock;
         }
@@ -149,7 +149,7 @@ final class Store {
     }
 
     /** Splits an item at an offset, and returns the second part. */
-    static Item cut(Item item, long at, Transaction transaction) {
+    static Item splitItem(Item item, long at, Transaction transaction) {
         Item rest = item.split(transaction, at);
         item.client.insert(item.client.find(item.clock) + 1, rest);
         return rest;

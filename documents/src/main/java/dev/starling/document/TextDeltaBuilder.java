@@ -9,9 +9,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Computes the delta of a text for one transaction, including changes of formatting. */
-final class TextSteps {
+final class TextDeltaBuilder {
     private final Transaction transaction;
-    private final Node text;
+    private final TypeNode text;
     private final List<Delta> steps = new ArrayList<>();
     /** The current attributes as they were before the transaction. The next field has them as they are now. */
     private final Map<String, @Nullable Object> before = new LinkedHashMap<>();
@@ -23,34 +23,34 @@ final class TextSteps {
 
     private Map<String, @Nullable Object> formatsOfRun = Map.of();
 
-    TextSteps(Transaction transaction, Node text) {
+    TextDeltaBuilder(Transaction transaction, TypeNode text) {
         this.transaction = transaction;
         this.text = text;
     }
 
     List<Delta> all() {
         for (Item item = text.first; item != null; item = item.right) {
-            boolean was = transaction.wasThere(item);
-            boolean is = transaction.isThere(item);
-            if (item.content instanceof Content.Format format) {
+            boolean was = transaction.existedBefore(item);
+            boolean is = transaction.existsAfter(item);
+            if (item.content instanceof ItemContent.Format format) {
                 if (was) {
-                    Formats.apply(before, format);
+                    TextAttributes.apply(before, format);
                 }
                 if (is) {
-                    Formats.apply(now, format);
+                    TextAttributes.apply(now, format);
                 }
             } else if (was && is) {
                 add(new Delta.Retain(item.length, changed()));
             } else if (was) {
                 add(new Delta.Delete(item.length));
-            } else if (is && item.content instanceof Content.Text chars) {
+            } else if (is && item.content instanceof ItemContent.Text chars) {
                 if (!now.equals(formatsOfRun)) {
                     endRun();
-                    formatsOfRun = Formats.copy(now);
+                    formatsOfRun = TextAttributes.copy(now);
                 }
                 run.append(chars.chars());
             } else if (is) {
-                add(new Delta.Insert(item.content.value(0), Formats.copy(now)));
+                add(new Delta.Insert(item.content.value(0), TextAttributes.copy(now)));
             }
         }
         endRun();
@@ -68,7 +68,7 @@ final class TextSteps {
         Set<String> keys = new HashSet<>(before.keySet());
         keys.addAll(now.keySet());
         for (String key : keys) {
-            if (!Formats.same(before.get(key), now.get(key))) {
+            if (!TextAttributes.same(before.get(key), now.get(key))) {
                 changed.put(key, now.get(key));
             }
         }

@@ -3,10 +3,10 @@ package dev.starling.document;
 import dev.starling.document.wire.StructWriter;
 
 /** A garbage-collected range of clocks, whose content and position are gone ({@code GC} in Yjs). */
-final class Collected extends Struct {
+final class GcStruct extends Struct {
     static final int REF = 0;
 
-    Collected(Replica client, long clock, long length) {
+    GcStruct(ClientStructs client, long clock, long length) {
         super(client, clock, length);
     }
 
@@ -17,7 +17,7 @@ final class Collected extends Struct {
 
     @Override
     boolean isContinuedBy(Struct next) {
-        return next instanceof Collected;
+        return next instanceof GcStruct;
     }
 
     @Override
@@ -39,7 +39,7 @@ final class Collected extends Struct {
     }
 
     @Override
-    Collected without(long first) {
-        return new Collected(client, clock + first, length - first);
+    GcStruct without(long first) {
+        return new GcStruct(client, clock + first, length - first);
     }
 }

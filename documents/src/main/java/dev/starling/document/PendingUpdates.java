@@ -10,19 +10,19 @@ import java.util.Map;
  * Structs and deletions whose dependencies have not arrived. Readers do not see them, but they are forwarded to other
  * replicas.
  */
-final class Pending {
-    private final Map<Replica, List<Struct>> structs = new HashMap<>();
-    private final Map<Replica, Long> missing = new HashMap<>();
-    private Ranges deletions = new Ranges();
+final class PendingUpdates {
+    private final Map<ClientStructs, List<Struct>> structs = new HashMap<>();
+    private final Map<ClientStructs, Long> missing = new HashMap<>();
+    private DeleteSet deletions = new DeleteSet();
 
     /** The memory use of the structs in bytes. The next field holds its value after the last deduplication. */
     private long weight;
 
-    private long tidyWeight;
+    private long deduplicatedWeight;
 
-    Pending() {}
+    PendingUpdates() {}
 
-    void add(Arrivals.Waiting waiting) {
+    void add(StructIntegrator.Waiting waiting) {
         if (waiting.structs().isEmpty()) {
             return;
         }
@@ -31,11 +31,11 @@ final class Pending {
             weight += weight(rows);
         });
         waiting.missing().forEach((client, clock) -> missing.merge(client, clock, Math::min));
-        if (weight > 2 * tidyWeight) {
+        if (weight > 2 * deduplicatedWeight) {
             // Duplicates accumulate, because neighbours resend their pending structs in every synchronization.
-            structs.putAll(Union.of(List.of(structs)));
-            weight = structs.values().stream().mapToLong(Pending::weight).sum();
-            tidyWeight = weight;
+            structs.putAll(UpdateMerger.of(List.of(structs)));
+            weight = structs.values().stream().mapToLong(PendingUpdates::weight).sum();
+            deduplicatedWeight = weight;
         }
     }
 
@@ -52,31 +52,31 @@ final class Pending {
     boolean isReady() {
         return !missing.isEmpty()
                 && missing.entrySet().stream()
-                        .anyMatch(need -> need.getValue() < need.getKey().next());
+                        .anyMatch(need -> need.getValue() < need.getKey().nextClock());
     }
 
     /** Removes and returns all pending structs, sorted by clock. */
-    Map<Replica, List<Struct>> take() {
-        Map<Replica, List<Struct>> all = new HashMap<>(structs);
+    Map<ClientStructs, List<Struct>> take() {
+        Map<ClientStructs, List<Struct>> all = new HashMap<>(structs);
         structs.clear();
         missing.clear();
         weight = 0;
-        tidyWeight = 0;
+        deduplicatedWeight = 0;
         all.values().forEach(row -> row.sort(Comparator.comparingLong(struct -> struct.clock)));
         return all;
     }
 
-    Map<Replica, List<Struct>> structs() {
+    Map<ClientStructs, List<Struct>> structs() {
         return structs;
     }
 
-    Ranges deletions() {
+    DeleteSet deletions() {
         return deletions;
     }
 
-    Ranges takeDeletions() {
-        Ranges all = deletions;
-        deletions = new Ranges();
+    DeleteSet takeDeletions() {
+        DeleteSet all = deletions;
+        deletions = new DeleteSet();
         return all;
     }
 

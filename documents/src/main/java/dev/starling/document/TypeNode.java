@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The internal state of a shared type: a linked list of items, and entries by key. Its kind, and so its public view
  * such as {@link SharedText}, is set when it is first opened or inserted into another type.
  */
-final class Node implements Parent {
+final class TypeNode implements ItemParent {
     /** The kinds of shared type. Each ordinal is the kind's number in the update format. */
     enum Kind {
         ARRAY("an array"),
@@ -25,10 +25,10 @@ final class Node implements Parent {
         /** A root that has received remote edits but has not been opened locally. */
         UNKNOWN("nothing yet");
 
-        final String words;
+        final String description;
 
-        Kind(String words) {
-            this.words = words;
+        Kind(String description) {
+            this.description = description;
         }
 
         boolean isText() {
@@ -69,14 +69,14 @@ final class Node implements Parent {
      */
     private @Nullable Item oldest;
 
-    private @Nullable Places places;
+    private @Nullable SearchMarkers markers;
     private boolean formatted;
     private @Nullable List<Consumer<? super Change>> observers;
     private @Nullable List<Consumer<? super Change>> deepObservers;
     /** Edits that were made before the type was added to a document, and that run when it is integrated. */
-    private @Nullable Runnable early;
+    private @Nullable Runnable preliminaryEdits;
 
-    Node(Kind kind, String name) {
+    TypeNode(Kind kind, String name) {
         this.kind = kind;
         this.name = name;
     }
@@ -100,7 +100,7 @@ final class Node implements Parent {
             kind = wanted;
         } else if (kind != wanted) {
             throw new IllegalArgumentException(
-                    "\"" + name + "\" is " + kind.words + " already, and cannot be " + wanted.words + ", too");
+                    "\"" + name + "\" is " + kind.description + " already, and cannot be " + wanted.description + ", too");
         }
     }
 
@@ -127,22 +127,22 @@ final class Node implements Parent {
         document = owner;
     }
 
-    void placed(Document owner, Item item) {
+    void onIntegrated(Document owner, Item item) {
         document = owner;
         holder = item;
         if (observers != null || deepObservers != null) {
-            owner.observed();
+            owner.markObserved();
         }
-        depth = item.home().depth + 1;
-        Runnable waiting = early;
-        early = null;
+        depth = item.parentType().depth + 1;
+        Runnable waiting = preliminaryEdits;
+        preliminaryEdits = null;
         if (waiting != null) {
             waiting.run();
         }
     }
 
-    void early(Runnable edits) {
-        early = edits;
+    void deferEdits(Runnable edits) {
+        preliminaryEdits = edits;
     }
 
     @Nullable
@@ -155,7 +155,7 @@ final class Node implements Parent {
     }
 
     /** Returns the reference by which updates identify this type. */
-    Parent identity() {
+    ItemParent identity() {
         Item item = holder;
         return item == null ? new Root(name) : item.first();
     }
@@ -175,30 +175,30 @@ final class Node implements Parent {
     }
 
     /** Returns the item that contains the unit at an index, and the number of units before that item. */
-    Places.Place unit(long index) {
-        Places present = places;
+    SearchMarkers.Marker unit(long index) {
+        SearchMarkers present = markers;
         if (present == null) {
-            present = new Places();
-            places = present;
+            present = new SearchMarkers();
+            markers = present;
         }
         return present.find(this, index);
     }
 
     /** Updates the search markers after an insertion at an index, or after a deletion if {@code count} is negative. */
     void moved(long index, long count) {
-        if (places != null && count > 0) {
-            places.inserted(index, count);
-        } else if (places != null) {
-            places.deleted(index, -count);
+        if (markers != null && count > 0) {
+            markers.inserted(index, count);
+        } else if (markers != null) {
+            markers.deleted(index, -count);
         }
     }
 
     /** Updates the search markers after a remote insertion or deletion, whose index is not known. */
-    void movedByOthers(Item item, long count) {
-        if (places != null) {
-            long index = places.index(item);
+    void movedRemotely(Item item, long count) {
+        if (markers != null) {
+            long index = markers.index(item);
             if (index < 0) {
-                places.clear();
+                markers.clear();
             } else {
                 moved(index, count);
             }
@@ -206,16 +206,16 @@ final class Node implements Parent {
     }
 
     /** Discards the search markers after a change that they did not track. */
-    void forgetPlaces() {
-        if (places != null) {
-            places.clear();
+    void clearMarkers() {
+        if (markers != null) {
+            markers.clear();
         }
     }
 
     /**
      * Records that the text has formatting. An insertion must then scan all preceding items for the current attributes.
      */
-    void formatted() {
+    void markFormatted() {
         formatted = true;
     }
 
@@ -224,8 +224,8 @@ final class Node implements Parent {
     }
 
     void merged(Item into, Item gone) {
-        if (places != null) {
-            places.merged(into, gone);
+        if (markers != null) {
+            markers.merged(into, gone);
         }
     }
 
@@ -239,7 +239,7 @@ final class Node implements Parent {
         List<Consumer<? super Change>> all = new ArrayList<>(observers(deep));
         all.add(observer);
         if (document != null) {
-            document.observed();
+            document.markObserved();
         }
         if (deep) {
             deepObservers = all;
@@ -248,7 +248,7 @@ final class Node implements Parent {
         }
     }
 
-    void forget(Consumer<? super Change> observer) {
+    void unobserve(Consumer<? super Change> observer) {
         for (List<Consumer<? super Change>> all : List.of(
                 observers == null ? new ArrayList<Consumer<? super Change>>() : observers,
                 deepObservers == null ? new ArrayList<Consumer<? super Change>>() : deepObservers)) {
@@ -311,7 +311,7 @@ final class Node implements Parent {
     }
 
     /** Returns a new, empty type of the same kind. */
-    Node blank() {
-        return new Node(kind, name);
+    TypeNode blank() {
+        return new TypeNode(kind, name);
     }
 }

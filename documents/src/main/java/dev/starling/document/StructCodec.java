@@ -11,19 +11,19 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the first section of an update: the structs of each client. */
-final class Structs {
+final class StructCodec {
     private static final int REFS = 0x1f;
-    private static final Node.Kind[] KINDS = Node.Kind.values();
+    private static final TypeNode.Kind[] KINDS = TypeNode.Kind.values();
 
-    private Structs() {}
+    private StructCodec() {}
 
     /** Decodes all structs. If a client occurs twice, its last list counts. */
-    static Map<Replica, List<Struct>> read(StructReader in, Store store) {
-        Map<Replica, List<Struct>> all = new LinkedHashMap<>();
+    static Map<ClientStructs, List<Struct>> read(StructReader in, StructStore store) {
+        Map<ClientStructs, List<Struct>> all = new LinkedHashMap<>();
         long clients = in.number();
         for (long i = 0; i < clients; i++) {
             long count = in.number();
-            Replica client = store.named(in.client());
+            ClientStructs client = store.named(in.client());
             long clock = in.number();
             List<Struct> structs = new ArrayList<>();
             for (long j = 0; j < count; j++) {
@@ -42,32 +42,32 @@ final class Structs {
     }
 
     /** Returns the memory in bytes that the structs need which the document does not have yet. */
-    static long weightOfNews(Map<Replica, List<Struct>> all) {
+    static long weightOfNewStructs(Map<ClientStructs, List<Struct>> all) {
         long weight = 0;
         for (List<Struct> structs : all.values()) {
             for (Struct struct : structs) {
-                weight += struct.end() > struct.client.next() ? struct.weight() : 0;
+                weight += struct.end() > struct.client.nextClock() ? struct.weight() : 0;
             }
         }
         return weight;
     }
 
-    private static Struct read(StructReader in, Store store, Replica client, long clock) {
+    private static Struct read(StructReader in, StructStore store, ClientStructs client, long clock) {
         int info = in.info();
         int ref = info & REFS;
-        if (ref == Collected.REF) {
-            return new Collected(client, clock, in.length());
+        if (ref == GcStruct.REF) {
+            return new GcStruct(client, clock, in.length());
         }
-        if (ref == Skipped.REF) {
-            return new Skipped(client, clock, in.number());
+        if (ref == SkipStruct.REF) {
+            return new SkipStruct(client, clock, in.number());
         }
-        Id origin = (info & Item.HAS_ORIGIN) == 0 ? null : new Id(store.named(in.leftClient()), in.leftClock());
-        Id rightOrigin =
-                (info & Item.HAS_RIGHT_ORIGIN) == 0 ? null : new Id(store.named(in.rightClient()), in.rightClock());
-        Parent parent = null;
+        StructId origin = (info & Item.HAS_ORIGIN) == 0 ? null : new StructId(store.named(in.leftClient()), in.leftClock());
+        StructId rightOrigin =
+                (info & Item.HAS_RIGHT_ORIGIN) == 0 ? null : new StructId(store.named(in.rightClient()), in.rightClock());
+        ItemParent parent = null;
         String key = null;
         if (origin == null && rightOrigin == null) {
-            parent = in.root() ? new Parent.Root(in.string()) : new Id(store.named(in.leftClient()), in.leftClock());
+            parent = in.root() ? new ItemParent.Root(in.string()) : new StructId(store.named(in.leftClient()), in.leftClock());
             key = (info & Item.HAS_KEY) == 0 ? null : in.string();
         }
         if (isBeyond(origin) || isBeyond(rightOrigin) || isBeyond(parent)) {
@@ -81,43 +81,43 @@ final class Structs {
     }
 
     /** Returns whether a clock is out of range. The deltas of format 2 can add up to any number. */
-    private static boolean isBeyond(@Nullable Parent named) {
-        return named instanceof Id id && id.clock() > Struct.CLOCK_MAX;
+    private static boolean isBeyond(@Nullable ItemParent named) {
+        return named instanceof StructId id && id.clock() > Struct.CLOCK_MAX;
     }
 
-    private static boolean isAhead(@Nullable Parent named, Replica client, long clock) {
-        return named instanceof Id(Replica of, long at) && of == client && at >= clock;
+    private static boolean isAhead(@Nullable ItemParent named, ClientStructs client, long clock) {
+        return named instanceof StructId(ClientStructs of, long at) && of == client && at >= clock;
     }
 
-    private static Content content(int ref, StructReader in) {
+    private static ItemContent content(int ref, StructReader in) {
         return switch (ref) {
-            case 1 -> new Content.Deleted(in.length());
+            case 1 -> new ItemContent.Deleted(in.length());
             case 2 -> {
                 List<@Nullable Object> values = new ArrayList<>();
                 for (long left = in.length(); left > 0; left--) {
                     values.add(in.jsonText());
                 }
-                yield new Content.JsonRow(values.toArray(), 0, values.size());
+                yield new ItemContent.JsonRun(values.toArray(), 0, values.size());
             }
-            case 3 -> new Content.Binary(in.bytes());
-            case 4 -> Content.Text.of(in.string());
-            case 5 -> new Content.Embed(in.json());
-            case 6 -> new Content.Format(in.key(), in.json());
+            case 3 -> new ItemContent.Binary(in.bytes());
+            case 4 -> ItemContent.Text.of(in.string());
+            case 5 -> new ItemContent.Embed(in.json());
+            case 6 -> new ItemContent.Format(in.key(), in.json());
             case 7 -> {
                 int type = in.type();
-                if (type >= Node.Kind.UNKNOWN.ordinal()) {
+                if (type >= TypeNode.Kind.UNKNOWN.ordinal()) {
                     throw new MalformedUpdate("a shared type of the unknown kind " + type);
                 }
-                yield new Content.Nested(new Node(KINDS[type], KINDS[type].hasName() ? in.key() : ""));
+                yield new ItemContent.Nested(new TypeNode(KINDS[type], KINDS[type].hasName() ? in.key() : ""));
             }
             case 8 -> {
                 List<@Nullable Object> values = new ArrayList<>();
                 for (long left = in.length(); left > 0; left--) {
                     values.add(in.any());
                 }
-                yield Content.Row.of(values);
+                yield ItemContent.ValueRun.of(values);
             }
-            case 9 -> new Content.Sub(new SubDocument(in.string(), options(in.any())));
+            case 9 -> new ItemContent.SubDocumentRef(new SubDocument(in.string(), options(in.any())));
             default -> throw new MalformedUpdate("content of the unknown kind " + ref);
         };
     }
@@ -128,33 +128,33 @@ final class Structs {
     }
 
     /** Encodes the structs from each client's {@code known} clock onwards. */
-    static void write(StructWriter out, Store store, ToLongFunction<Replica> known) {
-        List<Replica> news = new ArrayList<>();
-        for (Replica client : store.writers()) {
-            if (client.next() > known.applyAsLong(client)) {
-                news.add(client);
+    static void write(StructWriter out, StructStore store, ToLongFunction<ClientStructs> known) {
+        List<ClientStructs> changedClients = new ArrayList<>();
+        for (ClientStructs client : store.writers()) {
+            if (client.nextClock() > known.applyAsLong(client)) {
+                changedClients.add(client);
             }
         }
-        out.number(news.size());
-        for (Replica client : news) {
+        out.number(changedClients.size());
+        for (ClientStructs client : changedClients) {
             write(out, client, known.applyAsLong(client), client.size());
         }
     }
 
     /** Encodes the structs that a transaction has added. */
     static void write(StructWriter out, Transaction transaction) {
-        List<Transaction.Growth> grown = transaction.grown();
+        List<Transaction.ClockAdvance> grown = transaction.grown();
         if (grown.size() > 1) {
             grown = new ArrayList<>(grown);
-            grown.sort((one, other) -> Store.HIGHEST_FIRST.compare(one.client, other.client));
+            grown.sort((one, other) -> StructStore.HIGHEST_FIRST.compare(one.client, other.client));
         }
         out.number(grown.size());
-        for (Transaction.Growth growth : grown) {
+        for (Transaction.ClockAdvance growth : grown) {
             write(out, growth.client, growth.before, growth.client.find(growth.client.after(transaction) - 1) + 1);
         }
     }
 
-    private static void write(StructWriter out, Replica client, long fromClock, int untilIndex) {
+    private static void write(StructWriter out, ClientStructs client, long fromClock, int untilIndex) {
         int first = client.find(fromClock);
         out.number(untilIndex - first);
         out.client(client.id);
@@ -166,12 +166,12 @@ final class Structs {
     }
 
     /** Encodes lists of structs that are not part of a document. */
-    static void write(StructWriter out, Map<Replica, List<Struct>> all) {
-        List<Replica> clients = new ArrayList<>(all.keySet());
+    static void write(StructWriter out, Map<ClientStructs, List<Struct>> all) {
+        List<ClientStructs> clients = new ArrayList<>(all.keySet());
         clients.removeIf(client -> all.getOrDefault(client, List.of()).isEmpty());
-        clients.sort(Store.HIGHEST_FIRST);
+        clients.sort(StructStore.HIGHEST_FIRST);
         out.number(clients.size());
-        for (Replica client : clients) {
+        for (ClientStructs client : clients) {
             List<Struct> structs = all.getOrDefault(client, List.of());
             out.number(structs.size());
             out.client(client.id);

@@ -6,10 +6,10 @@ import dev.starling.document.wire.StructWriter;
  * A gap in a merged update: a range of clocks for which it has no content ({@code Skip} in Yjs). It never occurs in a
  * document.
  */
-final class Skipped extends Struct {
+final class SkipStruct extends Struct {
     static final int REF = 10;
 
-    Skipped(Replica client, long clock, long length) {
+    SkipStruct(ClientStructs client, long clock, long length) {
         super(client, clock, length);
     }
 
@@ -40,7 +40,7 @@ final class Skipped extends Struct {
     }
 
     @Override
-    Skipped without(long first) {
-        return new Skipped(client, clock + first, length - first);
+    SkipStruct without(long first) {
+        return new SkipStruct(client, clock + first, length - first);
     }
 }

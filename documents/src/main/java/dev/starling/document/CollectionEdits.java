@@ -8,56 +8,56 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Local edits of arrays and maps. */
-final class ListEdit {
-    private ListEdit() {}
+final class CollectionEdits {
+    private CollectionEdits() {}
 
     /**
      * Inserts values at an index.
      *
      * @throws IndexOutOfBoundsException if the index is outside the list
      */
-    static void insert(Transaction transaction, Node list, long index, List<?> values) {
+    static void insert(Transaction transaction, TypeNode list, long index, List<?> values) {
         if (index < 0 || index > list.length) {
-            throw beyond(index, list);
+            throw outOfBounds(index, list);
         }
         Item left = null;
         if (index > 0) {
-            Places.Place place = list.unit(index - 1);
+            SearchMarkers.Marker place = list.unit(index - 1);
             left = place.item();
             if (index - place.before() < left.length) {
-                Store.cut(left, index - place.before(), transaction);
+                StructStore.splitItem(left, index - place.before(), transaction);
             }
         }
-        insertBehind(transaction, list, left, values);
+        insertAfter(transaction, list, left, values);
         list.moved(index, values.size());
     }
 
     /** Appends values after the last item, even if that item is deleted. */
-    static void push(Transaction transaction, Node list, List<?> values) {
+    static void push(Transaction transaction, TypeNode list, List<?> values) {
         Item last = list.length == 0 ? list.first : list.unit(list.length - 1).item();
         while (last != null && last.right != null) {
             last = last.right;
         }
-        insertBehind(transaction, list, last, values);
+        insertAfter(transaction, list, last, values);
     }
 
-    private static IndexOutOfBoundsException beyond(long index, Node list) {
+    private static IndexOutOfBoundsException outOfBounds(long index, TypeNode list) {
         return new IndexOutOfBoundsException("index " + index + " in a list of " + list.length);
     }
 
     /** Inserts values after an item. Adjacent plain values share one item. */
-    private static void insertBehind(Transaction transaction, Node list, @Nullable Item behind, List<?> unconverted) {
+    private static void insertAfter(Transaction transaction, TypeNode list, @Nullable Item behind, List<?> unconverted) {
         List<@Nullable Object> values = LocalValues.elements(unconverted);
         Item left = behind;
         Item right = behind == null ? list.first : behind.right;
-        int[] numbers = Content.Row.numbers(values);
+        int[] numbers = ItemContent.ValueRun.numbers(values);
         if (numbers != null && numbers.length > 0) {
-            put(transaction, list, left, right, new Content.Row(numbers, 0, numbers.length));
+            put(transaction, list, left, right, new ItemContent.ValueRun(numbers, 0, numbers.length));
             return;
         }
         List<@Nullable Object> plain = new ArrayList<>(values.size());
         for (Object given : values) {
-            Content alone = alone(given);
+            ItemContent alone = standaloneContent(given);
             if (alone == null) {
                 plain.add(given);
                 continue;
@@ -71,29 +71,29 @@ final class ListEdit {
 
     private static @Nullable Item put(
             Transaction transaction,
-            Node list,
+            TypeNode list,
             @Nullable Item left,
             @Nullable Item right,
             List<@Nullable Object> plain) {
-        return plain.isEmpty() ? left : put(transaction, list, left, right, Content.Row.of(plain));
+        return plain.isEmpty() ? left : put(transaction, list, left, right, ItemContent.ValueRun.of(plain));
     }
 
     private static Item put(
-            Transaction transaction, Node list, @Nullable Item left, @Nullable Item right, Content content) {
+            Transaction transaction, TypeNode list, @Nullable Item left, @Nullable Item right, ItemContent content) {
         Item item = new Item(transaction, left, right, list, null, content);
         item.integrate(transaction, 0);
         return item;
     }
 
     /** Returns the content for a value that needs an item of its own, or null for a plain value. */
-    private static @Nullable Content alone(@Nullable Object given) {
+    private static @Nullable ItemContent standaloneContent(@Nullable Object given) {
         if (given instanceof Number || given instanceof String) {
             return null;
         }
         return switch (given) {
-            case SharedType type -> new Content.Nested(type.free());
-            case SubDocument document -> new Content.Sub(document);
-            case Bytes bytes -> new Content.Binary(bytes);
+            case SharedType type -> new ItemContent.Nested(type.detachedNode());
+            case SubDocument document -> new ItemContent.SubDocumentRef(document);
+            case Bytes bytes -> new ItemContent.Binary(bytes);
             case null, default -> null;
         };
     }
@@ -103,23 +103,23 @@ final class ListEdit {
      *
      * @throws IndexOutOfBoundsException if the list has fewer; the existing ones are deleted nevertheless
      */
-    static void delete(Transaction transaction, Node list, long index, long count) {
+    static void delete(Transaction transaction, TypeNode list, long index, long count) {
         if (count == 0) {
             return;
         }
         if (index < 0 || index >= list.length) {
-            throw beyond(index, list);
+            throw outOfBounds(index, list);
         }
-        Places.Place place = list.unit(index);
+        SearchMarkers.Marker place = list.unit(index);
         Item item = place.item();
         if (index > place.before()) {
-            item = Store.cut(item, index - place.before(), transaction);
+            item = StructStore.splitItem(item, index - place.before(), transaction);
         }
         long rest = count;
         for (; rest > 0 && item != null; item = item.right) {
-            if (item.isThere()) {
+            if (item.isVisible()) {
                 if (rest < item.length) {
-                    Store.cut(item, rest, transaction);
+                    StructStore.splitItem(item, rest, transaction);
                 }
                 rest -= item.length;
                 item.delete(transaction);
@@ -127,23 +127,23 @@ final class ListEdit {
         }
         list.moved(index, rest - count);
         if (rest > 0) {
-            throw beyond(index + count - 1, list);
+            throw outOfBounds(index + count - 1, list);
         }
     }
 
-    static void set(Transaction transaction, Node map, String name, @Nullable Object unconverted) {
+    static void set(Transaction transaction, TypeNode map, String name, @Nullable Object unconverted) {
         String key = LocalValues.string(name);
         Object given = LocalValues.entry(unconverted);
-        Content alone = alone(given);
+        ItemContent alone = standaloneContent(given);
         List<@Nullable Object> value = new ArrayList<>(1);
         if (alone == null) {
             value.add(given);
         }
-        Content content = alone == null ? Content.Row.of(value) : alone;
+        ItemContent content = alone == null ? ItemContent.ValueRun.of(value) : alone;
         new Item(transaction, map.entry(key), null, map, key, content).integrate(transaction, 0);
     }
 
-    static void remove(Transaction transaction, Node map, String key) {
+    static void remove(Transaction transaction, TypeNode map, String key) {
         Item entry = map.entry(LocalValues.string(key));
         if (entry != null) {
             entry.delete(transaction);
@@ -151,17 +151,17 @@ final class ListEdit {
     }
 
     /** Returns the visible values in order. */
-    static List<@Nullable Object> values(Node list) {
+    static List<@Nullable Object> values(TypeNode list) {
         List<@Nullable Object> all = new ArrayList<>((int) list.length);
         for (Item item = list.first; item != null; item = item.right) {
-            if (item.isThere()) {
+            if (item.isVisible()) {
                 item.content.addTo(all);
             }
         }
         return all;
     }
 
-    static Map<String, @Nullable Object> entries(Node map) {
+    static Map<String, @Nullable Object> entries(TypeNode map) {
         Map<String, @Nullable Object> all = new LinkedHashMap<>();
         for (Map.Entry<String, Item> entry : map.entries().entrySet()) {
             Item item = entry.getValue();

@@ -6,15 +6,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Operations on the formatting attributes that apply at a position of a text. */
-final class Formats {
-    private Formats() {}
+final class TextAttributes {
+    private TextAttributes() {}
 
     /** Applies a formatting marker to the current attributes. A null value removes the attribute. */
-    static void apply(Map<String, @Nullable Object> inForce, Content.Format format) {
+    static void apply(Map<String, @Nullable Object> attributes, ItemContent.Format format) {
         if (format.value == null) {
-            inForce.remove(format.key);
+            attributes.remove(format.key);
         } else {
-            inForce.put(format.key, format.value);
+            attributes.put(format.key, format.value);
         }
     }
 
@@ -35,7 +35,7 @@ final class Formats {
         return (one instanceof Map || one instanceof Iterable) ? one == other : Objects.equals(one, other);
     }
 
-    static Map<String, @Nullable Object> copy(Map<String, @Nullable Object> inForce) {
-        return new LinkedHashMap<>(inForce);
+    static Map<String, @Nullable Object> copy(Map<String, @Nullable Object> attributes) {
+        return new LinkedHashMap<>(attributes);
     }
 }

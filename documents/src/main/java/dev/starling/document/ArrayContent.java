@@ -6,19 +6,19 @@ import java.lang.reflect.Array;
  * Content whose units lie in an array of the narrowest possible element type. Appending single units and splitting a
  * long run repeatedly do not copy the whole array each time.
  */
-abstract sealed class Run extends Content permits Content.Row, Content.Text {
+abstract sealed class ArrayContent extends ItemContent permits ItemContent.ValueRun, ItemContent.Text {
     Object units;
     int from;
     int size;
 
-    Run(Object units, int from, int size) {
+    ArrayContent(Object units, int from, int size) {
         this.units = units;
         this.from = from;
         this.size = size;
     }
 
     /** Returns a run of the same kind that shares this array. */
-    abstract Run part(int begin, int count);
+    abstract ArrayContent part(int begin, int count);
 
     /** Returns an empty array of the current element type. */
     abstract Object array(int capacity);
@@ -43,11 +43,11 @@ abstract sealed class Run extends Content permits Content.Row, Content.Text {
 
     /** Copies the shorter part into a new array. */
     @Override
-    final Content split(long at) {
-        Run right = part(from + (int) at, size - (int) at);
+    final ItemContent split(long at) {
+        ArrayContent right = part(from + (int) at, size - (int) at);
         size = (int) at;
-        Run shorter = size < right.size ? this : right;
-        Run longer = size < right.size ? right : this;
+        ArrayContent shorter = size < right.size ? this : right;
+        ArrayContent longer = size < right.size ? right : this;
         int begin = shorter.from;
         shorter.moveTo(shorter.size);
         longer.release(begin, shorter.size);
@@ -58,16 +58,16 @@ abstract sealed class Run extends Content permits Content.Row, Content.Text {
     }
 
     @Override
-    final boolean grows() {
+    final boolean isMergeable() {
         return true;
     }
 
     @Override
-    final void merge(Content next) {
-        Run more = (Run) next;
+    final void merge(ItemContent next) {
+        ArrayContent more = (ArrayContent) next;
         if (more.units.getClass() != units.getClass()) {
             widen();
-            more = (Run) more.own();
+            more = (ArrayContent) more.mutable();
             more.widen();
         }
         if (from + size + more.size > Array.getLength(units)) {
@@ -78,8 +78,8 @@ abstract sealed class Run extends Content permits Content.Row, Content.Text {
     }
 
     @Override
-    final Content copy() {
-        Run copy = part(from, size);
+    final ItemContent copy() {
+        ArrayContent copy = part(from, size);
         copy.moveTo(size);
         return copy;
     }

@@ -3,30 +3,30 @@ package dev.starling.document;
 import java.util.List;
 
 /** Cleans up after a transaction: garbage-collects deleted content and merges adjacent structs. */
-final class Cleaning {
-    private Cleaning() {}
+final class TransactionCleanup {
+    private TransactionCleanup() {}
 
     static void after(Transaction transaction, boolean collecting) {
-        Store store = transaction.document().store();
-        Ranges deleted = transaction.deleted();
-        List<Replica> clients = deleted.clients();
+        StructStore store = transaction.document().store();
+        DeleteSet deleted = transaction.deleted();
+        List<ClientStructs> clients = deleted.clients();
         if (collecting && transaction.hasDeletedContent()) {
-            for (Replica client : clients) {
+            for (ClientStructs client : clients) {
                 collect(client, deleted.of(client));
             }
         }
-        for (Replica client : clients) {
+        for (ClientStructs client : clients) {
             mergeDeleted(client, deleted.of(client), client.before(transaction), store);
         }
-        for (Transaction.Growth growth : transaction.grown()) {
-            Replica client = growth.client;
+        for (Transaction.ClockAdvance growth : transaction.grown()) {
+            ClientStructs client = growth.client;
             int first = Math.max(1, client.find(growth.before));
             for (int i = client.size() - 1; i >= first; i--) {
                 i -= client.mergeToLeft(i, store);
             }
         }
         for (Item rest : transaction.split().reversed()) {
-            Replica client = rest.client;
+            ClientStructs client = rest.client;
             int index = client.find(rest.clock);
             if (index + 1 < client.size() && client.mergeToLeft(index + 1, store) > 1) {
                 continue;
@@ -37,7 +37,7 @@ final class Cleaning {
         }
     }
 
-    private static void collect(Replica client, Ranges.Spans spans) {
+    private static void collect(ClientStructs client, DeleteSet.ClockRanges spans) {
         for (int i = spans.size() - 1; i >= 0; i--) {
             long until = spans.until(i);
             for (int at = client.find(spans.from(i)); at < client.size(); at++) {
@@ -58,7 +58,7 @@ final class Cleaning {
      * @param newFrom the first clock of this transaction; later structs are merged elsewhere, whether they are deleted
      *     or not
      */
-    private static void mergeDeleted(Replica client, Ranges.Spans spans, long newFrom, Store store) {
+    private static void mergeDeleted(ClientStructs client, DeleteSet.ClockRanges spans, long newFrom, StructStore store) {
         int old = 0;
         while (old < spans.size() && spans.from(old) < newFrom) {
             old++;

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /** A delete set: ranges of clocks by client. Deletions have no ids of their own, so updates carry them in this form. */
-final class Ranges {
+final class DeleteSet {
     /** The clock ranges of one client, stored as alternating start and end values. */
-    static final class Spans {
+    static final class ClockRanges {
         private long[] ends = new long[4];
         private int size;
         private boolean sorted = true;
@@ -43,7 +43,7 @@ final class Ranges {
         }
 
         /** Sorts the ranges, and merges those that touch or overlap. */
-        void settle() {
+        void normalize() {
             if (sorted) {
                 return;
             }
@@ -66,7 +66,7 @@ final class Ranges {
 
         /** Returns whether all clocks from {@code clock} up to, but not including, {@code end} are covered. */
         boolean contains(long clock, long end) {
-            settle();
+            normalize();
             int low = 0;
             int high = size() - 1;
             while (low <= high) {
@@ -86,9 +86,9 @@ final class Ranges {
     /** The maximum memory use of one range, in bytes. */
     private static final int WEIGHT = 32;
 
-    private final Map<Replica, Spans> byClient = new LinkedHashMap<>();
+    private final Map<ClientStructs, ClockRanges> byClient = new LinkedHashMap<>();
 
-    Ranges() {}
+    DeleteSet() {}
 
     boolean isEmpty() {
         return byClient.isEmpty();
@@ -96,22 +96,22 @@ final class Ranges {
 
     long weight() {
         long weight = 0;
-        for (Spans spans : byClient.values()) {
+        for (ClockRanges spans : byClient.values()) {
             weight += Struct.WEIGHT + (long) WEIGHT * spans.size();
         }
         return weight;
     }
 
-    void add(Replica client, long from, long length) {
-        Spans spans = byClient.get(client);
+    void add(ClientStructs client, long from, long length) {
+        ClockRanges spans = byClient.get(client);
         if (spans == null) {
-            spans = new Spans();
+            spans = new ClockRanges();
             byClient.put(client, spans);
         }
         spans.add(from, from + length);
     }
 
-    void addAll(Ranges others) {
+    void addAll(DeleteSet others) {
         others.byClient.forEach((client, spans) -> {
             for (int i = 0; i < spans.size(); i++) {
                 add(client, spans.from(i), spans.until(i) - spans.from(i));
@@ -119,15 +119,15 @@ final class Ranges {
         });
     }
 
-    boolean contains(Replica client, long clock) {
-        Spans spans = byClient.get(client);
+    boolean contains(ClientStructs client, long clock) {
+        ClockRanges spans = byClient.get(client);
         return spans != null && spans.contains(clock, clock + 1);
     }
 
-    boolean containsAll(Ranges others) {
-        for (Replica client : others.clients()) {
-            Spans own = of(client);
-            Spans spans = others.of(client);
+    boolean containsAll(DeleteSet others) {
+        for (ClientStructs client : others.clients()) {
+            ClockRanges own = of(client);
+            ClockRanges spans = others.of(client);
             for (int i = 0; i < spans.size(); i++) {
                 if (!own.contains(spans.from(i), spans.until(i))) {
                     return false;
@@ -138,28 +138,28 @@ final class Ranges {
     }
 
     /** Returns the clients that have ranges, with the highest id first. */
-    List<Replica> clients() {
+    List<ClientStructs> clients() {
         if (byClient.isEmpty()) {
             return List.of();
         }
-        List<Replica> clients = new ArrayList<>(byClient.keySet());
-        clients.sort(Store.HIGHEST_FIRST);
+        List<ClientStructs> clients = new ArrayList<>(byClient.keySet());
+        clients.sort(StructStore.HIGHEST_FIRST);
         return clients;
     }
 
-    Spans of(Replica client) {
-        Spans spans = byClient.get(client);
+    ClockRanges of(ClientStructs client) {
+        ClockRanges spans = byClient.get(client);
         if (spans == null) {
-            return new Spans();
+            return new ClockRanges();
         }
-        spans.settle();
+        spans.normalize();
         return spans;
     }
 
     void write(StructWriter out) {
         out.number(byClient.size());
-        for (Replica client : clients()) {
-            Spans spans = of(client);
+        for (ClientStructs client : clients()) {
+            ClockRanges spans = of(client);
             out.deletionsOf(client.id);
             out.number(spans.size());
             for (int i = 0; i < spans.size(); i++) {
@@ -173,13 +173,13 @@ final class Ranges {
      * split.
      */
     void visit(Transaction transaction, Consumer<Struct> visitor) {
-        Store store = transaction.document().store();
-        for (Map.Entry<Replica, Spans> entry : List.copyOf(byClient.entrySet())) {
-            Replica client = entry.getKey();
-            Spans spans = entry.getValue();
-            spans.settle();
+        StructStore store = transaction.document().store();
+        for (Map.Entry<ClientStructs, ClockRanges> entry : List.copyOf(byClient.entrySet())) {
+            ClientStructs client = entry.getKey();
+            ClockRanges spans = entry.getValue();
+            spans.normalize();
             for (int i = 0; i < spans.size(); i++) {
-                long until = Math.min(spans.until(i), client.next());
+                long until = Math.min(spans.until(i), client.nextClock());
                 for (long at = spans.from(i); at < until; ) {
                     Struct struct = store.beginningAt(client, at, transaction);
                     if (struct.end() > until) {
@@ -194,13 +194,13 @@ final class Ranges {
 
     /** A callback for each decoded range. */
     interface Sink {
-        void range(Replica client, long from, long length);
+        void range(ClientStructs client, long from, long length);
     }
 
-    static void read(StructReader in, Store store, Sink sink) {
+    static void read(StructReader in, StructStore store, Sink sink) {
         long clients = in.number();
         for (long i = 0; i < clients; i++) {
-            Replica client = store.named(in.deletionsOf());
+            ClientStructs client = store.named(in.deletionsOf());
             long ranges = in.number();
             for (long j = 0; j < ranges; j++) {
                 long from = in.deletionClock();
@@ -216,9 +216,9 @@ final class Ranges {
     }
 
     /** Returns the delete set of a whole document. */
-    static Ranges deletedIn(Store store) {
-        Ranges all = new Ranges();
-        for (Replica client : store.writers()) {
+    static DeleteSet deletedIn(StructStore store) {
+        DeleteSet all = new DeleteSet();
+        for (ClientStructs client : store.writers()) {
             for (int i = 0; i < client.size(); i++) {
                 Struct struct = client.at(i);
                 if (struct.isDeleted()) {

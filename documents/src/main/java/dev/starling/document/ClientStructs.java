@@ -5,7 +5,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** All structs of one client, in clock order and without gaps. */
-final class Replica {
+final class ClientStructs {
     private static final Struct[] NONE = {};
 
     /**
@@ -24,11 +24,11 @@ final class Replica {
     private int found;
 
     /** The head of the list that records this client's clock before each unfinished transaction. */
-    private Transaction.@Nullable Growth oldest;
+    private Transaction.@Nullable ClockAdvance oldest;
 
-    private Transaction.@Nullable Growth newest;
+    private Transaction.@Nullable ClockAdvance newest;
 
-    Replica(long id) {
+    ClientStructs(long id) {
         this.id = id;
     }
 
@@ -41,7 +41,7 @@ final class Replica {
     }
 
     /** Returns the next expected clock. */
-    long next() {
+    long nextClock() {
         return size == 0 ? 0 : structs[size - 1].end();
     }
 
@@ -56,11 +56,11 @@ final class Replica {
     }
 
     private long from(long number) {
-        Transaction.Growth last = newest;
+        Transaction.ClockAdvance last = newest;
         if (last == null || last.by.number < number) {
-            return next();
+            return nextClock();
         }
-        Transaction.Growth growth = last.by.number == number ? last : Objects.requireNonNull(oldest);
+        Transaction.ClockAdvance growth = last.by.number == number ? last : Objects.requireNonNull(oldest);
         while (growth.by.number < number) {
             growth = Objects.requireNonNull(growth.next);
         }
@@ -71,10 +71,10 @@ final class Replica {
      * Appends a struct. Returns a new record if this is the client's first struct in the transaction, and null
      * otherwise.
      */
-    Transaction.@Nullable Growth append(Struct struct, Transaction transaction) {
-        Transaction.Growth first = null;
+    Transaction.@Nullable ClockAdvance append(Struct struct, Transaction transaction) {
+        Transaction.ClockAdvance first = null;
         if (newest == null || newest.by != transaction) {
-            first = new Transaction.Growth(transaction, this, struct.clock);
+            first = new Transaction.ClockAdvance(transaction, this, struct.clock);
             if (newest == null) {
                 oldest = first;
             } else {
@@ -110,8 +110,8 @@ final class Replica {
             } else if (step < GUESSES && low < high) {
                 // Interpolation is fast because clocks are usually spread evenly.
                 long first = structs[low].clock;
-                double share = (double) (clock - first) / (structs[high].clock - first + 1);
-                middle = share < 1 ? low + (int) (share * (high - low)) : high;
+                double fraction = (double) (clock - first) / (structs[high].clock - first + 1);
+                middle = fraction < 1 ? low + (int) (fraction * (high - low)) : high;
             } else {
                 middle = (low + high) >>> 1;
             }
@@ -120,7 +120,7 @@ final class Replica {
     }
 
     /** Removes the record of the oldest transaction, which has finished. */
-    void settle() {
+    void finishOldestTransaction() {
         oldest = Objects.requireNonNull(oldest).next;
         if (oldest == null) {
             newest = null;
@@ -145,7 +145,7 @@ final class Replica {
      *
      * @return the number of structs that were removed
      */
-    int mergeToLeft(int index, Store store) {
+    int mergeToLeft(int index, StructStore store) {
         int at = index;
         while (at > 0 && structs[at - 1].isContinuedBy(structs[at])) {
             at--;
@@ -153,7 +153,7 @@ final class Replica {
         // Merging from the left copies each unit only once.
         for (int i = at + 1; i <= index; i++) {
             structs[at].merge(structs[i]);
-            store.weigh(-structs[i].ownWeight());
+            store.addWeight(-structs[i].ownWeight());
         }
         int merged = index - at;
         if (merged > 0) {
@@ -166,6 +166,6 @@ final class Replica {
 
     @Override
     public String toString() {
-        return id + ":" + next();
+        return id + ":" + nextClock();
     }
 }

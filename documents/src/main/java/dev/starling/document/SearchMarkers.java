@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * the number of visible units before it. Markers are sorted by that number, and are added wherever a search had to take
  * many steps.
  */
-final class Places {
+final class SearchMarkers {
     /** The number of markers is limited, because each edit updates all markers after it. */
     private static final int MAX = 2048;
 
@@ -26,28 +26,28 @@ final class Places {
 
     private int followed;
 
-    Places() {}
+    SearchMarkers() {}
 
     /** An item and the number of visible units before it. */
-    record Place(Item item, long before) {}
+    record Marker(Item item, long before) {}
 
     /** Returns the item that contains the unit at an index. */
-    Place find(Node type, long index) {
+    Marker find(TypeNode type, long index) {
         followed = 0;
         if (size == MAX) {
             thin();
         }
-        int slot = behind(index);
+        int slot = slotAfter(index);
         Item item = Objects.requireNonNull(slot == 0 ? type.first : items[slot - 1]);
         long units = slot == 0 ? 0 : before[slot - 1];
         for (int steps = 0; ; steps++) {
-            long here = there(item);
+            long here = visibleLength(item);
             if (steps >= spacing && here > 0 && size < MAX) {
                 remember(slot++, item, units);
                 steps = 0;
             }
             if (index < units + here) {
-                return new Place(item, units);
+                return new Marker(item, units);
             }
             units += here;
             item = Objects.requireNonNull(item.right);
@@ -55,7 +55,7 @@ final class Places {
     }
 
     /** Returns the slot of the first marker that has more than {@code index} units before it. */
-    private int behind(long index) {
+    private int slotAfter(long index) {
         int low = 0;
         int high = size;
         while (low < high) {
@@ -83,7 +83,7 @@ final class Places {
             if (at == null) {
                 return units;
             }
-            units += there(at);
+            units += visibleLength(at);
             if (at.marked) {
                 return before[slot(at)] + units;
             }
@@ -100,8 +100,8 @@ final class Places {
         return slot;
     }
 
-    private static long there(Item item) {
-        return item.isThere() ? item.length : 0;
+    private static long visibleLength(Item item) {
+        return item.isVisible() ? item.length : 0;
     }
 
     private void remember(int slot, Item item, long units) {
@@ -134,9 +134,9 @@ final class Places {
      * on either side of it.
      */
     void inserted(long index, long count) {
-        int first = behind(index - 1);
-        for (int i = behind(index) - 1; i >= first; i--) {
-            if (!Objects.requireNonNull(items[i]).isThere()) {
+        int first = slotAfter(index - 1);
+        for (int i = slotAfter(index) - 1; i >= first; i--) {
+            if (!Objects.requireNonNull(items[i]).isVisible()) {
                 drop(i);
             }
         }
@@ -145,8 +145,8 @@ final class Places {
 
     /** Updates the markers after a deletion. */
     void deleted(long index, long count) {
-        int beyond = behind(index + count);
-        Arrays.fill(before, behind(index), beyond, (int) index);
+        int beyond = slotAfter(index + count);
+        Arrays.fill(before, slotAfter(index), beyond, (int) index);
         add(beyond, (int) -count);
     }
 
@@ -172,7 +172,7 @@ final class Places {
             gone.marked = false;
             items[slot] = into;
             into.marked = true;
-            before[slot] -= (int) there(into);
+            before[slot] -= (int) visibleLength(into);
         }
     }
 

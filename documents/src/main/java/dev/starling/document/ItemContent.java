@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The content of an item. {@link #ref} returns the number of its kind in the update format. */
-abstract sealed class Content
-        permits Run, Content.Deleted, Content.Binary, Content.Embed, Content.Format, Content.Nested, Content.Sub {
+abstract sealed class ItemContent
+        permits ArrayContent, ItemContent.Deleted, ItemContent.Binary, ItemContent.Embed, ItemContent.Format, ItemContent.Nested, ItemContent.SubDocumentRef {
     abstract int ref();
 
     long length() {
@@ -20,34 +20,34 @@ abstract sealed class Content
     }
 
     /** Returns whether the content is visible to readers and counts towards the length of its type. */
-    boolean counts() {
+    boolean isCountable() {
         return true;
     }
 
     /** Removes the units from {@code at} onwards, and returns them as new content. */
-    Content split(long at) {
+    ItemContent split(long at) {
         throw new IllegalStateException("one unit cannot be split");
     }
 
     /** Returns whether this content can be merged with content of the same kind. */
-    boolean grows() {
+    boolean isMergeable() {
         return false;
     }
 
     /** Returns an instance that may be modified: this one, or a copy if many items share it. */
-    Content own() {
+    ItemContent mutable() {
         return this;
     }
 
-    void merge(Content next) {
+    void merge(ItemContent next) {
         throw new IllegalStateException("one unit stays one");
     }
 
     /** Called when the item has been integrated into a document. */
-    void placed(Transaction transaction, Item item) {}
+    void onIntegrated(Transaction transaction, Item item) {}
 
     /** Called when the item has been deleted. */
-    void deleted(Transaction transaction) {}
+    void onDeleted(Transaction transaction) {}
 
     /** Called when the item is garbage-collected. */
     void collect() {}
@@ -74,10 +74,10 @@ abstract sealed class Content
     }
 
     /** Returns a copy, with which an undo restores deleted content. */
-    abstract Content copy();
+    abstract ItemContent copy();
 
     /** A run of deleted units, of which only the length remains. */
-    static final class Deleted extends Content {
+    static final class Deleted extends ItemContent {
         private long length;
 
         Deleted(long length) {
@@ -95,29 +95,29 @@ abstract sealed class Content
         }
 
         @Override
-        boolean counts() {
+        boolean isCountable() {
             return false;
         }
 
         @Override
-        Content split(long at) {
+        ItemContent split(long at) {
             Deleted right = new Deleted(length - at);
             length = at;
             return right;
         }
 
         @Override
-        boolean grows() {
+        boolean isMergeable() {
             return true;
         }
 
         @Override
-        void merge(Content next) {
+        void merge(ItemContent next) {
             length += ((Deleted) next).length;
         }
 
         @Override
-        void placed(Transaction transaction, Item item) {
+        void onIntegrated(Transaction transaction, Item item) {
             transaction.deleted(item);
             item.markDeleted();
         }
@@ -128,20 +128,20 @@ abstract sealed class Content
         }
 
         @Override
-        Content copy() {
+        ItemContent copy() {
             return new Deleted(length);
         }
     }
 
     /** A run of values ({@code ContentAny} in Yjs). It uses an int array while all values are 32-bit integers. */
-    static sealed class Row extends Run {
-        Row(Object units, int from, int size) {
+    static sealed class ValueRun extends ArrayContent {
+        ValueRun(Object units, int from, int size) {
             super(units, from, size);
         }
 
-        static Row of(List<@Nullable Object> values) {
+        static ValueRun of(List<@Nullable Object> values) {
             int[] numbers = numbers(values);
-            return new Row(numbers == null ? values.toArray() : numbers, 0, values.size());
+            return new ValueRun(numbers == null ? values.toArray() : numbers, 0, values.size());
         }
 
         /** Returns the values as an int array, or null unless all are 32-bit integers. */
@@ -163,8 +163,8 @@ abstract sealed class Content
         }
 
         @Override
-        Run part(int begin, int count) {
-            return new Row(units, begin, count);
+        ArrayContent part(int begin, int count) {
+            return new ValueRun(units, begin, count);
         }
 
         @Override
@@ -225,8 +225,8 @@ abstract sealed class Content
     }
 
     /** A run of values in the legacy encoding, in which each value is a JSON string. */
-    static final class JsonRow extends Row {
-        JsonRow(Object units, int from, int size) {
+    static final class JsonRun extends ValueRun {
+        JsonRun(Object units, int from, int size) {
             super(units, from, size);
         }
 
@@ -236,8 +236,8 @@ abstract sealed class Content
         }
 
         @Override
-        Run part(int begin, int count) {
-            return new JsonRow(units, begin, count);
+        ArrayContent part(int begin, int count) {
+            return new JsonRun(units, begin, count);
         }
 
         @Override
@@ -246,7 +246,7 @@ abstract sealed class Content
         }
     }
 
-    static final class Binary extends Content {
+    static final class Binary extends ItemContent {
         private final Bytes bytes;
 
         Binary(Bytes bytes) {
@@ -274,24 +274,24 @@ abstract sealed class Content
         }
 
         @Override
-        Content copy() {
+        ItemContent copy() {
             return new Binary(bytes);
         }
     }
 
     /** A run of text. It uses one byte per character while all characters are in Latin-1. */
-    static final class Text extends Run {
-        private static final char BROKEN = '\ufffd';
+    static final class Text extends ArrayContent {
+        private static final char REPLACEMENT = '\ufffd';
         private static final int LATIN_MAX = 0xff;
 
         /**
          * Shared instances for single characters, because typing at scattered positions creates one item per character.
          */
-        private static final Text[] LETTERS = new Text[LATIN_MAX + 1];
+        private static final Text[] SINGLE_CHARACTERS = new Text[LATIN_MAX + 1];
 
         static {
-            for (int i = 0; i < LETTERS.length; i++) {
-                LETTERS[i] = new Text(new byte[] {(byte) i}, 0, 1);
+            for (int i = 0; i < SINGLE_CHARACTERS.length; i++) {
+                SINGLE_CHARACTERS[i] = new Text(new byte[] {(byte) i}, 0, 1);
             }
         }
 
@@ -301,7 +301,7 @@ abstract sealed class Content
 
         static Text of(String text) {
             if (text.length() == 1 && text.charAt(0) <= LATIN_MAX) {
-                return LETTERS[text.charAt(0)];
+                return SINGLE_CHARACTERS[text.charAt(0)];
             }
             byte[] latin = text.getBytes(StandardCharsets.ISO_8859_1);
             boolean narrow = new String(latin, StandardCharsets.ISO_8859_1).equals(text);
@@ -309,8 +309,8 @@ abstract sealed class Content
         }
 
         @Override
-        Content own() {
-            return size == 1 && units instanceof byte[] latin && LETTERS[latin[from] & LATIN_MAX] == this
+        ItemContent mutable() {
+            return size == 1 && units instanceof byte[] latin && SINGLE_CHARACTERS[latin[from] & LATIN_MAX] == this
                     ? copy()
                     : this;
         }
@@ -331,7 +331,7 @@ abstract sealed class Content
         }
 
         @Override
-        Run part(int begin, int count) {
+        ArrayContent part(int begin, int count) {
             return new Text(units, begin, count);
         }
 
@@ -351,13 +351,13 @@ abstract sealed class Content
         /**
          * Replaces the halves of a surrogate pair that was split permanently with U+FFFD, as every other replica does.
          */
-        void mend() {
+        void replaceSplitSurrogates() {
             if (size > 0 && units instanceof char[] chars) {
                 if (Character.isLowSurrogate(chars[from])) {
-                    chars[from] = BROKEN;
+                    chars[from] = REPLACEMENT;
                 }
                 if (Character.isHighSurrogate(chars[from + size - 1])) {
-                    chars[from + size - 1] = BROKEN;
+                    chars[from + size - 1] = REPLACEMENT;
                 }
             }
         }
@@ -381,7 +381,7 @@ abstract sealed class Content
     }
 
     /** A value that is embedded in a text. */
-    static final class Embed extends Content {
+    static final class Embed extends ItemContent {
         private final @Nullable Object value;
 
         Embed(@Nullable Object value) {
@@ -410,13 +410,13 @@ abstract sealed class Content
         }
 
         @Override
-        Content copy() {
+        ItemContent copy() {
             return new Embed(value);
         }
     }
 
     /** A formatting marker. The attribute applies from this position onwards, and a null value ends it. */
-    static final class Format extends Content {
+    static final class Format extends ItemContent {
         final String key;
         final @Nullable Object value;
 
@@ -431,13 +431,13 @@ abstract sealed class Content
         }
 
         @Override
-        boolean counts() {
+        boolean isCountable() {
             return false;
         }
 
         @Override
-        void placed(Transaction transaction, Item item) {
-            item.home().formatted();
+        void onIntegrated(Transaction transaction, Item item) {
+            item.parentType().markFormatted();
         }
 
         @Override
@@ -452,16 +452,16 @@ abstract sealed class Content
         }
 
         @Override
-        Content copy() {
+        ItemContent copy() {
             return new Format(key, value);
         }
     }
 
     /** A nested shared type. */
-    static final class Nested extends Content {
-        final Node type;
+    static final class Nested extends ItemContent {
+        final TypeNode type;
 
-        Nested(Node type) {
+        Nested(TypeNode type) {
             this.type = type;
         }
 
@@ -471,12 +471,12 @@ abstract sealed class Content
         }
 
         @Override
-        void placed(Transaction transaction, Item item) {
-            type.placed(transaction.document(), item);
+        void onIntegrated(Transaction transaction, Item item) {
+            type.onIntegrated(transaction.document(), item);
         }
 
         @Override
-        void deleted(Transaction transaction) {
+        void onDeleted(Transaction transaction) {
             type.deleteAll(transaction);
         }
 
@@ -501,16 +501,16 @@ abstract sealed class Content
         }
 
         @Override
-        Content copy() {
+        ItemContent copy() {
             return new Nested(type.blank());
         }
     }
 
     /** A reference to a subdocument. */
-    static final class Sub extends Content {
+    static final class SubDocumentRef extends ItemContent {
         private final SubDocument document;
 
-        Sub(SubDocument document) {
+        SubDocumentRef(SubDocument document) {
             this.document = document;
         }
 
@@ -520,12 +520,12 @@ abstract sealed class Content
         }
 
         @Override
-        void placed(Transaction transaction, Item item) {
+        void onIntegrated(Transaction transaction, Item item) {
             transaction.added(document);
         }
 
         @Override
-        void deleted(Transaction transaction) {
+        void onDeleted(Transaction transaction) {
             transaction.removed(document);
         }
 
@@ -546,8 +546,8 @@ abstract sealed class Content
         }
 
         @Override
-        Content copy() {
-            return new Sub(document);
+        ItemContent copy() {
+            return new SubDocumentRef(document);
         }
     }
 }
