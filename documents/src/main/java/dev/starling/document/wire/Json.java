@@ -141,9 +141,9 @@ public final class Json {
     public static @Nullable Object parse(String text) {
         Parser parser = new Parser(text);
         Object value = parser.value(0);
-        parser.blanks();
+        parser.skipWhitespace();
         if (parser.at < text.length()) {
-            throw parser.wrong();
+            throw parser.syntaxError();
         }
         return value;
     }
@@ -156,11 +156,11 @@ public final class Json {
             this.text = text;
         }
 
-        MalformedUpdate wrong() {
+        MalformedUpdate syntaxError() {
             return new MalformedUpdate("invalid JSON at character " + at);
         }
 
-        void blanks() {
+        void skipWhitespace() {
             while (at < text.length() && " \t\n\r".indexOf(text.charAt(at)) >= 0) {
                 at++;
             }
@@ -168,24 +168,24 @@ public final class Json {
 
         private char next() {
             if (at >= text.length()) {
-                throw wrong();
+                throw syntaxError();
             }
             return text.charAt(at++);
         }
 
         /** Consumes the given character if it comes next. */
-        private boolean takes(char sign) {
-            blanks();
-            if (at < text.length() && text.charAt(at) == sign) {
+        private boolean accept(char expected) {
+            skipWhitespace();
+            if (at < text.length() && text.charAt(at) == expected) {
                 at++;
                 return true;
             }
             return false;
         }
 
-        private void needs(char sign) {
-            if (!takes(sign)) {
-                throw wrong();
+        private void expect(char expected) {
+            if (!accept(expected)) {
+                throw syntaxError();
             }
         }
 
@@ -194,7 +194,7 @@ public final class Json {
             if (depth > Values.DEPTH_MAX) {
                 throw new MalformedUpdate("JSON with more than " + Values.DEPTH_MAX + " levels");
             }
-            blanks();
+            skipWhitespace();
             char first = next();
             return switch (first) {
                 case '"' -> string();
@@ -212,7 +212,7 @@ public final class Json {
 
         private @Nullable Object word(String rest, @Nullable Object meaning) {
             if (!text.startsWith(rest, at)) {
-                throw wrong();
+                throw syntaxError();
             }
             at += rest.length();
             return meaning;
@@ -220,28 +220,28 @@ public final class Json {
 
         private Map<String, @Nullable Object> object(int depth) {
             Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-            if (takes('}')) {
+            if (accept('}')) {
                 return fields;
             }
             do {
-                needs('"');
+                expect('"');
                 String key = string();
-                needs(':');
+                expect(':');
                 fields.put(key, value(depth + 1));
-            } while (takes(','));
-            needs('}');
+            } while (accept(','));
+            expect('}');
             return Values.ordered(fields);
         }
 
         private List<@Nullable Object> array(int depth) {
             List<@Nullable Object> all = new ArrayList<>();
-            if (takes(']')) {
+            if (accept(']')) {
                 return all;
             }
             do {
                 all.add(value(depth + 1));
-            } while (takes(','));
-            needs(']');
+            } while (accept(','));
+            expect(']');
             return all;
         }
 
@@ -249,7 +249,7 @@ public final class Json {
             StringBuilder out = new StringBuilder();
             for (char c = next(); c != '"'; c = next()) {
                 if (c < ' ') {
-                    throw wrong();
+                    throw syntaxError();
                 }
                 out.append(c == '\\' ? escaped() : c);
             }
@@ -270,13 +270,13 @@ public final class Json {
                     for (int i = 0; i < 4; i++) {
                         int digit = "0123456789abcdef".indexOf(Character.toLowerCase(next()));
                         if (digit < 0) {
-                            throw wrong();
+                            throw syntaxError();
                         }
                         unit = unit << 4 | digit;
                     }
                     yield (char) unit;
                 }
-                default -> throw wrong();
+                default -> throw syntaxError();
             };
         }
 
@@ -291,12 +291,12 @@ public final class Json {
             }
             int whole = digits();
             if (whole == 0 || (whole > 1 && text.charAt(at - whole) == '0')) {
-                throw wrong();
+                throw syntaxError();
             }
             if (at < text.length() && text.charAt(at) == '.') {
                 at++;
                 if (digits() == 0) {
-                    throw wrong();
+                    throw syntaxError();
                 }
             }
             if (at < text.length() && (text.charAt(at) | 0x20) == 'e') {
@@ -305,7 +305,7 @@ public final class Json {
                     at++;
                 }
                 if (digits() == 0) {
-                    throw wrong();
+                    throw syntaxError();
                 }
             }
             return Values.number(Double.parseDouble(text.substring(from, at)));

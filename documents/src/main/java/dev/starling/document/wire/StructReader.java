@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 /** Decodes the fields of an update that a {@link StructWriter} of the same format has written. */
 public interface StructReader {
     static StructReader format1(byte[] update) {
-        return new Format1.Reader(new ByteReader(update));
+        return new UpdateFormat1.Reader(new ByteReader(update));
     }
 
     static StructReader format2(byte[] update) {
-        return new Format2.Reader(new ByteReader(update));
+        return new UpdateFormat2.Reader(new ByteReader(update));
     }
 
     /** Returns the underlying reader, which also counts the memory of the decoded values. */

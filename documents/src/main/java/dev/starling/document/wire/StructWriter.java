@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 public interface StructWriter {
     /** Returns a writer of update format 1, which Yjs providers exchange. */
     static StructWriter format1() {
-        return new Format1.Writer();
+        return new UpdateFormat1.Writer();
     }
 
     /** Returns a writer of update format 2, which is smaller for documents with a long history. */
     static StructWriter format2() {
-        return new Format2.Writer();
+        return new UpdateFormat2.Writer();
     }
 
     /** Writes a number that has no column of its own, such as a count or a first clock. */

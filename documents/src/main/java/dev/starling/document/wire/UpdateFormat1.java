@@ -4,8 +4,8 @@ import dev.starling.core.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /** Update format 1 of Yjs, which writes all fields in sequence. */
-final class Format1 {
-    private Format1() {}
+final class UpdateFormat1 {
+    private UpdateFormat1() {}
 
     static final class Writer implements StructWriter {
         private final ByteWriter out = new ByteWriter();

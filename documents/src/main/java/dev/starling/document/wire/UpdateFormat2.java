@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Update format 2 of Yjs: a zero byte, nine run-length encoded columns, and the remaining fields. */
-final class Format2 {
-    private Format2() {}
+final class UpdateFormat2 {
+    private UpdateFormat2() {}
 
     static final class Writer implements StructWriter {
         private final Runs.DifferenceRuns keys = new Runs.DifferenceRuns();
