@@ -31,18 +31,18 @@ public final class BrowserRooms implements AutoCloseable {
     public static final int PASSWORD_CHARS_MAX = 256;
 
     private static final int NAME_CHARS_MAX = 256;
-    private static final int SPARE_DOORS_MAX = 32;
+    private static final int FALLBACK_URLS_MAX = 32;
     private static final int SYNC = 0;
     private static final int FORBIDDEN = 4403;
     private static final int TRY_LATER = 1013;
-    private static final long LOOK_NS = 10_000_000_000L;
+    private static final long IDLE_CHECK_NS = 10_000_000_000L;
 
     private record Key(String room, String password) {}
 
     /** An open room, with its number of browsers and the time at which the last one left. */
-    private static final class Held {
+    private static final class OpenRoom {
         final OpenDocument document;
-        boolean kept;
+        boolean pinned;
         int browsers;
         long idleFromNs;
         /** The memory in bytes that browsers have added to the document. Guarded by the document's lock. */
@@ -50,7 +50,7 @@ public final class BrowserRooms implements AutoCloseable {
         /** The total to which this room's memory is added. */
         final AtomicLong account;
 
-        Held(OpenDocument document, AtomicLong account) {
+        OpenRoom(OpenDocument document, AtomicLong account) {
             this.document = document;
             this.account = account;
         }
@@ -59,16 +59,16 @@ public final class BrowserRooms implements AutoCloseable {
     private final ProtocolHost host;
     private final BrowserRoomsOptions options;
     private final BiFunction<String, String, Optional<OpenDocument>> opening;
-    private final Signals signals;
-    private final Inbox<Long> looks;
+    private final SignallingServer signals;
+    private final Inbox<Long> idleChecks;
     private final LinkLoop.Timer timer;
 
     /** Guards the following fields. It also makes rooms open one at a time, because key derivation is expensive. */
     private final Object lock = new Object();
 
-    private final Map<Key, Held> rooms = new LinkedHashMap<>();
+    private final Map<Key, OpenRoom> rooms = new LinkedHashMap<>();
     private final List<String> listening = new ArrayList<>();
-    private @Nullable List<String> doors;
+    private @Nullable List<String> publicUrls;
     private long nowNs;
     /** The memory that browsers have added to the rooms that they opened. */
     private final AtomicLong written = new AtomicLong();
@@ -88,10 +88,10 @@ public final class BrowserRooms implements AutoCloseable {
         opening = given != null
                 ? given
                 : (room, password) -> Optional.of(documents.open(room, password.isEmpty() ? room : password));
-        signals = new Signals(host, peer.peerId(), Gossip.on(peer), options.roomsMax());
-        looks = host.inbox("rooms", this::look, now -> 0, ended -> {});
-        timer = host.home().timer(this::next);
-        host.home().execute(this::next);
+        signals = new SignallingServer(host, peer.peerId(), Gossip.on(peer), options.roomsMax());
+        idleChecks = host.inbox("rooms", this::closeIdleRooms, now -> 0, ended -> {});
+        timer = host.home().timer(this::scheduleIdleCheck);
+        host.home().execute(this::scheduleIdleCheck);
     }
 
     /** Creates the rooms with default options, which let every client open any room. */
@@ -116,20 +116,20 @@ public final class BrowserRooms implements AutoCloseable {
      * @return the object to which the server passes the client's messages
      */
     public Visit enter(String room, String password, Browser browser) {
-        Held held = null;
-        String fault = fault(room, password);
+        OpenRoom openRoom = null;
+        String fault = validate(room, password);
         if (fault.isEmpty()) {
             synchronized (lock) {
-                held = closed ? null : hold(new Key(room, password), browser);
+                openRoom = closed ? null : acquire(new Key(room, password), browser);
             }
         } else {
             refuse(browser, FORBIDDEN, fault, RoomRefusal.MALFORMED);
         }
-        return held == null ? Nobody.HERE : new Guest(held, held.document.presence(options.limits()), browser);
+        return openRoom == null ? RefusedSession.HERE : new BrowserSession(openRoom, openRoom.document.presence(options.limits()), browser);
     }
 
     /** Returns why a room name or password is invalid, or an empty string. */
-    private static String fault(String room, String password) {
+    private static String validate(String room, String password) {
         if (room.isEmpty() || room.length() > NAME_CHARS_MAX) {
             return "a room's name has 1 to " + NAME_CHARS_MAX + " characters";
         }
@@ -156,8 +156,8 @@ public final class BrowserRooms implements AutoCloseable {
      */
     public void doors(List<String> own) {
         synchronized (lock) {
-            doors = List.copyOf(own);
-            rooms.values().forEach(this::tellDoors);
+            publicUrls = List.copyOf(own);
+            rooms.values().forEach(this::announceUrls);
         }
     }
 
@@ -168,30 +168,30 @@ public final class BrowserRooms implements AutoCloseable {
             if (listens) {
                 listening.addAll(at);
             }
-            rooms.values().forEach(this::tellDoors);
+            rooms.values().forEach(this::announceUrls);
         }
     }
 
-    private void tellDoors(Held room) {
+    private void announceUrls(OpenRoom room) {
         room.document
                 .presence(options.limits())
-                .give(new RoomInput.Doors(doors != null ? doors : List.copyOf(listening)));
+                .handle(new RoomInput.Doors(publicUrls != null ? publicUrls : List.copyOf(listening)));
     }
 
     /**
      * Gives a room the URLs of peers that share a kept room, because those peers would open this room too. A browser
      * sends them its password and document, so only rooms with the same password count.
      */
-    private void tellSpareDoors(Key key, Held room) {
+    private void announceFallbackUrls(Key key, OpenRoom room) {
         List<String> spare = rooms.entrySet().stream()
-                .filter(other -> !room.kept
-                        && other.getValue().kept
+                .filter(other -> !room.pinned
+                        && other.getValue().pinned
                         && other.getKey().password.equals(key.password))
-                .flatMap(other -> other.getValue().document.presence(options.limits()).doors().stream())
+                .flatMap(other -> other.getValue().document.presence(options.limits()).urls().stream())
                 .distinct()
-                .limit(SPARE_DOORS_MAX)
+                .limit(FALLBACK_URLS_MAX)
                 .toList();
-        room.document.presence(options.limits()).give(new RoomInput.SpareDoors(spare));
+        room.document.presence(options.limits()).handle(new RoomInput.SpareDoors(spare));
     }
 
     /**
@@ -201,10 +201,10 @@ public final class BrowserRooms implements AutoCloseable {
     public boolean isDoor(String origin) {
         List<OpenDocument> open;
         synchronized (lock) {
-            open = rooms.values().stream().map(held -> held.document).toList();
+            open = rooms.values().stream().map(openRoom -> openRoom.document).toList();
         }
         return open.stream()
-                .anyMatch(document -> document.presence(options.limits()).wasDoor(origin));
+                .anyMatch(document -> document.presence(options.limits()).wasPeerUrl(origin));
     }
 
     /**
@@ -215,20 +215,20 @@ public final class BrowserRooms implements AutoCloseable {
      * @throws IllegalArgumentException if the name or the password has an invalid length
      */
     public Optional<OpenDocument> keep(String room, String password) {
-        String fault = fault(room, password);
+        String fault = validate(room, password);
         if (!fault.isEmpty()) {
             throw new IllegalArgumentException(fault);
         }
         synchronized (lock) {
-            Held held = closed ? null : hold(new Key(room, password), null);
-            return Optional.ofNullable(held).map(kept -> kept.document);
+            OpenRoom openRoom = closed ? null : acquire(new Key(room, password), null);
+            return Optional.ofNullable(openRoom).map(pinned -> pinned.document);
         }
     }
 
     /** Returns the number of browsers in this peer's rooms. */
     public int browsers() {
         synchronized (lock) {
-            return rooms.values().stream().mapToInt(held -> held.browsers).sum();
+            return rooms.values().stream().mapToInt(openRoom -> openRoom.browsers).sum();
         }
     }
 
@@ -240,10 +240,10 @@ public final class BrowserRooms implements AutoCloseable {
     }
 
     /** Opens or finds a room and adds one user to it. The caller holds the lock. */
-    private @Nullable Held hold(Key key, @Nullable Browser browser) {
-        Held present = rooms.get(key);
+    private @Nullable OpenRoom acquire(Key key, @Nullable Browser browser) {
+        OpenRoom present = rooms.get(key);
         if (present == null) {
-            if (rooms.size() >= options.roomsMax() && !makeWay()) {
+            if (rooms.size() >= options.roomsMax() && !evictIdleRoom()) {
                 refuse(browser, TRY_LATER, "this peer has reached its limit of open rooms", RoomRefusal.TOO_MANY);
                 return null;
             }
@@ -262,17 +262,17 @@ public final class BrowserRooms implements AutoCloseable {
                 refuse(browser, FORBIDDEN, "the room name or the password is wrong", RoomRefusal.FORBIDDEN);
                 return null;
             }
-            present = new Held(document, browser == null ? writtenInKept : written);
+            present = new OpenRoom(document, browser == null ? writtenInKept : written);
             if (browser != null && !hasMemory(present)) {
-                leave(present);
+                closeRoom(present);
                 refuse(browser, TRY_LATER, "this peer has reached its memory limit for rooms", RoomRefusal.TOO_MANY);
                 return null;
             }
             rooms.put(key, present);
-            tellDoors(present);
+            announceUrls(present);
         }
-        present.kept |= browser == null;
-        tellSpareDoors(key, present);
+        present.pinned |= browser == null;
+        announceFallbackUrls(key, present);
         present.browsers++;
         return present;
     }
@@ -284,27 +284,27 @@ public final class BrowserRooms implements AutoCloseable {
     }
 
     /** Charges a room's stored content to the memory quota, and evicts idle rooms if necessary. */
-    private boolean hasMemory(Held room) {
+    private boolean hasMemory(OpenRoom room) {
         room.written = room.document.loadedForBrowsers();
         written.addAndGet(room.written);
         while (room.written > 0 && written.get() > options.weightMax()) {
-            if (!makeWay()) {
+            if (!evictIdleRoom()) {
                 return false;
             }
         }
         return true;
     }
 
-    private boolean makeWay() {
+    private boolean evictIdleRoom() {
         Optional<Key> longest = rooms.entrySet().stream()
                 .filter(room -> room.getValue().browsers == 0)
                 .min(Comparator.comparingLong(room -> room.getValue().idleFromNs))
                 .map(Map.Entry::getKey);
-        longest.ifPresent(key -> leave(rooms.remove(key)));
+        longest.ifPresent(key -> closeRoom(rooms.remove(key)));
         return longest.isPresent();
     }
 
-    private void leave(@Nullable Held room) {
+    private void closeRoom(@Nullable OpenRoom room) {
         if (room != null) {
             host.count("rooms-left");
             room.document.close();
@@ -316,13 +316,13 @@ public final class BrowserRooms implements AutoCloseable {
      * Schedules the next idle check. The check runs elsewhere, because the event loop must not wait for a room that is
      * being opened.
      */
-    private void next() {
+    private void scheduleIdleCheck() {
         long now = host.home().nowNs();
-        looks.put(now);
-        timer.at(closed ? Env.NEVER : now + LOOK_NS);
+        idleChecks.put(now);
+        timer.at(closed ? Env.NEVER : now + IDLE_CHECK_NS);
     }
 
-    private void look(long now) {
+    private void closeIdleRooms(long now) {
         synchronized (lock) {
             if (closed) {
                 return;
@@ -330,20 +330,20 @@ public final class BrowserRooms implements AutoCloseable {
             nowNs = now;
             long latest = now - options.idle().toNanos();
             List<Key> idle = new ArrayList<>();
-            rooms.forEach((key, held) -> {
-                if (held.browsers == 0 && held.idleFromNs < latest) {
+            rooms.forEach((key, openRoom) -> {
+                if (openRoom.browsers == 0 && openRoom.idleFromNs < latest) {
                     idle.add(key);
                 }
             });
-            idle.forEach(key -> leave(rooms.remove(key)));
-            rooms.forEach(this::tellSpareDoors);
+            idle.forEach(key -> closeRoom(rooms.remove(key)));
+            rooms.forEach(this::announceFallbackUrls);
         }
     }
 
     /** Disconnects all browsers and closes the rooms. Other peers keep their copies of the documents. */
     @Override
     public void close() {
-        List<Held> left;
+        List<OpenRoom> left;
         synchronized (lock) {
             if (closed) {
                 return;
@@ -352,21 +352,21 @@ public final class BrowserRooms implements AutoCloseable {
             left = List.copyOf(rooms.values());
             rooms.clear();
         }
-        left.forEach(this::leave);
+        left.forEach(this::closeRoom);
         signals.close();
-        looks.close();
+        idleChecks.close();
         host.home().execute(() -> timer.at(Env.NEVER));
     }
 
     /** The session of a browser in a room. */
-    private final class Guest implements Visit {
-        private final Held room;
+    private final class BrowserSession implements Visit {
+        private final OpenRoom room;
         private final Presence presence;
         private final Browser browser;
         private final long visitor;
         private boolean gone;
 
-        Guest(Held room, Presence presence, Browser browser) {
+        BrowserSession(OpenRoom room, Presence presence, Browser browser) {
             this.room = room;
             this.presence = presence;
             this.browser = browser;
@@ -376,7 +376,7 @@ public final class BrowserRooms implements AutoCloseable {
         @Override
         public void said(Bytes message) {
             if (message.isEmpty() || message.at(0) != SYNC) {
-                presence.give(new RoomInput.Said(visitor, message));
+                presence.handle(new RoomInput.Said(visitor, message));
                 return;
             }
             room.document.locked(document -> {
@@ -384,7 +384,7 @@ public final class BrowserRooms implements AutoCloseable {
                 long most = document.weightMax();
                 document.weightMax(Math.min(most, before + Math.max(0, options.weightMax() - room.account.get())));
                 try {
-                    presence.give(new RoomInput.Said(visitor, message));
+                    presence.handle(new RoomInput.Said(visitor, message));
                 } finally {
                     document.weightMax(most);
                     long more = Math.max(-room.written, document.weight() - before);
@@ -425,7 +425,7 @@ public final class BrowserRooms implements AutoCloseable {
     }
 
     /** The session of a refused client, which ignores everything. */
-    private enum Nobody implements Visit {
+    private enum RefusedSession implements Visit {
         HERE;
 
         @Override

@@ -26,22 +26,22 @@ final class CausalOrder<T> {
 
     private record Held<T>(String id, List<String> after, T message, long untilNs) {}
 
-    private final long patienceNs;
-    private final SequencedSet<String> given = new LinkedHashSet<>();
+    private final long timeoutNs;
+    private final SequencedSet<String> delivered = new LinkedHashSet<>();
     private final SequencedSet<String> latest = new LinkedHashSet<>();
     private final SequencedMap<String, Held<T>> held = new LinkedHashMap<>();
     /** The held messages, by the first predecessor that they lack. */
-    private final Map<String, List<Held<T>>> needing = new HashMap<>();
+    private final Map<String, List<Held<T>>> waitingFor = new HashMap<>();
 
     private long early;
 
     /**
      * Creates a buffer.
      *
-     * @param patienceNs how long a message waits for its predecessors
+     * @param timeoutNs how long a message waits for its predecessors
      */
-    CausalOrder(long patienceNs) {
-        this.patienceNs = patienceNs;
+    CausalOrder(long timeoutNs) {
+        this.timeoutNs = timeoutNs;
     }
 
     /** Returns the predecessors that a new message should list. */
@@ -60,17 +60,17 @@ final class CausalOrder<T> {
      */
     List<T> arrived(String id, List<String> after, T message, long nowNs) {
         List<T> out = new ArrayList<>();
-        if (given.contains(id) || held.containsKey(id)) {
+        if (delivered.contains(id) || held.containsKey(id)) {
             out.add(message);
             return out;
         }
-        Held<T> one = new Held<>(id, after.stream().limit(LATEST_MAX).toList(), message, nowNs + patienceNs);
+        Held<T> one = new Held<>(id, after.stream().limit(LATEST_MAX).toList(), message, nowNs + timeoutNs);
         held.put(id, one);
         if (!waits(one)) {
-            give(one, out);
+            deliver(one, out);
         }
         while (held.size() > HELD_MAX) {
-            giveUp(out);
+            deliverOldest(out);
         }
         return out;
     }
@@ -79,15 +79,15 @@ final class CausalOrder<T> {
     List<T> due(long nowNs) {
         List<T> out = new ArrayList<>();
         while (!held.isEmpty() && held.firstEntry().getValue().untilNs <= nowNs) {
-            giveUp(out);
+            deliverOldest(out);
         }
         return out;
     }
 
     private boolean waits(Held<T> one) {
         for (String before : one.after) {
-            if (!given.contains(before)) {
-                needing.computeIfAbsent(before, any -> new ArrayList<>()).add(one);
+            if (!delivered.contains(before)) {
+                waitingFor.computeIfAbsent(before, any -> new ArrayList<>()).add(one);
                 return true;
             }
         }
@@ -95,7 +95,7 @@ final class CausalOrder<T> {
     }
 
     /** Delivers the message that has waited longest, or its earliest held predecessor. */
-    private void giveUp(List<T> out) {
+    private void deliverOldest(List<T> out) {
         Held<T> one = held.firstEntry().getValue();
         // The steps are limited, because messages can refer to each other in a cycle.
         for (int steps = 0; steps < LATEST_MAX; steps++) {
@@ -111,24 +111,24 @@ final class CausalOrder<T> {
         }
         String id = one.id;
         for (String before : one.after) {
-            needing.computeIfPresent(before, (any, all) -> {
+            waitingFor.computeIfPresent(before, (any, all) -> {
                 all.removeIf(other -> other.id.equals(id));
                 return all.isEmpty() ? null : all;
             });
         }
         early++;
-        give(one, out);
+        deliver(one, out);
     }
 
-    private void give(Held<T> first, List<T> out) {
+    private void deliver(Held<T> first, List<T> out) {
         Deque<Held<T>> ready = new ArrayDeque<>(List.of(first));
         for (Held<T> one = ready.poll(); one != null; one = ready.poll()) {
             held.remove(one.id);
             out.add(one.message);
             one.after.forEach(latest::remove);
             add(latest, one.id, LATEST_MAX);
-            add(given, one.id, REMEMBERED_MAX);
-            List<Held<T>> next = needing.remove(one.id);
+            add(delivered, one.id, REMEMBERED_MAX);
+            List<Held<T>> next = waitingFor.remove(one.id);
             if (next != null) {
                 next.stream().filter(other -> !waits(other)).forEach(ready::add);
             }

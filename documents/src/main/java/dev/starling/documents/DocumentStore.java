@@ -21,11 +21,11 @@ final class DocumentStore {
     /** A snapshot up to this size is always written at close, which also removes deleted content from the disk. */
     private static final int SMALL_SNAPSHOT_BYTES = 1 << 20;
 
-    private final Shelves shelves;
+    private final DocumentJournals journals;
     private final String name;
     private final Journal journal;
     private final Document document;
-    private final Troubles troubles;
+    private final ProblemReporter problems;
 
     private long storedBytes;
     private long nextCheckBytes;
@@ -35,20 +35,20 @@ final class DocumentStore {
     /** The document's weight when a snapshot was last refused. Another attempt is useless until it is lighter. */
     private long refusedWeight = Long.MAX_VALUE;
 
-    private Troubles.Kind refusal = Troubles.Kind.TOO_LONG_TO_KEEP;
+    private ProblemReporter.Kind refusal = ProblemReporter.Kind.TOO_LONG_TO_KEEP;
     private boolean closed;
 
     /**
      * Loads the stored updates into the document, which has no listeners yet.
      *
-     * @param guestBytesMax see {@link Shelves#open}
+     * @param guestBytesMax see {@link DocumentJournals#open}
      */
-    DocumentStore(Shelves shelves, Room room, OptionalLong guestBytesMax, Document document, Troubles troubles) {
-        this.shelves = shelves;
+    DocumentStore(DocumentJournals journals, DocumentKeys keys, OptionalLong guestBytesMax, Document document, ProblemReporter problems) {
+        this.journals = journals;
         this.document = document;
-        this.troubles = troubles;
-        name = Shelves.nameOf(room);
-        journal = shelves.open(name, guestBytesMax);
+        this.problems = problems;
+        name = DocumentJournals.nameOf(keys);
+        journal = journals.open(name, guestBytesMax);
         long weightMax = document.weightMax();
         // Local edits may have grown the document beyond the limit for remote updates.
         document.weightMax(Long.MAX_VALUE);
@@ -62,7 +62,7 @@ final class DocumentStore {
         try {
             document.apply(update.shared());
         } catch (MalformedUpdate damaged) {
-            troubles.tell(Troubles.Kind.DAMAGED);
+            problems.report(ProblemReporter.Kind.DAMAGED);
         }
     }
 
@@ -79,7 +79,7 @@ final class DocumentStore {
         long bytes = storedBytes + storedSize(update.length);
         if (closed) {
             incomplete = true;
-        } else if (!incomplete && shelves.takes(name, bytes) && journal.append(Bytes.of(update))) {
+        } else if (!incomplete && journals.reserve(name, bytes) && journal.append(Bytes.of(update))) {
             storedBytes = bytes;
             if (storedBytes >= nextCheckBytes) {
                 compact(COMPACTION_GAIN, 0);
@@ -89,7 +89,7 @@ final class DocumentStore {
             if (document.weight() < refusedWeight) {
                 write(document.state());
             } else {
-                troubles.tell(refusal);
+                problems.report(refusal);
             }
         }
     }
@@ -111,8 +111,8 @@ final class DocumentStore {
 
     /** Removes the quota for browsers' rooms from this document, because the local application has opened it too. */
     void adopt() {
-        shelves.adopt(name);
-        if (incomplete && refusal == Troubles.Kind.NO_ROOM_TO_KEEP) {
+        journals.adopt(name);
+        if (incomplete && refusal == ProblemReporter.Kind.NO_ROOM_TO_KEEP) {
             write(document.state());
         }
     }
@@ -126,18 +126,18 @@ final class DocumentStore {
     }
 
     private void write(byte[] snapshot) {
-        boolean withinQuota = shelves.takes(name, storedSize(snapshot.length));
+        boolean withinQuota = journals.reserve(name, storedSize(snapshot.length));
         if (withinQuota && journal.replace(Bytes.wrap(snapshot))) {
             storedBytes = storedSize(snapshot.length);
             scheduleCheck();
             changed = false;
             incomplete = false;
             refusedWeight = Long.MAX_VALUE;
-            troubles.kept();
+            problems.reportRecovery();
         } else if (incomplete) {
             refusedWeight = document.weight();
-            refusal = withinQuota ? Troubles.Kind.TOO_LONG_TO_KEEP : Troubles.Kind.NO_ROOM_TO_KEEP;
-            troubles.tell(refusal);
+            refusal = withinQuota ? ProblemReporter.Kind.TOO_LONG_TO_KEEP : ProblemReporter.Kind.NO_ROOM_TO_KEEP;
+            problems.report(refusal);
         }
     }
 
@@ -152,6 +152,6 @@ final class DocumentStore {
             compact(COMPACTION_GAIN_AT_CLOSE, SMALL_SNAPSHOT_BYTES);
         }
         closed = true;
-        shelves.close(name);
+        journals.close(name);
     }
 }

@@ -30,23 +30,23 @@ public final class Documents {
     private static final ThreadLocal<@Nullable Long> GUEST_BYTES_MAX = new ThreadLocal<>();
 
     /** The state of one peer, which every call of {@link #on} shares. */
-    private static final class Open implements HostProtocol {
+    private static final class PeerState implements HostProtocol {
         final Map<Bytes, OpenDocument> documents = new ConcurrentHashMap<>();
         final List<Consumer<? super String>> listeners = new CopyOnWriteArrayList<>();
-        final Chance chance;
-        final Optional<Shelves> shelves;
+        final HashRandom random;
+        final Optional<DocumentJournals> shelves;
 
-        Open(ProtocolHost host) {
-            chance = Chance.of(host);
+        PeerState(ProtocolHost host) {
+            random = HashRandom.of(host);
             shelves = host.store()
-                    .map(store -> new Shelves(store, host.home()::epochMs, () -> {
+                    .map(store -> new DocumentJournals(store, host.home()::epochMs, () -> {
                         host.count("documents-forsaken");
-                        say("a room that no browser has opened for " + Shelves.FORSAKEN.toDays()
+                        report("a room that no browser has opened for " + DocumentJournals.GUEST_EXPIRY.toDays()
                                 + " days was removed from the store to free space");
                     }));
         }
 
-        void say(String problem) {
+        void report(String problem) {
             if (listeners.isEmpty()) {
                 System.getLogger(Documents.class.getName()).log(System.Logger.Level.WARNING, problem);
             }
@@ -55,15 +55,15 @@ public final class Documents {
 
         @Override
         public void end() {
-            documents.values().forEach(OpenDocument::left);
+            documents.values().forEach(OpenDocument::stop);
         }
     }
 
     private final Peer peer;
     private final ProtocolHost host;
-    private final Open open;
+    private final PeerState open;
 
-    private Documents(Peer peer, ProtocolHost host, Open open) {
+    private Documents(Peer peer, ProtocolHost host, PeerState open) {
         this.peer = peer;
         this.host = host;
         this.open = open;
@@ -75,23 +75,23 @@ public final class Documents {
      */
     public static synchronized Documents on(Peer peer) {
         ProtocolHost host = ProtocolHost.of(peer);
-        Optional<Open> present = host.joined(Open.class);
+        Optional<PeerState> present = host.joined(PeerState.class);
         if (present.isPresent()) {
             return new Documents(peer, host, present.get());
         }
-        Open made = new Open(host);
+        PeerState made = new PeerState(host);
         Documents documents = new Documents(peer, host, made);
         peer.handle(PROTOCOL, documents::answer);
-        peer.handle(GlimpseStreams.PROTOCOL, documents::answerGlimpses);
+        peer.handle(EphemeralStreams.PROTOCOL, documents::answerEphemeral);
         host.add(made);
-        meetingPoint(host);
+        addRendezvousPoint(host);
         return documents;
     }
 
     /**
      * Adds a rendezvous point, so that the neighbours of this peer find each other and stay connected after it leaves.
      */
-    private static void meetingPoint(ProtocolHost host) {
+    private static void addRendezvousPoint(ProtocolHost host) {
         try {
             host.add(new RendezvousPoint(RendezvousLimits.DEFAULT));
         } catch (PeerException served) {
@@ -110,13 +110,13 @@ public final class Documents {
      * @throws PeerException with {@code CLOSED} if the peer is closed
      */
     public OpenDocument open(String name, String secret) {
-        Room room = Room.of(name, secret);
+        DocumentKeys keys = DocumentKeys.of(name, secret);
         Gossip gossip = Gossip.on(peer);
         Long quota = GUEST_BYTES_MAX.get();
         OptionalLong guest = quota == null ? OptionalLong.empty() : OptionalLong.of(quota);
         return open.documents.compute(
-                room.id(),
-                (id, present) -> (present != null ? present : made(room, gossip, guest)).held(guest.isPresent()));
+                keys.id(),
+                (id, present) -> (present != null ? present : create(keys, gossip, guest)).retain(guest.isPresent()));
     }
 
     /** Runs the application's code that opens a room for a browser. Documents that it opens count against the quota. */
@@ -130,18 +130,18 @@ public final class Documents {
         }
     }
 
-    private OpenDocument made(Room room, Gossip gossip, OptionalLong guest) {
-        Troubles troubles = new Troubles(room.name(), host::count, open::say);
+    private OpenDocument create(DocumentKeys keys, Gossip gossip, OptionalLong guest) {
+        ProblemReporter problems = new ProblemReporter(keys.name(), host::count, open::report);
         return new OpenDocument(
                 peer,
                 gossip,
-                open.chance,
-                room,
-                troubles,
+                open.random,
+                keys,
+                problems,
                 document -> open.shelves
-                        .map(shelves -> new DocumentStore(shelves, room, guest, document, troubles))
+                        .map(shelves -> new DocumentStore(shelves, keys, guest, document, problems))
                         .orElse(null),
-                one -> release(room.id(), one));
+                one -> release(keys.id(), one));
     }
 
     /**
@@ -159,13 +159,13 @@ public final class Documents {
     /** Releases one reference, and returns whether it was the last. */
     private boolean release(Bytes id, OpenDocument document) {
         OpenDocument present =
-                open.documents.computeIfPresent(id, (any, one) -> one == document && one.released() ? null : one);
+                open.documents.computeIfPresent(id, (any, one) -> one == document && one.release() ? null : one);
         return present != document;
     }
 
     /** Handles an incoming synchronization stream. */
     private void answer(Stream stream) {
-        OpenDocument document = asked(stream);
+        OpenDocument document = requestedDocument(stream);
         if (document == null) {
             return;
         }
@@ -177,17 +177,17 @@ public final class Documents {
         }
     }
 
-    private void answerGlimpses(Stream stream) {
-        OpenDocument document = asked(stream);
+    private void answerEphemeral(Stream stream) {
+        OpenDocument document = requestedDocument(stream);
         if (document != null) {
             stream.timeout(Duration.ZERO);
-            document.answerGlimpses(stream);
+            document.answerEphemeral(stream);
         }
     }
 
-    private @Nullable OpenDocument asked(Stream stream) {
-        stream.timeout(OpenDocument.PATIENCE);
-        OpenDocument document = open.documents.get(Bytes.wrap(stream.readExactly(Room.ID_BYTES)));
+    private @Nullable OpenDocument requestedDocument(Stream stream) {
+        stream.timeout(OpenDocument.EXCHANGE_TIMEOUT);
+        OpenDocument document = open.documents.get(Bytes.wrap(stream.readExactly(DocumentKeys.ID_BYTES)));
         if (document == null) {
             stream.reset();
         }

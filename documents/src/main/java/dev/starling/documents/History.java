@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class History {
     /** The time that a message waits for its predecessors. A document requests missing updates sooner than this. */
-    private static final long PATIENCE_NS = 5_000_000_000L;
+    private static final long PREDECESSOR_TIMEOUT_NS = 5_000_000_000L;
 
     private static final int UNREAD_MAX = 1_000_000;
     private static final int ID_CHARS_MAX = 64;
@@ -44,7 +44,7 @@ public final class History {
     private final Consumer<String> counts;
 
     // The document's lock guards the following fields.
-    private final CausalOrder<Entry> order = new CausalOrder<>(PATIENCE_NS);
+    private final CausalOrder<Entry> order = new CausalOrder<>(PREDECESSOR_TIMEOUT_NS);
     private final Deque<Entry> unread = new ArrayDeque<>();
     private long nowNs;
     private long early;
@@ -141,7 +141,7 @@ public final class History {
      * Delivers the messages whose wait has timed out, and returns whether there were any. It runs every second under
      * the document's lock.
      */
-    boolean time(long now) {
+    boolean tick(long now) {
         nowNs = now;
         List<Entry> due = order.due(now);
         queue(due);

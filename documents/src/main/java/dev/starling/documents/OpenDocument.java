@@ -40,21 +40,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OpenDocument implements AutoCloseable {
     /** The timeout for an exchange that makes no progress. */
-    static final Duration PATIENCE = Duration.ofSeconds(20);
+    static final Duration EXCHANGE_TIMEOUT = Duration.ofSeconds(20);
 
     /** A longer update is only announced in the topic, and its receivers fetch it. */
     private static final int MESSAGE_BYTES_MAX = 48 << 10;
 
-    private static final long LOOK_NS = 1_000_000_000L;
+    private static final long TICK_NS = 1_000_000_000L;
     /** The interval for synchronizing with a random neighbour, in case an update was lost. */
-    private static final long COMPARE_NS = 30 * LOOK_NS;
+    private static final long SYNC_INTERVAL_NS = 30 * TICK_NS;
 
     /** The time that an announced update may take to reach this peer's neighbours. */
-    private static final long FETCH_NS = 16 * LOOK_NS;
+    private static final long FETCH_NS = 16 * TICK_NS;
 
     private static final int CLIENT_BITS = 32;
     private static final byte UPDATE = 0;
-    private static final byte NEWS = 1;
+    private static final byte ANNOUNCEMENT = 1;
     private static final byte PRESENCE = 2;
     /** The origin of remote updates, which are not published again. */
     private enum Origin {
@@ -62,83 +62,83 @@ public final class OpenDocument implements AutoCloseable {
     }
 
     private final ProtocolHost host;
-    private final Room room;
+    private final DocumentKeys keys;
     private final Predicate<OpenDocument> closed;
     private final Topic topic;
     private final Subscription messages;
-    private final Comparing comparing;
+    private final NeighbourSync sync;
     private final Inbox<Boolean> changes;
     private final List<Consumer<? super Boolean>> observers = new CopyOnWriteArrayList<>();
     private final LinkLoop.Timer timer;
     private final @Nullable DocumentStore store;
-    private final Troubles troubles;
+    private final ProblemReporter problems;
     private final long loaded;
 
     /** Guards the document and the following fields. */
     private final Object lock = new Object();
 
     private final Document document;
-    private final Chance random;
-    private final Untold untold = new Untold();
-    private final Retry gap = new Retry(COMPARE_NS);
-    private final Retry fetching = new Retry(COMPARE_NS);
+    private final HashRandom random;
+    private final UnannouncedUpdates unannounced = new UnannouncedUpdates();
+    private final RetryTimer gap = new RetryTimer(SYNC_INTERVAL_NS);
+    private final RetryTimer fetching = new RetryTimer(SYNC_INTERVAL_NS);
     private final Map<String, History> histories = new LinkedHashMap<>();
-    private final List<GroupCarrier> groups = new ArrayList<>();
+    private final List<GroupReplicator> groups = new ArrayList<>();
     /** The neighbour that announced a long update. It is queried until the time in the next field. */
     private @Nullable PeerId fetchFrom;
 
     private long fetchUntilNs = Long.MIN_VALUE;
     /** The part of the last remote update that was new to this replica. */
-    private byte @Nullable [] news;
+    private byte @Nullable [] lastRemoteUpdate;
 
     private long nowNs;
     private long compareNs;
-    private boolean over;
+    private boolean stopped;
     private int opened;
     private @Nullable Presence presence;
-    private final GlimpseStreams glimpses;
+    private final EphemeralStreams ephemeral;
 
     /**
      * Opens the document.
      *
-     * @param keeping loads the stored content and returns the store, or null if the peer has none
-     * @param closed calls {@link #released} while no other thread can open the document, and returns whether that was
+     * @param storeFactory loads the stored content and returns the store, or null if the peer has none
+     * @param closed calls {@link #release} while no other thread can open the document, and returns whether that was
      *     the last reference
      */
     OpenDocument(
             Peer peer,
             Gossip gossip,
-            Chance random,
-            Room room,
-            Troubles troubles,
-            Function<Document, @Nullable DocumentStore> keeping,
+            HashRandom random,
+            DocumentKeys keys,
+            ProblemReporter problems,
+            Function<Document, @Nullable DocumentStore> storeFactory,
             Predicate<OpenDocument> closed) {
-        this.troubles = troubles;
+        this.problems = problems;
         host = ProtocolHost.of(peer);
-        this.room = room;
+        this.keys = keys;
         this.closed = closed;
         this.random = random;
         document = new Document(random.nextLong(1L << CLIENT_BITS));
-        glimpses = new GlimpseStreams(peer, host, room, random, this::give);
+        ephemeral = new EphemeralStreams(peer, host, keys, random, this::toPresence);
         long empty = document.weight();
-        store = keeping.apply(document);
+        store = storeFactory.apply(document);
         loaded = document.weight() - empty;
         document.onUpdate(this::changed);
         changes = host.inbox(
-                "changes of " + room.name(),
-                (Boolean byOthers) -> observers.forEach(observer -> observer.accept(byOthers)),
+                "changes of " + keys.name(),
+                (Boolean remote) -> observers.forEach(observer -> observer.accept(remote)),
                 change -> 0,
                 ended -> {});
-        comparing = new Comparing(this, peer, room, random, troubles);
-        topic = gossip.topic(room.topic());
+        sync = new NeighbourSync(this, peer, keys, random, problems);
+        topic = gossip.topic(keys.topic());
         messages = topic.subscribe(this::received);
-        timer = host.home().timer(this::look);
-        host.home().execute(this::look);
+        timer = host.home().timer(this::tick);
+        host.home().execute(this::tick);
     }
 
     /** Returns the name with which the document was opened. */
     public String name() {
-        return room.name();
+        return keys.name();
     }
 
     /**
@@ -205,7 +205,7 @@ public final class OpenDocument implements AutoCloseable {
         if (!topic.awaitPeers(1, timeout)) {
             return false;
         }
-        return comparing.withAnyOf(topic).await(timeout).orElse(false);
+        return sync.syncWithAny(topic).await(timeout).orElse(false);
     }
 
     /**
@@ -257,7 +257,7 @@ public final class OpenDocument implements AutoCloseable {
      * reaches. They must call this method too, and they need the secrets of both the group and the document.
      */
     public OpenDocument over(Cluster group) {
-        GroupCarrier carrier = new GroupCarrier(this, group, host, room, random, troubles);
+        GroupReplicator carrier = new GroupReplicator(this, group, host, keys, random, problems);
         synchronized (lock) {
             groups.add(carrier);
         }
@@ -281,10 +281,10 @@ public final class OpenDocument implements AutoCloseable {
                         new RoomMachine(document, config),
                         lock,
                         host,
-                        room.name(),
+                        keys.name(),
                         random,
-                        (word, left) -> publish(PRESENCE, word.shared(), left),
-                        glimpses::tell);
+                        (payload, left) -> publish(PRESENCE, payload.shared(), left),
+                        ephemeral::send);
                 presence = present;
             }
             return present;
@@ -299,34 +299,34 @@ public final class OpenDocument implements AutoCloseable {
             store.append(update);
         }
         if (origin == Origin.OTHERS) {
-            news = update;
+            lastRemoteUpdate = update;
         } else {
             publish(update);
             groups.forEach(group -> group.changed(update));
         }
         changes.put(origin != null);
         if (presence != null) {
-            presence.settleSoon();
+            presence.scheduleTick();
         }
     }
 
     private void publish(byte[] update) {
         boolean fits = update.length < MESSAGE_BYTES_MAX;
-        publish(fits ? UPDATE : NEWS, fits ? update : new byte[0], () -> {});
+        publish(fits ? UPDATE : ANNOUNCEMENT, fits ? update : new byte[0], () -> {});
     }
 
     private void publish(byte kind, byte[] content, Runnable left) {
-        if (!over) {
+        if (!stopped) {
             byte[] message = ByteBuffer.allocate(1 + content.length)
                     .put(kind)
                     .put(content)
                     .array();
-            topic.publish(room.sealed(message, random)).toCompletionStage().whenComplete((sent, failure) -> left.run());
+            topic.publish(keys.encrypt(message, random)).toCompletionStage().whenComplete((sent, failure) -> left.run());
         }
     }
 
     private void received(TopicMessage message) {
-        byte[] opened = room.opened(message.content().shared()).orElse(null);
+        byte[] opened = keys.decrypt(message.content().shared()).orElse(null);
         if (opened == null || opened.length == 0) {
             host.count("documents-unreadable");
             return;
@@ -336,44 +336,44 @@ public final class OpenDocument implements AutoCloseable {
             case UPDATE -> {
                 synchronized (lock) {
                     if (apply(content)) {
-                        untold.heard(content);
+                        unannounced.onTopicUpdate(content);
                     }
                 }
             }
-            case NEWS -> {
+            case ANNOUNCEMENT -> {
                 synchronized (lock) {
                     // A neighbour may forward the announcement before it has the update, so the request is repeated.
                     fetchFrom = message.via();
                     fetchUntilNs = nowNs + FETCH_NS;
                     fetching.isDue(false, nowNs);
                 }
-                comparing.soon(message.via());
+                sync.schedule(message.via());
             }
-            case PRESENCE -> give(new RoomInput.Heard(message.from().orElse(message.via()), Bytes.wrap(content)));
+            case PRESENCE -> toPresence(new RoomInput.Heard(message.from().orElse(message.via()), Bytes.wrap(content)));
             default -> host.count("documents-unreadable");
         }
     }
 
     /** Passes an input to the presence, if the application has requested one. */
-    private void give(RoomInput input) {
+    private void toPresence(RoomInput input) {
         Presence present;
         synchronized (lock) {
             present = presence;
         }
         if (present != null) {
-            present.give(input);
+            present.handle(input);
         }
     }
 
     /** Applies a remote update, and returns whether it was valid and fitted into memory. The caller holds the lock. */
     private boolean apply(byte[] update) {
-        news = null;
+        lastRemoteUpdate = null;
         long dropped = document.dropped();
         try {
             document.apply(update, Origin.OTHERS);
             return true;
         } catch (DocumentFull full) {
-            troubles.tell(Troubles.Kind.FULL);
+            problems.report(ProblemReporter.Kind.FULL);
             return false;
         } catch (MalformedUpdate wrong) {
             host.count("documents-malformed");
@@ -391,58 +391,58 @@ public final class OpenDocument implements AutoCloseable {
      * Runs every second on the host's event loop. It synchronizes with new neighbours, and periodically with a random
      * one.
      */
-    private void look() {
+    private void tick() {
         List<PeerId> neighbours = topic.peers();
         long now = host.home().nowNs();
         synchronized (lock) {
-            if (over) {
+            if (stopped) {
                 return;
             }
             nowNs = now;
             if (store != null) {
                 store.restoreIfLost();
             }
-            if (untold.isDue(now)) {
-                comparing.inviteAll(neighbours);
+            if (unannounced.isDue(now)) {
+                sync.inviteAll(neighbours);
             }
-            groups.forEach(group -> group.time(now));
+            groups.forEach(group -> group.tick(now));
             for (History history : histories.values()) {
-                if (history.time(now)) {
+                if (history.tick(now)) {
                     changes.put(true);
                 }
             }
             if (presence != null) {
-                presence.time(now);
-                glimpses.look(neighbours, now);
+                presence.tick(now);
+                ephemeral.connectToNeighbours(neighbours, now);
             }
-            comparing.look(neighbours);
-            PeerId teller = fetchFrom;
-            if (fetching.isDue(now < fetchUntilNs, now) && teller != null) {
-                comparing.soon(teller);
+            sync.syncWithNew(neighbours);
+            PeerId announcer = fetchFrom;
+            if (fetching.isDue(now < fetchUntilNs, now) && announcer != null) {
+                sync.schedule(announcer);
             }
             boolean lacking = gap.isDue(document.isWaiting(), now);
             if (!neighbours.isEmpty() && (lacking || now >= compareNs)) {
-                compareNs = now + COMPARE_NS;
+                compareNs = now + SYNC_INTERVAL_NS;
                 PeerId any = neighbours.get(random.nextInt(neighbours.size()));
-                comparing.soon(any);
+                sync.schedule(any);
             }
         }
-        timer.at(now + LOOK_NS);
+        timer.at(now + TICK_NS);
     }
 
     /** Handles an incoming synchronization stream. */
     void answer(Stream stream) {
-        comparing.answer(stream);
+        sync.answer(stream);
     }
 
     /** Handles a neighbour's request for ephemeral updates. */
-    void answerGlimpses(Stream stream) {
+    void answerEphemeral(Stream stream) {
         boolean shown;
         synchronized (lock) {
             shown = presence != null;
         }
         if (shown) {
-            glimpses.answer(stream);
+            ephemeral.answer(stream);
         } else {
             stream.reset();
         }
@@ -453,13 +453,13 @@ public final class OpenDocument implements AutoCloseable {
      *
      * @return false if the update is invalid or too large, or the document is closed
      */
-    boolean took(byte[] difference) {
+    boolean applyDifference(byte[] difference) {
         synchronized (lock) {
-            boolean taken = !over && apply(difference);
-            if (taken && news != null) {
-                untold.got(news, nowNs);
+            boolean taken = !stopped && apply(difference);
+            if (taken && lastRemoteUpdate != null) {
+                unannounced.onFetched(lastRemoteUpdate, nowNs);
             }
-            news = null;
+            lastRemoteUpdate = null;
             return taken;
         }
     }
@@ -467,7 +467,7 @@ public final class OpenDocument implements AutoCloseable {
     // ---- closing
 
     /** Adds a reference, which a call of {@link #close} releases. */
-    OpenDocument held(boolean forBrowser) {
+    OpenDocument retain(boolean forBrowser) {
         synchronized (lock) {
             opened++;
             if (store != null && !forBrowser) {
@@ -485,7 +485,7 @@ public final class OpenDocument implements AutoCloseable {
     }
 
     /** Releases a reference. After the last one, the store holds the complete document. */
-    boolean released() {
+    boolean release() {
         synchronized (lock) {
             boolean last = --opened == 0;
             if (last && store != null) {
@@ -501,7 +501,7 @@ public final class OpenDocument implements AutoCloseable {
      */
     @Override
     public void close() {
-        if (closed.test(this) && left()) {
+        if (closed.test(this) && stop()) {
             messages.close();
             topic.close();
             host.home().execute(() -> timer.at(Env.NEVER));
@@ -509,25 +509,25 @@ public final class OpenDocument implements AutoCloseable {
     }
 
     /** Stops all work, because the peer or the document is closed. Returns false if it had stopped already. */
-    boolean left() {
-        List<GroupCarrier> carriers;
+    boolean stop() {
+        List<GroupReplicator> carriers;
         synchronized (lock) {
-            if (over) {
+            if (stopped) {
                 return false;
             }
             if (presence != null) {
                 presence.close();
             }
-            over = true;
+            stopped = true;
             if (store != null) {
                 store.close();
             }
             carriers = List.copyOf(groups);
         }
-        carriers.forEach(GroupCarrier::close);
+        carriers.forEach(GroupReplicator::close);
         changes.close();
-        comparing.close();
-        glimpses.close();
+        sync.close();
+        ephemeral.close();
         return true;
     }
 }

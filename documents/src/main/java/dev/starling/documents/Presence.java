@@ -38,13 +38,13 @@ public final class Presence {
     /** Publishes a message to the other peers, and runs the callback when it has been sent. */
     private final BiConsumer<Bytes, Runnable> publish;
     /** Sends ephemeral updates to a neighbour. */
-    private final BiConsumer<PeerId, Bytes> glimpse;
+    private final BiConsumer<PeerId, Bytes> sendEphemeral;
 
     /**
      * The interval for batching updates. A screen cannot show more, and a browser's cost per message exceeds its cost
      * per update.
      */
-    private static final long REST_NS = 8_000_000;
+    private static final long BATCH_NS = 8_000_000;
 
     private final Inbox<RoomInput> soon;
     private final LinkLoop.Timer resting;
@@ -55,13 +55,13 @@ public final class Presence {
     private final AtomicInteger waiting = new AtomicInteger();
 
     /** The id of the browser whose message is being handled, or 0. */
-    private long speaking;
+    private long currentVisitor;
 
     private long last;
     /** The time of the last tick. This is precise enough, because the room's deadlines are seconds apart. */
     private long nowNs;
 
-    private boolean over;
+    private boolean closed;
 
     private final Env<RoomOutput> env;
 
@@ -72,18 +72,18 @@ public final class Presence {
             String name,
             RandomGenerator random,
             BiConsumer<Bytes, Runnable> publish,
-            BiConsumer<PeerId, Bytes> glimpse) {
+            BiConsumer<PeerId, Bytes> sendEphemeral) {
         this.room = room;
         this.lock = lock;
         this.host = host;
         this.publish = publish;
-        this.glimpse = glimpse;
+        this.sendEphemeral = sendEphemeral;
         env = new GuardedEnv<>(() -> nowNs, random, this::perform);
-        soon = host.inbox("room " + name, this::give, input -> 0, ended -> {});
+        soon = host.inbox("room " + name, this::handle, input -> 0, ended -> {});
         resting = host.home().timer(() -> soon.put(new RoomInput.Rested()));
         changes =
                 host.inbox("presence in " + name, change -> observers.forEach(Runnable::run), change -> 0, ended -> {});
-        settleSoon();
+        scheduleTick();
     }
 
     /**
@@ -93,12 +93,12 @@ public final class Presence {
      * @throws IllegalArgumentException if a value is not supported
      */
     public void show(Map<String, ?> state) {
-        give(new RoomInput.Shown(Optional.of(Json.write(Values.of(state)))));
+        handle(new RoomInput.Shown(Optional.of(Json.write(Values.of(state)))));
     }
 
     /** Removes the local user's state. The document stays open. */
     public void leave() {
-        give(new RoomInput.Shown(Optional.empty()));
+        handle(new RoomInput.Shown(Optional.empty()));
     }
 
     /** Returns the state of every user, including the local one, by Yjs client id. */
@@ -138,7 +138,7 @@ public final class Presence {
             visitor = ++last;
             browsers.put(visitor, browser);
         }
-        give(new RoomInput.Entered(visitor));
+        handle(new RoomInput.Entered(visitor));
         return visitor;
     }
 
@@ -146,16 +146,16 @@ public final class Presence {
         synchronized (lock) {
             browsers.remove(visitor);
         }
-        give(new RoomInput.Left(visitor));
+        handle(new RoomInput.Left(visitor));
     }
 
-    List<String> doors() {
+    List<String> urls() {
         synchronized (lock) {
             return room.doors();
         }
     }
 
-    boolean wasDoor(String address) {
+    boolean wasPeerUrl(String address) {
         synchronized (lock) {
             return room.wasDoor(address);
         }
@@ -163,19 +163,19 @@ public final class Presence {
 
     // ---- the state machine
 
-    void give(RoomInput input) {
+    void handle(RoomInput input) {
         waiting.incrementAndGet();
         synchronized (lock) {
             boolean handled = false;
             try {
-                if (!over) {
-                    speaking = input instanceof RoomInput.Said said ? said.visitor() : 0;
+                if (!closed) {
+                    currentVisitor = input instanceof RoomInput.Said said ? said.visitor() : 0;
                     room.handle(input, env);
                 }
                 handled = true;
             } finally {
                 boolean lastOne = waiting.decrementAndGet() == 0;
-                if (handled && lastOne && !over && room.deadlineNs() <= nowNs) {
+                if (handled && lastOne && !closed && room.deadlineNs() <= nowNs) {
                     room.handle(new RoomInput.Tick(), env);
                 }
             }
@@ -183,14 +183,14 @@ public final class Presence {
     }
 
     /** Schedules a tick, because the thread that holds the lock has changed the document. */
-    void settleSoon() {
+    void scheduleTick() {
         soon.put(new RoomInput.Tick());
     }
 
     /** Advances the clock. It runs on the host's event loop, under the lock. */
-    void time(long now) {
+    void tick(long now) {
         nowNs = now;
-        settleSoon();
+        scheduleTick();
     }
 
     private void perform(RoomOutput output) {
@@ -209,19 +209,19 @@ public final class Presence {
                     browser.dismiss(code, why);
                 }
             }
-            case RoomOutput.Publish(Bytes word) -> publish.accept(word, () -> soon.put(new RoomInput.Published()));
-            case RoomOutput.Glimpse(PeerId neighbour, Bytes glimpses) -> glimpse.accept(neighbour, glimpses);
+            case RoomOutput.Publish(Bytes payload) -> publish.accept(payload, () -> soon.put(new RoomInput.Published()));
+            case RoomOutput.Glimpse(PeerId neighbour, Bytes glimpses) -> sendEphemeral.accept(neighbour, glimpses);
             case RoomOutput.Rest rest ->
-                host.home().execute(() -> resting.at(host.home().nowNs() + REST_NS));
+                host.home().execute(() -> resting.at(host.home().nowNs() + BATCH_NS));
             case RoomOutput.Changed changed -> changes.put(true);
-            case RoomOutput.Refused refused -> Refusals.note(refused.why(), browsers.get(speaking), host);
+            case RoomOutput.Refused refused -> RejectionReporter.report(refused.why(), browsers.get(currentVisitor), host);
         }
     }
 
     /** Closes the room. The caller holds the lock. */
     void close() {
         room.handle(new RoomInput.Closed(), env);
-        over = true;
+        closed = true;
         soon.close();
         changes.close();
     }

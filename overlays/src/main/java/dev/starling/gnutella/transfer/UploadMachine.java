@@ -48,7 +48,7 @@ public final class UploadMachine implements Machine<TransferInput, TransferOutpu
      *
      * @param files the shared files by index
      * @param busy whether all upload slots are taken
-     * @param retrySeconds the {@code Retry-After} value for a client that is refused because the slots are taken
+     * @param retrySeconds the {@code RetryTimer-After} value for a client that is refused because the slots are taken
      */
     public UploadMachine(Map<Long, Offered> files, boolean busy, int retrySeconds) {
         this(files, urn -> OptionalLong.empty(), busy, retrySeconds);

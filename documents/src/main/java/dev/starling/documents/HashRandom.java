@@ -11,22 +11,22 @@ import java.util.random.RandomGenerator;
  * A thread-safe random generator that is seeded from the world's source, for use outside the event loop. It supplies
  * nonces, and is deterministic in a simulation.
  */
-final class Chance implements RandomGenerator {
-    private static final Duration MOST = Duration.ofSeconds(10);
+final class HashRandom implements RandomGenerator {
+    private static final Duration SEED_TIMEOUT = Duration.ofSeconds(10);
     private static final int WORDS = 4;
 
     private final long[] seed;
     private long count;
 
-    private Chance(long[] seed) {
+    private HashRandom(long[] seed) {
         this.seed = seed;
     }
 
-    static Chance of(ProtocolHost host) {
+    static HashRandom of(ProtocolHost host) {
         Pending<long[]> drawn = host.pending();
         host.home()
                 .execute(() -> drawn.complete(host.home().random().longs(WORDS).toArray()));
-        return new Chance(drawn.await(MOST).orElseThrow());
+        return new HashRandom(drawn.await(SEED_TIMEOUT).orElseThrow());
     }
 
     /** Returns a hash of the seed and a counter. */

@@ -24,33 +24,33 @@ import java.util.random.RandomGenerator;
  * topic, each update would be signed, verified by every peer, and forwarded to peers that already have it. The receiver
  * opens the stream and acknowledges every third message with one byte.
  */
-final class GlimpseStreams {
+final class EphemeralStreams {
     static final String PROTOCOL = "/starling/glimpses/1.0.0";
 
     private static final int MESSAGE_BYTES_MAX = 1 << 20;
     /** The delay before reopening a stream to a neighbour that did not respond or closed it. */
-    private static final long AGAIN_NS = 5_000_000_000L;
+    private static final long RETRY_NS = 5_000_000_000L;
 
-    private static final byte[] TOOK = {1};
+    private static final byte[] ACK = {1};
 
     private final Peer peer;
     private final ProtocolHost host;
-    private final Room room;
+    private final DocumentKeys keys;
     private final RandomGenerator random;
     private final Consumer<RoomInput> machine;
-    private final Map<PeerId, Inbox<Bytes>> takers = new ConcurrentHashMap<>();
+    private final Map<PeerId, Inbox<Bytes>> receivers = new ConcurrentHashMap<>();
     /** The neighbours from which this peer receives updates. */
-    private final Set<PeerId> hearing = ConcurrentHashMap.newKeySet();
+    private final Set<PeerId> senders = ConcurrentHashMap.newKeySet();
     /** The time of the last request to each neighbour. Accessed only on the host's event loop. */
     private final Map<PeerId, Long> askedNs = new HashMap<>();
 
     private final Set<Stream> open = ConcurrentHashMap.newKeySet();
-    private volatile boolean over;
+    private volatile boolean closed;
 
-    GlimpseStreams(Peer peer, ProtocolHost host, Room room, RandomGenerator random, Consumer<RoomInput> machine) {
+    EphemeralStreams(Peer peer, ProtocolHost host, DocumentKeys keys, RandomGenerator random, Consumer<RoomInput> machine) {
         this.peer = peer;
         this.host = host;
-        this.room = room;
+        this.keys = keys;
         this.random = random;
         this.machine = machine;
     }
@@ -60,40 +60,40 @@ final class GlimpseStreams {
     /** Sends updates on an incoming stream until the receiver leaves. */
     void answer(Stream stream) {
         PeerId to = stream.connection().remote();
-        Inbox<Bytes> taker =
-                host.inbox("glimpses for " + to, glimpses -> write(stream, glimpses), Bytes::length, ended -> {});
-        Inbox<Bytes> before = takers.put(to, taker);
+        Inbox<Bytes> receiver =
+                host.inbox("glimpses for " + to, updates -> write(stream, updates), Bytes::length, ended -> {});
+        Inbox<Bytes> before = receivers.put(to, receiver);
         if (before != null) {
             before.close();
         }
         machine.accept(new RoomInput.Near(to, true));
         try {
             open.add(stream);
-            while (!over && stream.read(new byte[1], 0, 1) > 0) {
+            while (!closed && stream.read(new byte[1], 0, 1) > 0) {
                 machine.accept(new RoomInput.Took(to));
             }
         } catch (PeerException gone) {
             // The receiver is gone.
         } finally {
-            taker.close();
+            receiver.close();
             open.remove(stream);
             stream.reset();
-            if (takers.remove(to, taker)) {
+            if (receivers.remove(to, receiver)) {
                 machine.accept(new RoomInput.Near(to, false));
             }
         }
     }
 
     /** Queues updates for a neighbour. It may be called from any thread and never blocks. */
-    void tell(PeerId to, Bytes glimpses) {
-        Inbox<Bytes> taker = takers.get(to);
-        if (taker != null) {
-            taker.put(glimpses);
+    void send(PeerId to, Bytes updates) {
+        Inbox<Bytes> receiver = receivers.get(to);
+        if (receiver != null) {
+            receiver.put(updates);
         }
     }
 
-    private void write(Stream stream, Bytes glimpses) {
-        byte[] sealed = room.sealed(glimpses.shared(), random);
+    private void write(Stream stream, Bytes updates) {
+        byte[] sealed = keys.encrypt(updates.shared(), random);
         try {
             stream.write(ByteBuffer.allocate(Integer.BYTES + sealed.length)
                     .putInt(sealed.length)
@@ -107,27 +107,27 @@ final class GlimpseStreams {
     // ---- receiving
 
     /** Opens a stream to each neighbour that has none. It runs every second on the host's event loop. */
-    void look(List<PeerId> neighbours, long nowNs) {
+    void connectToNeighbours(List<PeerId> neighbours, long nowNs) {
         askedNs.keySet().retainAll(neighbours);
         for (PeerId neighbour : neighbours) {
-            long asked = askedNs.getOrDefault(neighbour, nowNs - AGAIN_NS);
-            if (nowNs - asked >= AGAIN_NS && hearing.add(neighbour)) {
+            long asked = askedNs.getOrDefault(neighbour, nowNs - RETRY_NS);
+            if (nowNs - asked >= RETRY_NS && senders.add(neighbour)) {
                 askedNs.put(neighbour, nowNs);
-                host.apart("glimpses of " + neighbour, () -> hear(neighbour));
+                host.apart("glimpses of " + neighbour, () -> receiveFrom(neighbour));
             }
         }
     }
 
-    private void hear(PeerId from) {
+    private void receiveFrom(PeerId from) {
         try (Stream stream = peer.open(from, PROTOCOL)) {
             open.add(stream);
             try {
-                stream.write(room.id().toArray());
-                while (!over) {
+                stream.write(keys.id().toArray());
+                while (!closed) {
                     for (int i = 0; i < RoomMachine.TAKEN_AT_ONCE; i++) {
                         machine.accept(new RoomInput.Glimpsed(from, read(stream)));
                     }
-                    stream.write(TOOK);
+                    stream.write(ACK);
                 }
             } finally {
                 open.remove(stream);
@@ -135,7 +135,7 @@ final class GlimpseStreams {
         } catch (PeerException | MalformedUpdate gone) {
             // The neighbour has closed the room, lacks this protocol, or has left. The topic also carries its updates.
         } finally {
-            hearing.remove(from);
+            senders.remove(from);
             machine.accept(new RoomInput.Glimpsed(from, Bytes.EMPTY));
         }
     }
@@ -145,13 +145,13 @@ final class GlimpseStreams {
         if (length < 0 || length > MESSAGE_BYTES_MAX) {
             throw new MalformedUpdate("an ephemeral update of " + length + " bytes is too long");
         }
-        return Bytes.wrap(room.opened(stream.readExactly(length))
+        return Bytes.wrap(keys.decrypt(stream.readExactly(length))
                 .orElseThrow(() -> new MalformedUpdate("the message is encrypted with another secret")));
     }
 
     void close() {
-        over = true;
+        closed = true;
         open.forEach(Stream::reset);
-        takers.values().forEach(Inbox::close);
+        receivers.values().forEach(Inbox::close);
     }
 }

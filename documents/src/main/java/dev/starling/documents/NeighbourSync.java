@@ -22,9 +22,9 @@ import java.util.function.Consumer;
  * Synchronizes a document with neighbours: both sides exchange state vectors and send what the other lacks. Neighbours
  * are queried one after another, so that no update is downloaded twice. This class is thread-safe.
  */
-final class Comparing {
+final class NeighbourSync {
     /** A neighbour that has not begun to respond within this time may be dead, so the next one is queried. */
-    private static final Duration TURN = Duration.ofSeconds(2);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
     /** The maximum size of a difference in one frame. */
     private static final int FRAME_BYTES_MAX = 64 << 20;
@@ -39,59 +39,59 @@ final class Comparing {
     private final OpenDocument document;
     private final Peer peer;
     private final ProtocolHost host;
-    private final Room room;
-    private final Chance random;
-    private final Troubles troubles;
-    private final Inbox<Runnable> turns;
+    private final DocumentKeys keys;
+    private final HashRandom random;
+    private final ProblemReporter problems;
+    private final Inbox<Runnable> queue;
     private final Set<PeerId> waiting = ConcurrentHashMap.newKeySet();
-    private final Set<PeerId> asking = ConcurrentHashMap.newKeySet();
-    private final Set<PeerId> compared = ConcurrentHashMap.newKeySet();
+    private final Set<PeerId> inProgress = ConcurrentHashMap.newKeySet();
+    private final Set<PeerId> synchronizedPeers = ConcurrentHashMap.newKeySet();
 
-    Comparing(OpenDocument document, Peer peer, Room room, Chance random, Troubles troubles) {
+    NeighbourSync(OpenDocument document, Peer peer, DocumentKeys keys, HashRandom random, ProblemReporter problems) {
         this.document = document;
         this.peer = peer;
         host = ProtocolHost.of(peer);
-        this.room = room;
+        this.keys = keys;
         this.random = random;
-        this.troubles = troubles;
-        turns = host.inbox("comparing " + room.name(), Runnable::run, task -> 0, ended -> {});
+        this.problems = problems;
+        queue = host.inbox("comparing " + keys.name(), Runnable::run, task -> 0, ended -> {});
     }
 
     /** Schedules an exchange with each neighbour that is new, has sent an invitation, or did not respond last time. */
-    void look(List<PeerId> neighbours) {
-        compared.retainAll(neighbours);
+    void syncWithNew(List<PeerId> neighbours) {
+        synchronizedPeers.retainAll(neighbours);
         for (PeerId neighbour : neighbours) {
-            if (compared.add(neighbour)) {
-                soon(neighbour);
+            if (synchronizedPeers.add(neighbour)) {
+                schedule(neighbour);
             }
         }
     }
 
-    void soon(PeerId neighbour) {
+    void schedule(PeerId neighbour) {
         if (waiting.add(neighbour)) {
-            turns.put(() -> {
+            queue.put(() -> {
                 waiting.remove(neighbour);
-                if (asking.contains(neighbour)) {
+                if (inProgress.contains(neighbour)) {
                     // An exchange with this neighbour is still running. The next check repeats it.
-                    compared.remove(neighbour);
+                    synchronizedPeers.remove(neighbour);
                 } else {
-                    turn(neighbour, same -> {});
+                    runExchange(neighbour, same -> {});
                 }
             });
         }
     }
 
     /** Synchronizes with the topic's peers until one exchange succeeds. The result is false if none does. */
-    Pending<Boolean> withAnyOf(Topic topic) {
+    Pending<Boolean> syncWithAny(Topic topic) {
         Pending<Boolean> done = host.pending();
-        turns.put(() -> {
+        queue.put(() -> {
             List<PeerId> neighbours = topic.peers();
             AtomicInteger left = new AtomicInteger(neighbours.size());
             if (neighbours.isEmpty()) {
                 done.complete(false);
             }
             for (int i = 0; i < neighbours.size() && !done.isDone(); i++) {
-                turn(neighbours.get(i), same -> {
+                runExchange(neighbours.get(i), same -> {
                     if (same || left.decrementAndGet() == 0) {
                         done.complete(same);
                     }
@@ -105,23 +105,23 @@ final class Comparing {
         neighbours.forEach(neighbour -> host.apart("inviting", () -> invite(neighbour)));
     }
 
-    private void turn(PeerId neighbour, Consumer<Boolean> outcome) {
-        asking.add(neighbour);
+    private void runExchange(PeerId neighbour, Consumer<Boolean> outcome) {
+        inProgress.add(neighbour);
         Pending<Boolean> answering = host.pending();
         Pending<Boolean> over = host.pending();
         host.apart("asking", () -> {
             try {
-                outcome.accept(compare(neighbour, () -> answering.complete(true)));
+                outcome.accept(exchange(neighbour, () -> answering.complete(true)));
             } finally {
-                asking.remove(neighbour);
+                inProgress.remove(neighbour);
                 answering.complete(false);
                 over.complete(true);
             }
         });
         try {
-            boolean busy = answering.await(TURN).orElse(false);
+            boolean busy = answering.await(RESPONSE_TIMEOUT).orElse(false);
             while (busy) {
-                busy = over.await(OpenDocument.PATIENCE).isEmpty();
+                busy = over.await(OpenDocument.EXCHANGE_TIMEOUT).isEmpty();
             }
         } catch (PeerException ended) {
             // The peer is closed, so no further exchange follows.
@@ -129,10 +129,10 @@ final class Comparing {
     }
 
     /** Runs an exchange as the initiator, and returns whether both sides applied the differences. */
-    private boolean compare(PeerId neighbour, Runnable answering) {
+    private boolean exchange(PeerId neighbour, Runnable answering) {
         try (Stream stream = peer.open(neighbour, Documents.PROTOCOL)) {
-            stream.timeout(OpenDocument.PATIENCE);
-            stream.write(room.id().toArray());
+            stream.timeout(OpenDocument.EXCHANGE_TIMEOUT);
+            stream.write(keys.id().toArray());
             write(stream, document.locked(Document::stateVector));
             int length = length(stream, FRAME_BYTES_MAX);
             answering.run();
@@ -140,12 +140,12 @@ final class Comparing {
             byte[] theirs = read(stream, VECTOR_BYTES_MAX);
             write(stream, document.locked(mine -> mine.difference(theirs)));
             stream.closeWrite();
-            boolean taken = document.took(lacking);
+            boolean taken = document.applyDifference(lacking);
             // The end of the stream without a further byte confirms that the responder has applied the difference.
             return stream.read().length == 0 && taken;
         } catch (PeerException | MalformedUpdate notNow) {
             host.count("documents-not-compared");
-            compared.remove(neighbour);
+            synchronizedPeers.remove(neighbour);
             return false;
         }
     }
@@ -155,8 +155,8 @@ final class Comparing {
      */
     private void invite(PeerId neighbour) {
         try (Stream stream = peer.open(neighbour, Documents.PROTOCOL)) {
-            stream.timeout(OpenDocument.PATIENCE);
-            stream.write(room.id().toArray());
+            stream.timeout(OpenDocument.EXCHANGE_TIMEOUT);
+            stream.write(keys.id().toArray());
             write(stream, new byte[0]);
         } catch (PeerException gone) {
             host.count("documents-not-compared");
@@ -167,12 +167,12 @@ final class Comparing {
     void answer(Stream stream) {
         byte[] theirs = read(stream, VECTOR_BYTES_MAX);
         if (theirs.length == 0) {
-            compared.remove(stream.connection().remote());
+            synchronizedPeers.remove(stream.connection().remote());
             return;
         }
         write(stream, document.locked(mine -> mine.difference(theirs)));
         write(stream, document.locked(Document::stateVector));
-        if (!document.took(read(stream, FRAME_BYTES_MAX))) {
+        if (!document.applyDifference(read(stream, FRAME_BYTES_MAX))) {
             // A reset would make the initiator send everything again at once.
             stream.write(new byte[] {REFUSED});
         }
@@ -180,9 +180,9 @@ final class Comparing {
     }
 
     private void write(Stream stream, byte[] content) {
-        byte[] sealed = room.sealed(content, random);
+        byte[] sealed = keys.encrypt(content, random);
         if (sealed.length > FRAME_BYTES_MAX) {
-            troubles.tell(Troubles.Kind.TOO_LONG_TO_SEND);
+            problems.report(ProblemReporter.Kind.TOO_LONG_TO_SEND);
         }
         stream.write(ByteBuffer.allocate(Integer.BYTES + sealed.length)
                 .putInt(sealed.length)
@@ -198,7 +198,7 @@ final class Comparing {
         int length = ByteBuffer.wrap(stream.readExactly(Integer.BYTES)).getInt();
         if (length < 0 || length > bytesMax) {
             if (bytesMax == FRAME_BYTES_MAX) {
-                troubles.tell(Troubles.Kind.TOO_LONG_TO_SEND);
+                problems.report(ProblemReporter.Kind.TOO_LONG_TO_SEND);
             }
             stream.reset();
             throw new PeerException(PeerException.Code.TOO_LARGE, "a document of " + length + " bytes");
@@ -207,11 +207,11 @@ final class Comparing {
     }
 
     private byte[] content(Stream stream, int length) {
-        return room.opened(stream.readExactly(length))
+        return keys.decrypt(stream.readExactly(length))
                 .orElseThrow(() -> new MalformedUpdate("the message is encrypted with another secret"));
     }
 
     void close() {
-        turns.close();
+        queue.close();
     }
 }

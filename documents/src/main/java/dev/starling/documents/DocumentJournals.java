@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * Opens the journals of a peer's documents. Documents that only browsers have opened are guests: a persistent list
  * records them, and they share a storage quota. This class is thread-safe.
  */
-final class Shelves {
+final class DocumentJournals {
     /** A guest that was not opened for this long may be removed when the quota is used up. */
-    static final Duration FORSAKEN = Duration.ofDays(30);
+    static final Duration GUEST_EXPIRY = Duration.ofDays(30);
 
     private static final String LIST = "rooms";
     private static final String PREFIX = "doc-";
@@ -31,7 +31,7 @@ final class Shelves {
     /** Quota is allocated in steps of this size, so that the list is rarely written. */
     private static final long STEP_BYTES = 128 << 10;
     /** An estimate of the overhead per document: a folder, partly used blocks and record headers. */
-    private static final long BESIDE_BYTES = 64 << 10;
+    private static final long OVERHEAD_BYTES = 64 << 10;
 
     private static final long DAY_MS = Duration.ofDays(1).toMillis();
 
@@ -48,7 +48,7 @@ final class Shelves {
 
     private final PeerStore store;
     private final LongSupplier epochMs;
-    private final Runnable forsaken;
+    private final Runnable onEvicted;
     private final Map<String, Use> used = new HashMap<>();
     private final Map<String, Guest> guests = new TreeMap<>();
     private final Shelf list;
@@ -57,12 +57,12 @@ final class Shelves {
     /**
      * Loads the list of guests.
      *
-     * @param forsaken called for each guest that is removed
+     * @param onEvicted called for each guest that is removed
      */
-    Shelves(PeerStore store, LongSupplier epochMs, Runnable forsaken) {
+    DocumentJournals(PeerStore store, LongSupplier epochMs, Runnable onEvicted) {
         this.store = store;
         this.epochMs = epochMs;
-        this.forsaken = forsaken;
+        this.onEvicted = onEvicted;
         // This shelf is opened before any guest's, so the store also writes it first.
         list = store.shelf(LIST);
         ByteBuffer in = ByteBuffer.wrap(list.whole().shared());
@@ -75,8 +75,8 @@ final class Shelves {
         }
     }
 
-    static String nameOf(Room room) {
-        return PREFIX + room.id().hex().substring(0, NAME_CHARS - PREFIX.length());
+    static String nameOf(DocumentKeys keys) {
+        return PREFIX + keys.id().hex().substring(0, NAME_CHARS - PREFIX.length());
     }
 
     /**
@@ -122,18 +122,18 @@ final class Shelves {
     }
 
     /** Reserves quota so that an open document can hold {@code contentBytes}, and returns whether that succeeded. */
-    synchronized boolean takes(String name, long contentBytes) {
+    synchronized boolean reserve(String name, long contentBytes) {
         Use use = used.get(name);
         if (use == null || use.bytesMax.isEmpty()) {
             return use != null;
         }
-        long bytes = Math.ceilDiv(contentBytes + BESIDE_BYTES, STEP_BYTES) * STEP_BYTES;
+        long bytes = Math.ceilDiv(contentBytes + OVERHEAD_BYTES, STEP_BYTES) * STEP_BYTES;
         Guest before = guests.get(name);
         long more = bytes - (before == null ? 0 : before.bytes);
         if (more == 0) {
             return true;
         }
-        if ((before == null && guests.size() >= GUESTS_MAX) || (more > 0 && !makeWay(more, use.bytesMax.getAsLong()))) {
+        if ((before == null && guests.size() >= GUESTS_MAX) || (more > 0 && !evictExpired(more, use.bytesMax.getAsLong()))) {
             return false;
         }
         guests.put(name, new Guest(bytes, epochMs.getAsLong()));
@@ -143,11 +143,11 @@ final class Shelves {
     }
 
     /** Removes expired guests, but only if that frees enough space. */
-    private boolean makeWay(long more, long bytesMax) {
+    private boolean evictExpired(long more, long bytesMax) {
         if (guestBytes + more <= bytesMax) {
             return true;
         }
-        long latestMs = epochMs.getAsLong() - FORSAKEN.toMillis();
+        long latestMs = epochMs.getAsLong() - GUEST_EXPIRY.toMillis();
         List<Map.Entry<String, Guest>> old = guests.entrySet().stream()
                 .filter(guest -> guest.getValue().visitedMs < latestMs && !used.containsKey(guest.getKey()))
                 .map(guest -> Map.entry(guest.getKey(), guest.getValue()))
@@ -167,7 +167,7 @@ final class Shelves {
             store.putAway(name);
             guests.remove(name);
             guestBytes -= old.get(i).getValue().bytes;
-            forsaken.run();
+            onEvicted.run();
         }
         return true;
     }

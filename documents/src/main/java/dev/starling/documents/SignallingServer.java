@@ -25,18 +25,18 @@ import java.util.SplittableRandom;
  * A signalling server for {@code y-webrtc}. Each room is a GossipSub topic, so browsers find each other even if they
  * are connected to different peers.
  */
-final class Signals implements AutoCloseable {
+final class SignallingServer implements AutoCloseable {
     private static final int UNSUPPORTED = 1003;
 
-    private static final long LOOK_NS = 1_000_000_000L;
+    private static final long TICK_NS = 1_000_000_000L;
     /**
      * With y-webrtc, two browsers that call each other simultaneously never connect. So when two peers meet, only one
      * announces its browsers, and only after the other has been silent for this long.
      */
-    private static final long PATIENCE_NS = LOOK_NS;
+    private static final long ANNOUNCE_DELAY_NS = TICK_NS;
 
     /** The topic of a room, and its peers at the last check. */
-    private record Shared(Topic topic, Set<PeerId> present) {}
+    private record RoomTopic(Topic topic, Set<PeerId> present) {}
 
     private final ProtocolHost host;
     private final PeerId self;
@@ -48,25 +48,25 @@ final class Signals implements AutoCloseable {
 
     private final SignalMachine machine;
     private final Map<Long, Browser> browsers = new HashMap<>();
-    private final Map<String, Shared> topics = new LinkedHashMap<>();
+    private final Map<String, RoomTopic> topics = new LinkedHashMap<>();
     /** The time at which to announce the local browsers, for each room with a new peer that has sent nothing yet. */
-    private final Map<String, Long> unheard = new HashMap<>();
+    private final Map<String, Long> announceAtNs = new HashMap<>();
 
     /** The id of the browser whose message is being handled, or 0. */
-    private long speaking;
+    private long currentVisitor;
 
     private long last;
 
     private final Env<SignalOutput> env;
 
-    Signals(ProtocolHost host, PeerId self, Gossip gossip, int roomsMax) {
+    SignallingServer(ProtocolHost host, PeerId self, Gossip gossip, int roomsMax) {
         this.host = host;
         this.self = self;
         this.gossip = gossip;
         machine = new SignalMachine(roomsMax);
         // The machine uses neither time nor randomness.
         env = new GuardedEnv<>(() -> 0, new SplittableRandom(0), this::perform);
-        timer = host.home().timer(this::look);
+        timer = host.home().timer(this::tick);
     }
 
     Visit enter(Browser browser) {
@@ -86,7 +86,7 @@ final class Signals implements AutoCloseable {
 
             @Override
             public void said(String text) {
-                give(new SignalInput.Said(visitor, text));
+                handle(new SignalInput.Said(visitor, text));
             }
 
             @Override
@@ -96,7 +96,7 @@ final class Signals implements AutoCloseable {
 
             @Override
             public void left() {
-                give(new SignalInput.Left(visitor));
+                handle(new SignalInput.Left(visitor));
                 synchronized (lock) {
                     browsers.remove(visitor);
                 }
@@ -104,16 +104,16 @@ final class Signals implements AutoCloseable {
         };
     }
 
-    private void heard(String room, String text) {
+    private void onRemoteMessage(String room, String text) {
         synchronized (lock) {
-            unheard.remove(room);
-            give(new SignalInput.Heard(room, text));
+            announceAtNs.remove(room);
+            handle(new SignalInput.Heard(room, text));
         }
     }
 
-    private void give(SignalInput input) {
+    private void handle(SignalInput input) {
         synchronized (lock) {
-            speaking = input instanceof SignalInput.Said said ? said.visitor() : 0;
+            currentVisitor = input instanceof SignalInput.Said said ? said.visitor() : 0;
             machine.handle(input, env);
         }
     }
@@ -129,7 +129,7 @@ final class Signals implements AutoCloseable {
                 }
             }
             case SignalOutput.Publish(String room, String text) -> {
-                Shared shared = topics.get(room);
+                RoomTopic shared = topics.get(room);
                 // A topic without peers would queue the message for the first peer, which is about to announce its own
                 // browsers.
                 if (shared != null && !shared.topic.peers().isEmpty()) {
@@ -137,7 +137,7 @@ final class Signals implements AutoCloseable {
                 }
             }
             case SignalOutput.Wanted(String room, boolean wanted) -> wanted(room, wanted);
-            case SignalOutput.Refused refused -> Refusals.note(refused.why(), browsers.get(speaking), host);
+            case SignalOutput.Refused refused -> RejectionReporter.report(refused.why(), browsers.get(currentVisitor), host);
         }
     }
 
@@ -146,14 +146,14 @@ final class Signals implements AutoCloseable {
             // The name is hashed, because it may reveal something about the room.
             Bytes name = Bytes.wrap(Hashes.sha256(Bytes.utf8(room).shared()));
             Topic topic = gossip.topic("/starling/signalling/" + name.hex());
-            topic.subscribe(message -> heard(room, message.text()));
+            topic.subscribe(message -> onRemoteMessage(room, message.text()));
             if (topics.isEmpty()) {
-                host.home().execute(this::look);
+                host.home().execute(this::tick);
             }
-            topics.put(room, new Shared(topic, new HashSet<>()));
+            topics.put(room, new RoomTopic(topic, new HashSet<>()));
         } else {
-            unheard.remove(room);
-            Shared left = topics.remove(room);
+            announceAtNs.remove(room);
+            RoomTopic left = topics.remove(room);
             if (left != null) {
                 left.topic.close();
             }
@@ -164,23 +164,23 @@ final class Signals implements AutoCloseable {
      * Announces the local browsers to new peers, which have missed their first messages. It runs on the host's event
      * loop.
      */
-    private void look() {
+    private void tick() {
         synchronized (lock) {
             for (String room : List.copyOf(topics.keySet())) {
-                Shared shared = Objects.requireNonNull(topics.get(room));
+                RoomTopic shared = Objects.requireNonNull(topics.get(room));
                 List<PeerId> now = shared.topic.peers();
                 shared.present.retainAll(now);
                 boolean met = now.stream().anyMatch(peer -> !shared.present.contains(peer) && self.compareTo(peer) < 0);
                 shared.present.addAll(now);
                 if (met) {
-                    unheard.putIfAbsent(room, host.home().nowNs() + PATIENCE_NS);
+                    announceAtNs.putIfAbsent(room, host.home().nowNs() + ANNOUNCE_DELAY_NS);
                 }
-                if (unheard.getOrDefault(room, Env.NEVER) <= host.home().nowNs()) {
-                    unheard.remove(room);
-                    give(new SignalInput.Joined(room));
+                if (announceAtNs.getOrDefault(room, Env.NEVER) <= host.home().nowNs()) {
+                    announceAtNs.remove(room);
+                    handle(new SignalInput.Joined(room));
                 }
             }
-            timer.at(topics.isEmpty() ? Env.NEVER : host.home().nowNs() + LOOK_NS);
+            timer.at(topics.isEmpty() ? Env.NEVER : host.home().nowNs() + TICK_NS);
         }
     }
 

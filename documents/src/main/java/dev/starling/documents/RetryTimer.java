@@ -4,14 +4,14 @@ import dev.starling.core.Env;
 import dev.starling.retry.Backoff;
 
 /** Schedules repeated requests for missing data, with a backoff that starts at one second. */
-final class Retry {
+final class RetryTimer {
     private static final long FIRST_NS = 1_000_000_000L;
 
     private final Backoff backoff;
     private int attempts;
     private long dueNs = Env.NEVER;
 
-    Retry(long longestNs) {
+    RetryTimer(long longestNs) {
         backoff = Backoff.exponential(FIRST_NS, longestNs);
     }
 

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
  * Reports why a document's changes cannot be stored or sent. Each occurrence is counted, and each kind is reported
  * once. This class is thread-safe.
  */
-final class Troubles {
+final class ProblemReporter {
     enum Kind {
         TOO_LONG_TO_KEEP(
                 "is larger than the 16 MiB that this peer's store holds, so its latest changes are not stored. What is not"
@@ -34,35 +34,35 @@ final class Troubles {
 
     private final String name;
     private final Consumer<String> counts;
-    private final Consumer<String> people;
-    private final Set<Kind> said = EnumSet.noneOf(Kind.class);
+    private final Consumer<String> listener;
+    private final Set<Kind> reported = EnumSet.noneOf(Kind.class);
 
-    Troubles(String name, Consumer<String> counts, Consumer<String> people) {
+    ProblemReporter(String name, Consumer<String> counts, Consumer<String> listener) {
         // Untrusted clients choose room names, so control characters are replaced.
         this.name = name.replaceAll("[\\p{Cc}\\p{Cf}]", "?");
         this.counts = counts;
-        this.people = people;
+        this.listener = listener;
     }
 
-    void tell(Kind kind) {
+    void report(Kind kind) {
         counts.accept("documents-" + kind.name().toLowerCase(Locale.ROOT).replace('_', '-'));
         if (isNew(kind)) {
-            people.accept("the document \"" + name + "\" " + kind.text);
+            listener.accept("the document \"" + name + "\" " + kind.text);
         }
     }
 
     private synchronized boolean isNew(Kind kind) {
-        return said.add(kind);
+        return reported.add(kind);
     }
 
     /** Records that the document is completely stored again, so that a later failure is reported again. */
-    void kept() {
+    void reportRecovery() {
         if (wasNotKept()) {
-            people.accept("the document \"" + name + "\" is stored again, including all changes made in the meantime");
+            listener.accept("the document \"" + name + "\" is stored again, including all changes made in the meantime");
         }
     }
 
     private synchronized boolean wasNotKept() {
-        return said.removeAll(Set.of(Kind.TOO_LONG_TO_KEEP, Kind.NO_ROOM_TO_KEEP));
+        return reported.removeAll(Set.of(Kind.TOO_LONG_TO_KEEP, Kind.NO_ROOM_TO_KEEP));
     }
 }

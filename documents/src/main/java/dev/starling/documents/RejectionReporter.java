@@ -5,11 +5,11 @@ import dev.starling.rooms.RoomRefusal;
 import org.jspecify.annotations.Nullable;
 
 /** Reports the messages that a room or the signalling server has rejected. */
-final class Refusals {
-    private Refusals() {}
+final class RejectionReporter {
+    private RejectionReporter() {}
 
     /** Counts a rejection, and reports it to the browser's connection if a browser caused it. */
-    static void note(RoomRefusal why, @Nullable Browser cause, ProtocolHost host) {
+    static void report(RoomRefusal why, @Nullable Browser cause, ProtocolHost host) {
         host.count("rooms-" + why.code());
         if (cause == null) {
             return;

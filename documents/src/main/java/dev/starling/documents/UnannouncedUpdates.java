@@ -12,27 +12,27 @@ import java.util.List;
  * invited to fetch them, and those do the same. Publishing them instead would make each of a thousand peers send its
  * catch-up to all others. The document's lock guards this class.
  */
-final class Untold {
-    private static final long PATIENCE_NS = 2_000_000_000L;
-    private static final int HEARD_BYTES_MAX = 1 << 20;
+final class UnannouncedUpdates {
+    private static final long DELAY_NS = 2_000_000_000L;
+    private static final int SEEN_BYTES_MAX = 1 << 20;
 
-    private final List<byte[]> news = new ArrayList<>();
-    private final List<byte[]> heard = new ArrayList<>();
-    private int heardBytes;
+    private final List<byte[]> fetched = new ArrayList<>();
+    private final List<byte[]> seenInTopic = new ArrayList<>();
+    private int seenBytes;
     private long dueNs = Env.NEVER;
 
-    void got(byte[] update, long nowNs) {
-        if (news.isEmpty()) {
-            dueNs = nowNs + PATIENCE_NS;
+    void onFetched(byte[] update, long nowNs) {
+        if (fetched.isEmpty()) {
+            dueNs = nowNs + DELAY_NS;
         }
-        news.add(update);
+        fetched.add(update);
     }
 
     /** Records an update that arrived in the topic. */
-    void heard(byte[] update) {
-        if (!news.isEmpty() && heardBytes < HEARD_BYTES_MAX) {
-            heard.add(update);
-            heardBytes += update.length;
+    void onTopicUpdate(byte[] update) {
+        if (!fetched.isEmpty() && seenBytes < SEEN_BYTES_MAX) {
+            seenInTopic.add(update);
+            seenBytes += update.length;
         }
     }
 
@@ -42,13 +42,13 @@ final class Untold {
             return false;
         }
         try {
-            return !Updates.isWithin(Updates.merge(List.copyOf(news)), heard);
+            return !Updates.isWithin(Updates.merge(List.copyOf(fetched)), seenInTopic);
         } catch (MalformedUpdate tooLong) {
             return true;
         } finally {
-            news.clear();
-            heard.clear();
-            heardBytes = 0;
+            fetched.clear();
+            seenInTopic.clear();
+            seenBytes = 0;
             dueNs = Env.NEVER;
         }
     }
