@@ -50,12 +50,12 @@ public record DoorConfig(
 
     /** Returns a copy with the given lease in seconds, which is raised to at least 8. */
     public DoorConfig lease(int seconds) {
-        int most = Math.max(8, seconds);
+        int clamped = Math.max(8, seconds);
         return new DoorConfig(
                 router,
                 self,
-                most,
-                Math.min(most, UPNP_LEASE_SECONDS),
+                clamped,
+                Math.min(clamped, UPNP_LEASE_SECONDS),
                 firstWaitNs,
                 tries,
                 callWaitNs,

@@ -6,7 +6,7 @@ import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.Machine;
-import dev.starling.doors.Talk.Standing;
+import dev.starling.doors.MappingSession.Support;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,67 +26,67 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
     /** The minimum interval between renewals (RFC 6887 §11.2.1). */
     private static final long RENEWAL_NS = 4 * SECOND;
     /** The number of transmissions during shutdown, which is low because the caller is waiting. */
-    private static final int LAST_TRIES = 2;
+    private static final int SHUTDOWN_TRIES = 2;
 
-    private static final long FAREWELL_NS = 1500 * 1_000_000L;
-    private static final int DOORS_MAX = 16;
+    private static final long SHUTDOWN_TIMEOUT_NS = 1500 * 1_000_000L;
+    private static final int MAPPINGS_MAX = 16;
 
     private final DoorConfig config;
     /** The protocol sessions, in order of preference. */
-    private final List<Talk> talks;
+    private final List<MappingSession> sessions;
 
-    private final Map<Door, OpenDoor> doors = new LinkedHashMap<>();
-    private long lookNs = Env.NEVER;
+    private final Map<Door, MappingState> mappings = new LinkedHashMap<>();
+    private long nextPollNs = Env.NEVER;
     private long calls;
     private long nowNs;
     private boolean leaving;
     /**
      * The time at which the shutdown stops waiting for responses. The remaining mappings then expire with their leases.
      */
-    private long farewellNs = Env.NEVER;
+    private long shutdownDeadlineNs = Env.NEVER;
 
     private boolean left;
     private @Nullable Env<? super DatagramOutput<DoorEvent>> env;
 
     public DoorMachine(DoorConfig config) {
         this.config = config;
-        talks = List.of(
-                new Talk(new PcpWay(config.self(), config.leaseSeconds())),
-                new Talk(new NatPmpWay(config.leaseSeconds())),
-                new Talk(new UpnpWay(config.router(), config.self(), config.upnpLeaseSeconds())));
+        sessions = List.of(
+                new MappingSession(new PcpClient(config.self(), config.leaseSeconds())),
+                new MappingSession(new NatPmpClient(config.leaseSeconds())),
+                new MappingSession(new UpnpClient(config.router(), config.self(), config.upnpLeaseSeconds())));
     }
 
     @Override
-    public void handle(DatagramInput<DoorCommand> input, Env<? super DatagramOutput<DoorEvent>> lent) {
+    public void handle(DatagramInput<DoorCommand> input, Env<? super DatagramOutput<DoorEvent>> current) {
         if (left) {
             return;
         }
-        env = lent;
-        nowNs = lent.nowNs();
+        env = current;
+        nowNs = current.nowNs();
         try {
             switch (input) {
                 case DatagramInput.Received<DoorCommand>(int socket, Endpoint from, byte[] data) ->
-                    received(from, data);
-                case DatagramInput.Tick<DoorCommand>() -> talks.forEach(this::awaited);
+                    onDatagram(from, data);
+                case DatagramInput.Tick<DoorCommand>() -> sessions.forEach(this::checkTimeout);
                 case DatagramInput.Command<DoorCommand>(DoorCommand command) -> command(command);
                 case DatagramInput.SocketOpened<DoorCommand> opened -> {}
                 case DatagramInput.SocketFailed<DoorCommand> failed -> {}
             }
-            goOn();
+            advance();
         } finally {
             env = null;
         }
     }
 
     private Env<? super DatagramOutput<DoorEvent>> env() {
-        Env<? super DatagramOutput<DoorEvent>> lent = env;
-        if (lent == null) {
+        Env<? super DatagramOutput<DoorEvent>> current = env;
+        if (current == null) {
             throw new IllegalStateException("the environment is available only inside handle()");
         }
-        return lent;
+        return current;
     }
 
-    private void tell(DoorEvent event) {
+    private void emit(DoorEvent event) {
         env().out(new DatagramOutput.Notify<>(event));
     }
 
@@ -94,124 +94,124 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
 
     private void command(DoorCommand command) {
         switch (command) {
-            case DoorCommand.Open(Door door) -> open(door);
-            case DoorCommand.Shut(Door door) -> {
-                OpenDoor known = doors.get(door);
+            case DoorCommand.Open(Door mapping) -> open(mapping);
+            case DoorCommand.Shut(Door mapping) -> {
+                MappingState known = mappings.get(mapping);
                 if (known != null) {
-                    known.shut = true;
+                    known.deleting = true;
                 }
             }
             case DoorCommand.Leave() -> leave();
-            case DoorCommand.Answered(long call, Bytes data) -> called(call, talk -> answered(talk, data.toArray()));
+            case DoorCommand.Answered(long call, Bytes data) -> withSessionOf(call, session -> onResponse(session, data.toArray()));
             case DoorCommand.Unanswered(long call, String reason) ->
-                called(call, talk -> step(talk, talk.way.unanswered(Objects.requireNonNull(talk.ask), reason)));
+                withSessionOf(call, session -> step(session, session.protocol.onNoResponse(Objects.requireNonNull(session.request), reason)));
         }
     }
 
-    private void open(Door door) {
-        OpenDoor known = doors.get(door);
+    private void open(Door mapping) {
+        MappingState known = mappings.get(mapping);
         if (known != null) {
-            known.shut = false;
-        } else if (doors.size() < DOORS_MAX && !leaving) {
+            known.deleting = false;
+        } else if (mappings.size() < MAPPINGS_MAX && !leaving) {
             byte[] nonce = new byte[PcpCodec.NONCE_BYTES];
             env().random().nextBytes(nonce);
-            doors.put(door, new OpenDoor(door, Bytes.wrap(nonce), nowNs));
+            mappings.put(mapping, new MappingState(mapping, Bytes.wrap(nonce), nowNs));
         } else if (!leaving) {
-            tell(new DoorEvent.Failed(door, "a host can map at most " + DOORS_MAX + " ports"));
+            emit(new DoorEvent.Failed(mapping, "a host can map at most " + MAPPINGS_MAX + " ports"));
         }
     }
 
     private void leave() {
         leaving = true;
-        farewellNs = nowNs + FAREWELL_NS;
+        shutdownDeadlineNs = nowNs + SHUTDOWN_TIMEOUT_NS;
         // A request in flight may still be granted, so its mapping is deleted as well.
-        talks.forEach(Talk::stop);
-        doors.values().forEach(door -> door.shut = true);
+        sessions.forEach(MappingSession::stop);
+        mappings.values().forEach(mapping -> mapping.deleting = true);
     }
 
-    private void called(long call, Consumer<Talk> then) {
-        for (Talk talk : talks) {
-            if (talk.busy() && talk.call == call) {
-                then.accept(talk);
+    private void withSessionOf(long call, Consumer<MappingSession> then) {
+        for (MappingSession session : sessions) {
+            if (session.isBusy() && session.call == call) {
+                then.accept(session);
                 return;
             }
         }
     }
 
-    private void received(Endpoint from, byte[] data) {
+    private void onDatagram(Endpoint from, byte[] data) {
         if (!from.ip().equals(config.router())) {
-            tell(new DoorEvent.Ignored("not-the-router"));
+            emit(new DoorEvent.Ignored("not-the-router"));
             return;
         }
-        for (Talk talk : talks) {
-            Step.Ask ask = talk.ask;
+        for (MappingSession session : sessions) {
+            MappingStep.Request request = session.request;
             // An SSDP response may come from any port of the device.
-            boolean answers =
-                    ask != null && !ask.call() && (ask.port() == from.port() || ask.port() == GatewayText.SEARCH_PORT);
-            if (answers && answered(talk, data)) {
+            boolean matches =
+                    request != null && !request.http() && (request.port() == from.port() || request.port() == UpnpMessages.SEARCH_PORT);
+            if (matches && onResponse(session, data)) {
                 return;
             }
         }
-        tell(new DoorEvent.Ignored("no-answer"));
+        emit(new DoorEvent.Ignored("no-answer"));
     }
 
     /** Passes data to the session's pending request, and returns whether it was a response to that request. */
-    private boolean answered(Talk talk, byte[] data) {
-        Step.Ask ask = talk.ask;
-        Step next = ask == null ? null : ask.answered().then(data, nowNs);
+    private boolean onResponse(MappingSession session, byte[] data) {
+        MappingStep.Request request = session.request;
+        MappingStep next = request == null ? null : request.handler().handle(data, nowNs);
         if (next == null) {
-            if (ask != null && ask.call()) {
-                talk.over(new Step.Refused("the router sent an invalid response"));
+            if (request != null && request.http()) {
+                session.complete(new MappingStep.Refused("the router sent an invalid response"));
             }
             return false;
         }
-        step(talk, next);
-        if (talk.way.forgotten()) {
-            mapAgain(talk);
+        step(session, next);
+        if (session.protocol.takeStateLost()) {
+            mapAgain(session);
         }
         return true;
     }
 
-    private void mapAgain(Talk talk) {
-        for (OpenDoor door : doors.values()) {
-            if (door.by == talk && door.outer != null) {
+    private void mapAgain(MappingSession session) {
+        for (MappingState mapping : mappings.values()) {
+            if (mapping.session == session && mapping.external != null) {
                 // The minimum interval prevents endless renewals if the router's epoch is erratic.
-                door.nextNs = Math.max(nowNs, door.sinceNs + RENEWAL_NS);
+                mapping.nextNs = Math.max(nowNs, mapping.sinceNs + RENEWAL_NS);
             }
         }
     }
 
     // ---- exchanges ----
 
-    private void begin(Talk talk, Step first, Consumer<Step> end) {
-        talk.begins(end);
-        step(talk, first);
+    private void begin(MappingSession session, MappingStep first, Consumer<MappingStep> end) {
+        session.setCallback(end);
+        step(session, first);
     }
 
-    private void step(Talk talk, Step step) {
-        if (step instanceof Step.Ask ask) {
-            talk.ask = ask;
-            talk.tries = 0;
-            talk.waitNs = config.firstWaitNs();
-            say(talk, ask);
+    private void step(MappingSession session, MappingStep step) {
+        if (step instanceof MappingStep.Request request) {
+            session.request = request;
+            session.tries = 0;
+            session.timeoutNs = config.firstWaitNs();
+            transmit(session, request);
         } else {
-            talk.over(step);
+            session.complete(step);
         }
     }
 
-    private void say(Talk talk, Step.Ask ask) {
-        talk.tries++;
-        if (ask.call()) {
-            talk.call = ++calls;
-            talk.dueNs = nowNs + config.callWaitNs();
-            tell(new DoorEvent.Call(talk.call, ask.port(), Bytes.of(ask.question())));
+    private void transmit(MappingSession session, MappingStep.Request request) {
+        session.tries++;
+        if (request.http()) {
+            session.call = ++calls;
+            session.dueNs = nowNs + config.callWaitNs();
+            emit(new DoorEvent.Call(session.call, request.port(), Bytes.of(request.payload())));
         } else {
-            talk.dueNs = nowNs + talk.waitNs;
-            talk.waitNs *= 2;
+            session.dueNs = nowNs + session.timeoutNs;
+            session.timeoutNs *= 2;
             env().out(new DatagramOutput.Send<>(
-                    0, new Endpoint(config.router(), ask.port()), ask.question().clone()));
-            if (ask.port() == GatewayText.SEARCH_PORT && talk.tries > 1) {
-                repeatSearch(talk.tries);
+                    0, new Endpoint(config.router(), request.port()), request.payload().clone()));
+            if (request.port() == UpnpMessages.SEARCH_PORT && session.tries > 1) {
+                repeatSearch(session.tries);
             }
         }
     }
@@ -221,71 +221,71 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
      * later ones by unicast.
      */
     private void repeatSearch(int tries) {
-        List<String> targets = GatewayText.TARGETS;
-        env().out(new DatagramOutput.Send<>(0, GatewayText.EVERYBODY, GatewayText.searchEverybody(targets.getFirst())));
+        List<String> targets = UpnpMessages.TARGETS;
+        env().out(new DatagramOutput.Send<>(0, UpnpMessages.MULTICAST_GROUP, UpnpMessages.multicastSearch(targets.getFirst())));
         for (String target : targets.subList(1, targets.size())) {
             if (tries == 3) {
-                env().out(new DatagramOutput.Send<>(0, GatewayText.EVERYBODY, GatewayText.searchEverybody(target)));
+                env().out(new DatagramOutput.Send<>(0, UpnpMessages.MULTICAST_GROUP, UpnpMessages.multicastSearch(target)));
             } else if (tries > 3) {
-                Endpoint router = new Endpoint(config.router(), GatewayText.SEARCH_PORT);
-                env().out(new DatagramOutput.Send<>(0, router, GatewayText.search(config.router(), target)));
+                Endpoint router = new Endpoint(config.router(), UpnpMessages.SEARCH_PORT);
+                env().out(new DatagramOutput.Send<>(0, router, UpnpMessages.search(config.router(), target)));
             }
         }
     }
 
-    private void awaited(Talk talk) {
-        Step.Ask ask = talk.ask;
-        if (ask == null || nowNs < talk.dueNs) {
+    private void checkTimeout(MappingSession session) {
+        MappingStep.Request request = session.request;
+        if (request == null || nowNs < session.dueNs) {
             return;
         }
-        if (ask.call() || talk.tries >= (leaving ? LAST_TRIES : config.tries())) {
-            Step next = talk.way.unanswered(ask, "no answer");
-            if (next instanceof Step.Refused(String reason)) {
-                talk.standing = Standing.SILENT;
-                talk.reason = reason;
+        if (request.http() || session.tries >= (leaving ? SHUTDOWN_TRIES : config.tries())) {
+            MappingStep next = session.protocol.onNoResponse(request, "no answer");
+            if (next instanceof MappingStep.Refused(String reason)) {
+                session.support = Support.SILENT;
+                session.reason = reason;
             }
-            step(talk, next);
+            step(session, next);
         } else {
-            say(talk, ask);
+            transmit(session, request);
         }
     }
 
     // ---- scheduling ----
 
-    private void goOn() {
-        for (OpenDoor door : List.copyOf(doors.values())) {
-            if (door.shut) {
-                shut(door);
-            } else if (door.nextNs <= nowNs) {
-                map(door);
+    private void advance() {
+        for (MappingState mapping : List.copyOf(mappings.values())) {
+            if (mapping.deleting) {
+                unmap(mapping);
+            } else if (mapping.nextNs <= nowNs) {
+                map(mapping);
             }
         }
-        if (leaving && (doors.isEmpty() || farewellNs <= nowNs)) {
+        if (leaving && (mappings.isEmpty() || shutdownDeadlineNs <= nowNs)) {
             left = true;
-            tell(new DoorEvent.Left());
-        } else if (lookNs <= nowNs) {
-            look();
+            emit(new DoorEvent.Left());
+        } else if (nextPollNs <= nowNs) {
+            poll();
         }
     }
 
-    private void shut(OpenDoor door) {
-        Talk by = door.by;
+    private void unmap(MappingState mapping) {
+        MappingSession by = mapping.session;
         if (by == null) {
-            doors.remove(door.door);
-        } else if (!by.busy()) {
-            begin(by, by.way.shut(door.wish()), end -> doors.remove(door.door));
+            mappings.remove(mapping.localPort);
+        } else if (!by.isBusy()) {
+            begin(by, by.protocol.deleteMapping(mapping.request()), end -> mappings.remove(mapping.localPort));
         }
     }
 
-    private void map(OpenDoor door) {
-        Optional<Talk> way = door.outer != null ? Optional.ofNullable(door.by) : wayFor(door);
-        if (way.isEmpty()) {
+    private void map(MappingState mapping) {
+        Optional<MappingSession> selected = mapping.external != null ? Optional.ofNullable(mapping.session) : sessionFor(mapping);
+        if (selected.isEmpty()) {
             return;
         }
-        Talk talk = way.get();
-        if (!talk.busy()) {
-            door.by = talk;
-            begin(talk, talk.way.open(door.wish()), end -> mapped(door, talk, end));
+        MappingSession session = selected.get();
+        if (!session.isBusy()) {
+            mapping.session = session;
+            begin(session, session.protocol.createMapping(mapping.request()), end -> onMapResult(mapping, session, end));
         }
     }
 
@@ -293,91 +293,91 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
      * Returns the first protocol that the router supports and that has not refused this port. The result is empty while
      * probes are pending, and after all protocols have failed.
      */
-    private Optional<Talk> wayFor(OpenDoor door) {
-        if (door.failed) {
+    private Optional<MappingSession> sessionFor(MappingState mapping) {
+        if (mapping.failed) {
             // Probe all protocols again, because the router or its settings may have changed.
-            door.failed = false;
-            talks.forEach(talk -> talk.standing = Standing.UNKNOWN);
+            mapping.failed = false;
+            sessions.forEach(session -> session.support = Support.UNKNOWN);
         }
         boolean unknown = false;
-        for (Talk talk : talks) {
-            if (talk.standing == Standing.UNKNOWN) {
-                greet(talk);
+        for (MappingSession session : sessions) {
+            if (session.support == Support.UNKNOWN) {
+                probe(session);
             }
-            unknown |= talk.standing == Standing.UNKNOWN;
-            if (!unknown && talk.standing == Standing.SPEAKS && !door.refused.containsKey(talk)) {
-                return Optional.of(talk);
+            unknown |= session.support == Support.UNKNOWN;
+            if (!unknown && session.support == Support.SPEAKS && !mapping.refused.containsKey(session)) {
+                return Optional.of(session);
             }
         }
         if (!unknown) {
-            failed(door);
+            onAllFailed(mapping);
         }
         return Optional.empty();
     }
 
-    private void greet(Talk talk) {
-        if (!talk.busy()) {
-            begin(talk, talk.way.greet(), end -> {
-                talk.standing = end instanceof Step.Done ? Standing.SPEAKS : Standing.SILENT;
-                talk.reason = end instanceof Step.Refused(String reason) ? reason : "";
+    private void probe(MappingSession session) {
+        if (!session.isBusy()) {
+            begin(session, session.protocol.probe(), end -> {
+                session.support = end instanceof MappingStep.Done ? Support.SPEAKS : Support.SILENT;
+                session.reason = end instanceof MappingStep.Refused(String reason) ? reason : "";
             });
         }
     }
 
-    private void failed(OpenDoor door) {
-        String reason = talks.stream()
-                .map(talk -> talk.way.name() + ": " + door.refused.getOrDefault(talk, talk.reason))
+    private void onAllFailed(MappingState mapping) {
+        String reason = sessions.stream()
+                .map(session -> session.protocol.name() + ": " + mapping.refused.getOrDefault(session, session.reason))
                 .collect(Collectors.joining("; "));
-        door.refused.clear();
-        door.nextNs = nowNs + config.againNs();
-        door.failed = true;
-        tell(new DoorEvent.Failed(door.door, reason));
+        mapping.refused.clear();
+        mapping.nextNs = nowNs + config.againNs();
+        mapping.failed = true;
+        emit(new DoorEvent.Failed(mapping.localPort, reason));
     }
 
-    private void mapped(OpenDoor door, Talk talk, Step end) {
-        if (end instanceof Step.Granted(Endpoint outer, int leaseSeconds)) {
-            door.outer = outer;
-            door.refused.clear();
-            door.sinceNs = nowNs;
-            door.untilNs = nowNs + leaseSeconds * SECOND;
-            door.nextNs = nowNs + Math.max(RENEWAL_NS, leaseSeconds * SECOND / 2);
-            lookNs = Math.min(lookNs, nowNs + config.lookNs());
-            tell(new DoorEvent.Opened(door.door, outer, talk.way.name(), leaseSeconds));
+    private void onMapResult(MappingState mapping, MappingSession session, MappingStep end) {
+        if (end instanceof MappingStep.Granted(Endpoint outer, int leaseSeconds)) {
+            mapping.external = outer;
+            mapping.refused.clear();
+            mapping.sinceNs = nowNs;
+            mapping.untilNs = nowNs + leaseSeconds * SECOND;
+            mapping.nextNs = nowNs + Math.max(RENEWAL_NS, leaseSeconds * SECOND / 2);
+            nextPollNs = Math.min(nextPollNs, nowNs + config.lookNs());
+            emit(new DoorEvent.Opened(mapping.localPort, outer, session.protocol.name(), leaseSeconds));
             return;
         }
-        String reason = end instanceof Step.Refused(String why) ? why : "";
-        long leftNs = door.untilNs - nowNs;
-        if (door.outer != null && talk.standing == Standing.SILENT && leftNs > 2 * RENEWAL_NS) {
+        String reason = end instanceof MappingStep.Refused(String why) ? why : "";
+        long leftNs = mapping.untilNs - nowNs;
+        if (mapping.external != null && session.support == Support.SILENT && leftNs > 2 * RENEWAL_NS) {
             // The lease is still valid for a while, and the router may only be restarting.
-            talk.standing = Standing.SPEAKS;
-            door.nextNs = nowNs + leftNs / 2;
+            session.support = Support.SPEAKS;
+            mapping.nextNs = nowNs + leftNs / 2;
             return;
         }
-        door.outer = null;
-        door.by = null;
-        door.refused.put(talk, reason);
+        mapping.external = null;
+        mapping.session = null;
+        mapping.refused.put(session, reason);
     }
 
     /**
      * Polls the router, whose response reveals a restart. Without polling, a lost mapping would go unnoticed until half
      * the lease had passed.
      */
-    private void look() {
-        boolean any = doors.values().stream().anyMatch(door -> door.outer != null);
-        lookNs = any ? nowNs + config.lookNs() : Env.NEVER;
-        List<Talk> used = new ArrayList<>();
-        doors.values().forEach(door -> {
-            Talk by = door.by;
-            if (door.outer != null && by != null && !by.busy() && !used.contains(by)) {
+    private void poll() {
+        boolean any = mappings.values().stream().anyMatch(mapping -> mapping.external != null);
+        nextPollNs = any ? nowNs + config.lookNs() : Env.NEVER;
+        List<MappingSession> used = new ArrayList<>();
+        mappings.values().forEach(mapping -> {
+            MappingSession by = mapping.session;
+            if (mapping.external != null && by != null && !by.isBusy() && !used.contains(by)) {
                 used.add(by);
             }
         });
-        used.forEach(talk -> begin(talk, talk.way.look(), end -> {
-            if (talk.standing == Standing.SILENT) {
+        used.forEach(session -> begin(session, session.protocol.poll(), end -> {
+            if (session.support == Support.SILENT) {
                 // The router may be restarting. A later response will show that.
-                talk.standing = Standing.SPEAKS;
-            } else if (end instanceof Step.Refused) {
-                lost(talk);
+                session.support = Support.SPEAKS;
+            } else if (end instanceof MappingStep.Refused) {
+                resetSession(session);
             }
         }));
     }
@@ -386,13 +386,13 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
      * Handles a protocol that no longer works as before, such as UPnP on a changed port. All its ports are mapped from
      * scratch.
      */
-    private void lost(Talk talk) {
-        talk.standing = Standing.UNKNOWN;
-        for (OpenDoor door : doors.values()) {
-            if (door.by == talk && !door.shut) {
-                door.by = null;
-                door.outer = null;
-                door.nextNs = nowNs;
+    private void resetSession(MappingSession session) {
+        session.support = Support.UNKNOWN;
+        for (MappingState mapping : mappings.values()) {
+            if (mapping.session == session && !mapping.deleting) {
+                mapping.session = null;
+                mapping.external = null;
+                mapping.nextNs = nowNs;
             }
         }
     }
@@ -402,14 +402,14 @@ public final class DoorMachine implements Machine<DatagramInput<DoorCommand>, Da
         if (left) {
             return Env.NEVER;
         }
-        long next = Math.min(lookNs, farewellNs);
-        for (Talk talk : talks) {
-            next = Math.min(next, talk.dueNs);
+        long next = Math.min(nextPollNs, shutdownDeadlineNs);
+        for (MappingSession session : sessions) {
+            next = Math.min(next, session.dueNs);
         }
-        for (OpenDoor door : doors.values()) {
+        for (MappingState mapping : mappings.values()) {
             // A mapping that was due has been requested already, or is waiting for a session to become free.
-            if (door.nextNs > nowNs) {
-                next = Math.min(next, door.nextNs);
+            if (mapping.nextNs > nowNs) {
+                next = Math.min(next, mapping.nextNs);
             }
         }
         return next;

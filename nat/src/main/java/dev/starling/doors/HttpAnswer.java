@@ -57,8 +57,8 @@ public record HttpAnswer(int status, Map<String, String> headers, byte[] body) {
 
     /** Parses a status line such as {@code HTTP/1.1 200 OK}. */
     private static Optional<Integer> status(String line) {
-        boolean is = line.matches("HTTP/1\\.[0-9] [1-9][0-9]{2}( .*)?");
-        return is ? Optional.of(Integer.parseInt(line.substring(9, 12))) : Optional.empty();
+        boolean valid = line.matches("HTTP/1\\.[0-9] [1-9][0-9]{2}( .*)?");
+        return valid ? Optional.of(Integer.parseInt(line.substring(9, 12))) : Optional.empty();
     }
 
     private static Optional<String> body(Map<String, String> headers, String rest, boolean ended) {
@@ -98,7 +98,7 @@ public record HttpAnswer(int status, Map<String, String> headers, byte[] body) {
         try {
             int value = digits.length() > 6 ? -1 : Integer.parseInt(digits, radix);
             return value > BYTES_MAX ? -1 : value;
-        } catch (NumberFormatException none) {
+        } catch (NumberFormatException invalid) {
             return -1;
         }
     }

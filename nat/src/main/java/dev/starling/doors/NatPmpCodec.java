@@ -12,45 +12,45 @@ final class NatPmpCodec {
     /** The server port of both NAT-PMP and PCP. */
     public static final int PORT = 5351;
 
-    private static final int ANSWER = 128;
+    private static final int RESPONSE = 128;
     private static final int UDP = 1;
     private static final int TCP = 2;
 
     private NatPmpCodec() {}
 
-    private static int opcode(Door door) {
-        return door.kind() == Door.Kind.TCP ? TCP : UDP;
+    private static int opcode(Door mappedPort) {
+        return mappedPort.kind() == Door.Kind.TCP ? TCP : UDP;
     }
 
     public static byte[] encode(NatPmpMessage message) {
         return switch (message) {
-            case NatPmpMessage.AddressWanted() -> new byte[2];
-            case NatPmpMessage.MappingWanted(Door door, int outerPort, int leaseSeconds) ->
+            case NatPmpMessage.AddressRequest() -> new byte[2];
+            case NatPmpMessage.MapRequest(Door mappedPort, int externalPort, int leaseSeconds) ->
                 ByteBuffer.allocate(12)
                         .put((byte) 0)
-                        .put((byte) opcode(door))
+                        .put((byte) opcode(mappedPort))
                         .putShort((short) 0)
-                        .putShort((short) door.port())
-                        .putShort((short) outerPort)
+                        .putShort((short) mappedPort.port())
+                        .putShort((short) externalPort)
                         .putInt(leaseSeconds)
                         .array();
-            case NatPmpMessage.Address(long epochSeconds, IpAddress outer) ->
-                answer(12, 0, 0, epochSeconds).put(outer.toArray()).array();
-            case NatPmpMessage.Mapping(long epochSeconds, Door door, int outerPort, int leaseSeconds) ->
-                answer(16, opcode(door), 0, epochSeconds)
-                        .putShort((short) door.port())
-                        .putShort((short) outerPort)
+            case NatPmpMessage.AddressResponse(long epochSeconds, IpAddress external) ->
+                response(12, 0, 0, epochSeconds).put(external.toArray()).array();
+            case NatPmpMessage.MapResponse(long epochSeconds, Door mappedPort, int externalPort, int leaseSeconds) ->
+                response(16, opcode(mappedPort), 0, epochSeconds)
+                        .putShort((short) mappedPort.port())
+                        .putShort((short) externalPort)
                         .putInt(leaseSeconds)
                         .array();
-            case NatPmpMessage.Refused(int opcode, int result, long epochSeconds) ->
-                answer(8, opcode, result, epochSeconds).array();
+            case NatPmpMessage.ErrorResponse(int opcode, int result, long epochSeconds) ->
+                response(8, opcode, result, epochSeconds).array();
         };
     }
 
-    private static ByteBuffer answer(int bytes, int opcode, int result, long epochSeconds) {
+    private static ByteBuffer response(int bytes, int opcode, int result, long epochSeconds) {
         return ByteBuffer.allocate(bytes)
                 .put((byte) 0)
-                .put((byte) (ANSWER + opcode))
+                .put((byte) (RESPONSE + opcode))
                 .putShort((short) result)
                 .putInt((int) epochSeconds);
     }
@@ -62,43 +62,43 @@ final class NatPmpCodec {
             return Optional.empty();
         }
         int opcode = in.get() & 0xff;
-        return opcode < ANSWER ? question(opcode, in) : answer(opcode - ANSWER, in);
+        return opcode < RESPONSE ? request(opcode, in) : response(opcode - RESPONSE, in);
     }
 
-    private static Optional<NatPmpMessage> question(int opcode, ByteBuffer in) {
+    private static Optional<NatPmpMessage> request(int opcode, ByteBuffer in) {
         if (opcode == 0) {
-            return Optional.of(new NatPmpMessage.AddressWanted());
+            return Optional.of(new NatPmpMessage.AddressRequest());
         }
         if (in.remaining() < 10) {
             return Optional.empty();
         }
         in.getShort();
-        return door(opcode, in.getShort())
-                .map(door -> new NatPmpMessage.MappingWanted(door, in.getShort() & 0xffff, in.getInt()));
+        return localPort(opcode, in.getShort())
+                .map(mappedPort -> new NatPmpMessage.MapRequest(mappedPort, in.getShort() & 0xffff, in.getInt()));
     }
 
-    private static Optional<NatPmpMessage> answer(int opcode, ByteBuffer in) {
+    private static Optional<NatPmpMessage> response(int opcode, ByteBuffer in) {
         if (in.remaining() < 6) {
             return Optional.empty();
         }
         int result = in.getShort() & 0xffff;
         long epochSeconds = in.getInt() & 0xffffffffL;
         if (result != 0) {
-            return Optional.of(new NatPmpMessage.Refused(opcode, result, epochSeconds));
+            return Optional.of(new NatPmpMessage.ErrorResponse(opcode, result, epochSeconds));
         }
         if (opcode == 0) {
             return in.remaining() < 4
                     ? Optional.empty()
-                    : Optional.of(new NatPmpMessage.Address(epochSeconds, IpAddress.ofIpv4(in.getInt())));
+                    : Optional.of(new NatPmpMessage.AddressResponse(epochSeconds, IpAddress.ofIpv4(in.getInt())));
         }
         if (in.remaining() < 8) {
             return Optional.empty();
         }
-        return door(opcode, in.getShort())
-                .map(door -> new NatPmpMessage.Mapping(epochSeconds, door, in.getShort() & 0xffff, in.getInt()));
+        return localPort(opcode, in.getShort())
+                .map(mappedPort -> new NatPmpMessage.MapResponse(epochSeconds, mappedPort, in.getShort() & 0xffff, in.getInt()));
     }
 
-    private static Optional<Door> door(int opcode, short port) {
+    private static Optional<Door> localPort(int opcode, short port) {
         if ((opcode != UDP && opcode != TCP) || port == 0) {
             return Optional.empty();
         }

@@ -5,25 +5,25 @@ import dev.starling.core.IpAddress;
 /** A NAT-PMP message (RFC 6886 §3). */
 sealed interface NatPmpMessage {
     /** A request for the router's external address. */
-    record AddressWanted() implements NatPmpMessage {}
+    record AddressRequest() implements NatPmpMessage {}
 
     /**
      * A request to map a port.
      *
-     * @param outerPort the suggested external port; 0 for any
+     * @param externalPort the suggested external port; 0 for any
      * @param leaseSeconds the requested lease; 0 deletes the mapping
      */
-    record MappingWanted(Door door, int outerPort, int leaseSeconds) implements NatPmpMessage {}
+    record MapRequest(Door localPort, int externalPort, int leaseSeconds) implements NatPmpMessage {}
 
     /**
      * The response with the external address.
      *
      * @param epochSeconds the time since the router's mapping table was initialized
      */
-    record Address(long epochSeconds, IpAddress outer) implements NatPmpMessage {}
+    record AddressResponse(long epochSeconds, IpAddress external) implements NatPmpMessage {}
 
     /** The response that confirms a mapping, or its deletion if the lease is 0. */
-    record Mapping(long epochSeconds, Door door, int outerPort, int leaseSeconds) implements NatPmpMessage {}
+    record MapResponse(long epochSeconds, Door localPort, int externalPort, int leaseSeconds) implements NatPmpMessage {}
 
     /**
      * An error response.
@@ -32,5 +32,5 @@ sealed interface NatPmpMessage {
      * @param result the result code: 1 unsupported version, 2 not authorized, 3 network failure, 4 out of resources, 5
      *     unsupported opcode
      */
-    record Refused(int opcode, int result, long epochSeconds) implements NatPmpMessage {}
+    record ErrorResponse(int opcode, int result, long epochSeconds) implements NatPmpMessage {}
 }

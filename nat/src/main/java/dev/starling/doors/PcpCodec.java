@@ -16,7 +16,7 @@ final class PcpCodec {
     static final int NONCE_BYTES = 12;
     private static final int HEADER_BYTES = 24;
     private static final int MAP_BYTES = 36;
-    private static final int ANSWER = 128;
+    private static final int RESPONSE = 128;
     private static final int ANNOUNCE = 0;
     private static final int MAP = 1;
 
@@ -24,18 +24,18 @@ final class PcpCodec {
 
     public static byte[] encode(PcpMessage message) {
         return switch (message) {
-            case PcpMessage.AnnounceWanted(IpAddress client) ->
+            case PcpMessage.AnnounceRequest(IpAddress client) ->
                 put(header(HEADER_BYTES, ANNOUNCE, 0, 0), client).array();
-            case PcpMessage.MappingWanted(IpAddress client, PcpMessage.Mapping mapping, int leaseSeconds) ->
+            case PcpMessage.MapRequest(IpAddress client, PcpMessage.Mapping mapping, int leaseSeconds) ->
                 put(put(header(HEADER_BYTES + MAP_BYTES, MAP, 0, leaseSeconds), client), mapping)
                         .array();
-            case PcpMessage.Announced(long epochSeconds) ->
-                answer(HEADER_BYTES, ANNOUNCE, 0, 0, epochSeconds).array();
-            case PcpMessage.Mapped(long epochSeconds, PcpMessage.Mapping mapping, int leaseSeconds) ->
-                put(answer(HEADER_BYTES + MAP_BYTES, MAP, 0, leaseSeconds, epochSeconds), mapping)
+            case PcpMessage.AnnounceResponse(long epochSeconds) ->
+                response(HEADER_BYTES, ANNOUNCE, 0, 0, epochSeconds).array();
+            case PcpMessage.MapResponse(long epochSeconds, PcpMessage.Mapping mapping, int leaseSeconds) ->
+                put(response(HEADER_BYTES + MAP_BYTES, MAP, 0, leaseSeconds, epochSeconds), mapping)
                         .array();
-            case PcpMessage.Refused(int opcode, int result, long epochSeconds) ->
-                answer(HEADER_BYTES, opcode, result, 0, epochSeconds).array();
+            case PcpMessage.ErrorResponse(int opcode, int result, long epochSeconds) ->
+                response(HEADER_BYTES, opcode, result, 0, epochSeconds).array();
         };
     }
 
@@ -47,8 +47,8 @@ final class PcpCodec {
                 .putInt(leaseSeconds);
     }
 
-    private static ByteBuffer answer(int bytes, int opcode, int result, int leaseSeconds, long epochSeconds) {
-        return header(bytes, ANSWER + opcode, result, leaseSeconds)
+    private static ByteBuffer response(int bytes, int opcode, int result, int leaseSeconds, long epochSeconds) {
+        return header(bytes, RESPONSE + opcode, result, leaseSeconds)
                 .putInt((int) epochSeconds)
                 .put(new byte[12]);
     }
@@ -58,9 +58,9 @@ final class PcpCodec {
     }
 
     private static ByteBuffer put(ByteBuffer out, PcpMessage.Mapping mapping) {
-        out.put(mapping.nonce().toArray()).put((byte) mapping.door().kind().number);
-        out.put(new byte[3]).putShort((short) mapping.door().port()).putShort((short) mapping.outerPort());
-        return put(out, mapping.outer());
+        out.put(mapping.nonce().toArray()).put((byte) mapping.localPort().kind().number);
+        out.put(new byte[3]).putShort((short) mapping.localPort().port()).putShort((short) mapping.externalPort());
+        return put(out, mapping.external());
     }
 
     /**
@@ -76,22 +76,22 @@ final class PcpCodec {
         in.get();
         int result = in.get() & 0xff;
         int leaseSeconds = in.getInt();
-        if (opcode < ANSWER) {
+        if (opcode < RESPONSE) {
             IpAddress client = address(in);
             return switch (opcode) {
-                case ANNOUNCE -> Optional.of(new PcpMessage.AnnounceWanted(client));
-                case MAP -> mapping(in).map(mapping -> new PcpMessage.MappingWanted(client, mapping, leaseSeconds));
+                case ANNOUNCE -> Optional.of(new PcpMessage.AnnounceRequest(client));
+                case MAP -> mapping(in).map(mapping -> new PcpMessage.MapRequest(client, mapping, leaseSeconds));
                 default -> Optional.empty();
             };
         }
         long epochSeconds = in.getInt() & 0xffffffffL;
         in.position(HEADER_BYTES);
         if (result != 0) {
-            return Optional.of(new PcpMessage.Refused(opcode - ANSWER, result, epochSeconds));
+            return Optional.of(new PcpMessage.ErrorResponse(opcode - RESPONSE, result, epochSeconds));
         }
-        return switch (opcode - ANSWER) {
-            case ANNOUNCE -> Optional.of(new PcpMessage.Announced(epochSeconds));
-            case MAP -> mapping(in).map(mapping -> new PcpMessage.Mapped(epochSeconds, mapping, leaseSeconds));
+        return switch (opcode - RESPONSE) {
+            case ANNOUNCE -> Optional.of(new PcpMessage.AnnounceResponse(epochSeconds));
+            case MAP -> mapping(in).map(mapping -> new PcpMessage.MapResponse(epochSeconds, mapping, leaseSeconds));
             default -> Optional.empty();
         };
     }
@@ -109,11 +109,11 @@ final class PcpCodec {
         int protocol = in.get();
         in.position(in.position() + 3);
         int port = in.getShort() & 0xffff;
-        int outerPort = in.getShort() & 0xffff;
-        IpAddress outer = address(in);
+        int externalPort = in.getShort() & 0xffff;
+        IpAddress external = address(in);
         for (Door.Kind kind : Door.Kind.values()) {
             if (kind.number == protocol && port != 0) {
-                return Optional.of(new PcpMessage.Mapping(Bytes.wrap(nonce), new Door(kind, port), outerPort, outer));
+                return Optional.of(new PcpMessage.Mapping(Bytes.wrap(nonce), new Door(kind, port), externalPort, external));
             }
         }
         return Optional.empty();

@@ -9,13 +9,13 @@ sealed interface PcpMessage {
      * The payload of a MAP request or response.
      *
      * @param nonce 12 secret bytes that authorize the renewal and deletion of the mapping
-     * @param outerPort the suggested or assigned external port; 0 for any
-     * @param outer the suggested or assigned external address
+     * @param externalPort the suggested or assigned external port; 0 for any
+     * @param external the suggested or assigned external address
      */
-    record Mapping(Bytes nonce, Door door, int outerPort, IpAddress outer) {}
+    record Mapping(Bytes nonce, Door localPort, int externalPort, IpAddress external) {}
 
     /** An ANNOUNCE request, which probes for a server without changing any state. */
-    record AnnounceWanted(IpAddress client) implements PcpMessage {}
+    record AnnounceRequest(IpAddress client) implements PcpMessage {}
 
     /**
      * A MAP request.
@@ -23,17 +23,17 @@ sealed interface PcpMessage {
      * @param client our address as the router sees it
      * @param leaseSeconds the requested lease; 0 deletes the mapping
      */
-    record MappingWanted(IpAddress client, Mapping mapping, int leaseSeconds) implements PcpMessage {}
+    record MapRequest(IpAddress client, Mapping mapping, int leaseSeconds) implements PcpMessage {}
 
     /**
      * An ANNOUNCE response.
      *
      * @param epochSeconds the time since the router's mapping table was initialized
      */
-    record Announced(long epochSeconds) implements PcpMessage {}
+    record AnnounceResponse(long epochSeconds) implements PcpMessage {}
 
     /** The response that confirms a mapping, or its deletion if the lease is 0. */
-    record Mapped(long epochSeconds, Mapping mapping, int leaseSeconds) implements PcpMessage {}
+    record MapResponse(long epochSeconds, Mapping mapping, int leaseSeconds) implements PcpMessage {}
 
     /**
      * An error response.
@@ -41,7 +41,7 @@ sealed interface PcpMessage {
      * @param opcode the opcode of the request: 0 ANNOUNCE, 1 MAP
      * @param result the result code; see {@link #reason}
      */
-    record Refused(int opcode, int result, long epochSeconds) implements PcpMessage {}
+    record ErrorResponse(int opcode, int result, long epochSeconds) implements PcpMessage {}
 
     /** Describes a result code (RFC 6887 §7.4). */
     static String reason(int result) {

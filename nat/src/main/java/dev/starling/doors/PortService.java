@@ -20,13 +20,13 @@ public final class PortService {
     private static final int TCP_OPCODE = 2;
 
     private final boolean pcp;
-    private final long leaseSecondsMost;
+    private final long leaseSecondsMax;
     private final PortTable table;
     private long startedNs;
 
-    public PortService(boolean pcp, long leaseSecondsMost, PortTable table) {
+    public PortService(boolean pcp, long leaseSecondsMax, PortTable table) {
         this.pcp = pcp;
-        this.leaseSecondsMost = leaseSecondsMost;
+        this.leaseSecondsMax = leaseSecondsMax;
         this.table = table;
     }
 
@@ -41,66 +41,66 @@ public final class PortService {
         if (data.length > 1 && data[0] == PcpCodec.VERSION) {
             return pcp
                     ? PcpCodec.decode(data)
-                            .flatMap(question -> answer(client, question, epoch, nowNs))
+                            .flatMap(request -> answer(client, request, epoch, nowNs))
                             .map(PcpCodec::encode)
-                    : Optional.of(NatPmpCodec.encode(new NatPmpMessage.Refused(data[1], OTHER_VERSION, epoch)));
+                    : Optional.of(NatPmpCodec.encode(new NatPmpMessage.ErrorResponse(data[1], OTHER_VERSION, epoch)));
         }
         return NatPmpCodec.decode(data)
-                .flatMap(question -> answer(client, question, epoch, nowNs))
+                .flatMap(request -> answer(client, request, epoch, nowNs))
                 .map(NatPmpCodec::encode);
     }
 
-    private int lease(int wishedSeconds) {
-        return (int) Math.min(wishedSeconds & 0xffffffffL, leaseSecondsMost);
+    private int lease(int requestedSeconds) {
+        return (int) Math.min(requestedSeconds & 0xffffffffL, leaseSecondsMax);
     }
 
     /** Creates or deletes a mapping. Returns the external port, 0 after a deletion, or empty if the router refuses. */
-    private OptionalInt map(IpAddress client, Door door, int outerPort, int leaseSeconds, long nowNs) {
-        Endpoint inner = new Endpoint(client, door.port());
+    private OptionalInt map(IpAddress client, Door localPort, int externalPort, int leaseSeconds, long nowNs) {
+        Endpoint internal = new Endpoint(client, localPort.port());
         if (leaseSeconds == 0) {
-            table.shut(door.kind(), inner);
+            table.shut(localPort.kind(), internal);
             return OptionalInt.of(0);
         }
-        return table.open(door.kind(), inner, outerPort, nowNs + leaseSeconds * SECOND);
+        return table.open(localPort.kind(), internal, externalPort, nowNs + leaseSeconds * SECOND);
     }
 
-    private Optional<NatPmpMessage> answer(IpAddress client, NatPmpMessage question, long epoch, long nowNs) {
-        return switch (question) {
-            case NatPmpMessage.AddressWanted() -> Optional.of(new NatPmpMessage.Address(epoch, table.external()));
-            case NatPmpMessage.MappingWanted(Door door, int outerPort, int wished) -> {
-                OptionalInt port = map(client, door, outerPort, lease(wished), nowNs);
+    private Optional<NatPmpMessage> answer(IpAddress client, NatPmpMessage request, long epoch, long nowNs) {
+        return switch (request) {
+            case NatPmpMessage.AddressRequest() -> Optional.of(new NatPmpMessage.AddressResponse(epoch, table.external()));
+            case NatPmpMessage.MapRequest(Door localPort, int externalPort, int requested) -> {
+                OptionalInt port = map(client, localPort, externalPort, lease(requested), nowNs);
                 yield Optional.of(
                         port.isPresent()
-                                ? new NatPmpMessage.Mapping(epoch, door, port.getAsInt(), lease(wished))
-                                : new NatPmpMessage.Refused(
-                                        door.kind() == Door.Kind.TCP ? TCP_OPCODE : 1, REFUSED, epoch));
+                                ? new NatPmpMessage.MapResponse(epoch, localPort, port.getAsInt(), lease(requested))
+                                : new NatPmpMessage.ErrorResponse(
+                                        localPort.kind() == Door.Kind.TCP ? TCP_OPCODE : 1, REFUSED, epoch));
             }
-            case NatPmpMessage.Address none -> Optional.empty();
-            case NatPmpMessage.Mapping none -> Optional.empty();
-            case NatPmpMessage.Refused none -> Optional.empty();
+            case NatPmpMessage.AddressResponse none -> Optional.empty();
+            case NatPmpMessage.MapResponse none -> Optional.empty();
+            case NatPmpMessage.ErrorResponse none -> Optional.empty();
         };
     }
 
-    private Optional<PcpMessage> answer(IpAddress client, PcpMessage question, long epoch, long nowNs) {
-        return switch (question) {
-            case PcpMessage.MappingWanted(IpAddress said, PcpMessage.Mapping wish, int wished) -> {
-                if (!said.equals(client)) {
-                    yield Optional.of(new PcpMessage.Refused(1, ADDRESS_MISMATCH, epoch));
+    private Optional<PcpMessage> answer(IpAddress client, PcpMessage request, long epoch, long nowNs) {
+        return switch (request) {
+            case PcpMessage.MapRequest(IpAddress claimed, PcpMessage.Mapping suggested, int requested) -> {
+                if (!claimed.equals(client)) {
+                    yield Optional.of(new PcpMessage.ErrorResponse(1, ADDRESS_MISMATCH, epoch));
                 }
-                OptionalInt port = map(client, wish.door(), wish.outerPort(), lease(wished), nowNs);
+                OptionalInt port = map(client, suggested.localPort(), suggested.externalPort(), lease(requested), nowNs);
                 yield Optional.of(
                         port.isPresent()
-                                ? new PcpMessage.Mapped(
+                                ? new PcpMessage.MapResponse(
                                         epoch,
                                         new PcpMessage.Mapping(
-                                                wish.nonce(), wish.door(), port.getAsInt(), table.external()),
-                                        lease(wished))
-                                : new PcpMessage.Refused(1, REFUSED, epoch));
+                                                suggested.nonce(), suggested.localPort(), port.getAsInt(), table.external()),
+                                        lease(requested))
+                                : new PcpMessage.ErrorResponse(1, REFUSED, epoch));
             }
-            case PcpMessage.AnnounceWanted asked -> Optional.of(new PcpMessage.Announced(epoch));
-            case PcpMessage.Announced none -> Optional.empty();
-            case PcpMessage.Mapped none -> Optional.empty();
-            case PcpMessage.Refused none -> Optional.empty();
+            case PcpMessage.AnnounceRequest asked -> Optional.of(new PcpMessage.AnnounceResponse(epoch));
+            case PcpMessage.AnnounceResponse none -> Optional.empty();
+            case PcpMessage.MapResponse none -> Optional.empty();
+            case PcpMessage.ErrorResponse none -> Optional.empty();
         };
     }
 }

@@ -12,11 +12,11 @@ public interface PortTable {
     /**
      * Maps an external port to an internal endpoint.
      *
-     * @param outerPort the suggested external port; 0 for any
+     * @param externalPort the suggested external port; 0 for any
      * @return the assigned external port, or empty if the router refuses
      */
-    OptionalInt open(Door.Kind kind, Endpoint inner, int outerPort, long untilNs);
+    OptionalInt open(Door.Kind kind, Endpoint internal, int externalPort, long untilNs);
 
     /** Deletes the mapping to an internal endpoint. */
-    void shut(Door.Kind kind, Endpoint inner);
+    void shut(Door.Kind kind, Endpoint internal);
 }

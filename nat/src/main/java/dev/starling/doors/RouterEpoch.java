@@ -13,11 +13,11 @@ final class RouterEpoch {
     private long atNs;
 
     /** Records the epoch of a response, and returns whether the router has lost its earlier mappings. */
-    boolean restarted(long saidSeconds, long nowNs) {
+    boolean restarted(long epochSeconds, long nowNs) {
         long elapsed = (nowNs - atNs) / SECOND;
-        boolean behind = known && saidSeconds + GRACE_SECONDS < seconds + elapsed - elapsed / 8;
+        boolean behind = known && epochSeconds + GRACE_SECONDS < seconds + elapsed - elapsed / 8;
         known = true;
-        seconds = saidSeconds;
+        seconds = epochSeconds;
         atNs = nowNs;
         return behind;
     }

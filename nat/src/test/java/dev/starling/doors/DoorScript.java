@@ -42,8 +42,8 @@ public final class DoorScript implements Home.Router {
     public static void texts(byte[] input) {
         HttpAnswer.of(input).ifPresent(answer -> assertThat(answer.body()).hasSizeLessThanOrEqualTo(input.length));
         assertThat(HttpAnswer.isWhole(input) && HttpAnswer.of(input).isEmpty()).isFalse();
-        GatewayText.controls(input, new GatewayText.Place(80, "/"), Home.ROUTER)
-                .forEach(control -> assertThat(control.place().path()).matches("/[!-~]*"));
+        UpnpMessages.controls(input, new UpnpMessages.RouterUrl(80, "/"), Home.ROUTER)
+                .forEach(control -> assertThat(control.routerUrl().path()).matches("/[!-~]*"));
     }
 
     /** Runs one script. */
@@ -73,7 +73,7 @@ public final class DoorScript implements Home.Router {
     private void operation() {
         switch (next() % 7) {
             case 0 -> home.received(new Endpoint(Home.ROUTER, NatPmpCodec.PORT), bytes());
-            case 1 -> home.received(new Endpoint(Home.ROUTER, GatewayText.SEARCH_PORT), bytes());
+            case 1 -> home.received(new Endpoint(Home.ROUTER, UpnpMessages.SEARCH_PORT), bytes());
             case 2 -> calls.add(bytes());
             case 3 -> home.run(Duration.ofMillis(1L << next() % 20));
             case 4 -> home.tell(new DoorCommand.Open(door()));

@@ -70,7 +70,7 @@ final class Home implements Env<DatagramOutput<DoorEvent>> {
         for (DatagramOutput<DoorEvent> output : done) {
             switch (output) {
                 case DatagramOutput.Send<DoorEvent>(int socket, Endpoint to, byte[] data) -> {
-                    if (!to.ip().equals(ROUTER) && !to.equals(GatewayText.EVERYBODY)) {
+                    if (!to.ip().equals(ROUTER) && !to.equals(UpnpMessages.MULTICAST_GROUP)) {
                         throw new AssertionError("somebody else is asked: " + to);
                     }
                     router.datagram(to.port(), data, nowNs)

@@ -42,7 +42,7 @@ final class MappingByDatagramsTest {
                         ? PcpCodec.decode(data).map(asked -> PcpCodec.encode(answer(asked, epoch(nowNs)))).stream()
                                 .toList()
                         : natPmp
-                                ? List.of(NatPmpCodec.encode(new NatPmpMessage.Refused(data[1], 1, epoch(nowNs))))
+                                ? List.of(NatPmpCodec.encode(new NatPmpMessage.ErrorResponse(data[1], 1, epoch(nowNs))))
                                 : List.of();
             }
             return natPmp
@@ -63,24 +63,24 @@ final class MappingByDatagramsTest {
 
         private PcpMessage answer(PcpMessage question, long epoch) {
             return switch (question) {
-                case PcpMessage.MappingWanted(IpAddress client, PcpMessage.Mapping wish, int lease) ->
+                case PcpMessage.MapRequest(IpAddress client, PcpMessage.Mapping wish, int lease) ->
                     refuses
-                            ? new PcpMessage.Refused(1, 2, epoch)
-                            : new PcpMessage.Mapped(
+                            ? new PcpMessage.ErrorResponse(1, 2, epoch)
+                            : new PcpMessage.MapResponse(
                                     epoch,
-                                    new PcpMessage.Mapping(wish.nonce(), wish.door(), 4001, OUTER),
-                                    map(wish.door(), lease));
-                default -> new PcpMessage.Announced(epoch);
+                                    new PcpMessage.Mapping(wish.nonce(), wish.localPort(), 4001, OUTER),
+                                    map(wish.localPort(), lease));
+                default -> new PcpMessage.AnnounceResponse(epoch);
             };
         }
 
         private NatPmpMessage answer(NatPmpMessage question, long epoch) {
             return switch (question) {
-                case NatPmpMessage.MappingWanted(Door door, int outerPort, int lease) ->
+                case NatPmpMessage.MapRequest(Door door, int outerPort, int lease) ->
                     refuses
-                            ? new NatPmpMessage.Refused(2, 2, epoch)
-                            : new NatPmpMessage.Mapping(epoch, door, 4001, map(door, lease));
-                default -> new NatPmpMessage.Address(epoch, OUTER);
+                            ? new NatPmpMessage.ErrorResponse(2, 2, epoch)
+                            : new NatPmpMessage.MapResponse(epoch, door, 4001, map(door, lease));
+                default -> new NatPmpMessage.AddressResponse(epoch, OUTER);
             };
         }
     }
@@ -249,7 +249,7 @@ final class MappingByDatagramsTest {
     void who_is_not_the_router_is_not_believed() {
         home.router = (port, data, nowNs) -> List.of();
         home.tell(new DoorCommand.Open(WEB));
-        byte[] lie = NatPmpCodec.encode(new NatPmpMessage.Address(1, OUTER));
+        byte[] lie = NatPmpCodec.encode(new NatPmpMessage.AddressResponse(1, OUTER));
         home.received(new Endpoint(IpAddress.parse("192.168.1.66"), NatPmpCodec.PORT), lie);
         home.received(new Endpoint(Home.ROUTER, 5353), lie);
         home.run(SOON);
@@ -261,7 +261,7 @@ final class MappingByDatagramsTest {
     void a_mapping_of_somebody_elses_nonce_is_no_answer() {
         Home.Router honest = home.router;
         home.router = (port, data, nowNs) -> data.length == 60
-                ? List.of(PcpCodec.encode(new PcpMessage.Mapped(
+                ? List.of(PcpCodec.encode(new PcpMessage.MapResponse(
                         1,
                         new PcpMessage.Mapping(Bytes.wrap(new byte[12]), WEB, 4001, IpAddress.parse("203.0.113.9")),
                         7200)))

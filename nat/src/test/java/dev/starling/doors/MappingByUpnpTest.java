@@ -252,8 +252,8 @@ final class MappingByUpnpTest {
     @CsvSource({"192.168.1.1, 6000", "192.168.1.9, 5000"})
     void calls_go_to_the_base_that_a_description_names_if_that_is_the_router(String host, int port) {
         String description = DESCRIPTION.replace("</root>", "<URLBase>http://" + host + ":6000</URLBase></root>");
-        assertThat(GatewayText.controls(bytes(description), new GatewayText.Place(5000, "/"), Home.ROUTER))
-                .containsExactly(new GatewayText.Control(new GatewayText.Place(port, "/ctl"), SERVICE));
+        assertThat(UpnpMessages.controls(bytes(description), new UpnpMessages.RouterUrl(5000, "/"), Home.ROUTER))
+                .containsExactly(new UpnpMessages.ControlService(new UpnpMessages.RouterUrl(port, "/ctl"), SERVICE));
     }
 
     @Test

@@ -17,19 +17,19 @@ final class NatPmpCodecTest {
 
     @Test
     void questions_and_answers_have_the_bytes_of_the_rfc() {
-        same("0000", new NatPmpMessage.AddressWanted());
-        same("008000000000000ac6336401", new NatPmpMessage.Address(10, IpAddress.parse("198.51.100.1")));
-        same("000200000fa10fa100001c20", new NatPmpMessage.MappingWanted(WEB, 4001, 7200));
-        same("000100000035000000000000", new NatPmpMessage.MappingWanted(new Door(Door.Kind.UDP, 53), 0, 0));
-        same("008200000000000a0fa10fa200001c20", new NatPmpMessage.Mapping(10, WEB, 4002, 7200));
-        same("008200020000000a", new NatPmpMessage.Refused(2, 2, 10));
+        same("0000", new NatPmpMessage.AddressRequest());
+        same("008000000000000ac6336401", new NatPmpMessage.AddressResponse(10, IpAddress.parse("198.51.100.1")));
+        same("000200000fa10fa100001c20", new NatPmpMessage.MapRequest(WEB, 4001, 7200));
+        same("000100000035000000000000", new NatPmpMessage.MapRequest(new Door(Door.Kind.UDP, 53), 0, 0));
+        same("008200000000000a0fa10fa200001c20", new NatPmpMessage.MapResponse(10, WEB, 4002, 7200));
+        same("008200020000000a", new NatPmpMessage.ErrorResponse(2, 2, 10));
     }
 
     @Test
     void a_refusal_may_repeat_the_rest_of_the_question() {
         assertThat(NatPmpCodec.decode(
                         Bytes.fromHex("008200020000000a0fa10fa200001c20").toArray()))
-                .contains(new NatPmpMessage.Refused(2, 2, 10));
+                .contains(new NatPmpMessage.ErrorResponse(2, 2, 10));
     }
 
     @Test

@@ -25,20 +25,20 @@ final class PcpCodecTest {
 
     @Test
     void questions_and_answers_have_the_bytes_of_the_rfc() {
-        same("0200000000000000" + V4 + "0a000102", new PcpMessage.AnnounceWanted(SELF));
+        same("0200000000000000" + V4 + "0a000102", new PcpMessage.AnnounceRequest(SELF));
         same(
                 "0201000000001c20" + V4 + "0a000102" + NONCE + "06000000" + "0fa10fa1" + V4 + "00000000",
-                new PcpMessage.MappingWanted(SELF, mapping(4001, IpAddress.ANY), 7200));
-        same("0280000000000000" + "0000000a" + "00".repeat(12), new PcpMessage.Announced(10));
+                new PcpMessage.MapRequest(SELF, mapping(4001, IpAddress.ANY), 7200));
+        same("0280000000000000" + "0000000a" + "00".repeat(12), new PcpMessage.AnnounceResponse(10));
         same(
                 "0281000000001c20" + "0000000a" + "00".repeat(12) + NONCE + "06000000" + "0fa10fa2" + V4 + "c6336401",
-                new PcpMessage.Mapped(10, mapping(4002, IpAddress.parse("198.51.100.1")), 7200));
-        same("0281000200000000" + "0000000a" + "00".repeat(12), new PcpMessage.Refused(1, 2, 10));
+                new PcpMessage.MapResponse(10, mapping(4002, IpAddress.parse("198.51.100.1")), 7200));
+        same("0281000200000000" + "0000000a" + "00".repeat(12), new PcpMessage.ErrorResponse(1, 2, 10));
     }
 
     @Test
     void what_is_cut_off_or_of_another_version_is_none() {
-        byte[] whole = PcpCodec.encode(new PcpMessage.Mapped(10, mapping(4002, SELF), 7200));
+        byte[] whole = PcpCodec.encode(new PcpMessage.MapResponse(10, mapping(4002, SELF), 7200));
         for (int length = 0; length < whole.length; length++) {
             assertThat(PcpCodec.decode(Arrays.copyOf(whole, length)))
                     .as("%s bytes", length)

@@ -5,49 +5,49 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The state of one port mapping protocol: whether the router supports it, and the request in flight. */
-final class Talk {
+final class MappingSession {
     /** Whether the router supports the protocol. */
-    enum Standing {
+    enum Support {
         UNKNOWN,
         SPEAKS,
         SILENT
     }
 
-    final Way way;
-    Standing standing = Standing.UNKNOWN;
+    final MappingProtocol protocol;
+    Support support = Support.UNKNOWN;
     /** The human-readable reason why the protocol is unusable. */
     String reason = "not tried";
 
-    Step.@Nullable Ask ask;
+    MappingStep.@Nullable Request request;
     /** The callback for the result of the current exchange. */
-    private Consumer<Step> end = step -> {};
+    private Consumer<MappingStep> callback = step -> {};
 
     int tries;
-    long waitNs;
+    long timeoutNs;
     long dueNs = Env.NEVER;
     /** The number of the HTTP request in flight. */
     long call;
 
-    Talk(Way way) {
-        this.way = way;
+    MappingSession(MappingProtocol protocol) {
+        this.protocol = protocol;
     }
 
-    boolean busy() {
-        return ask != null;
+    boolean isBusy() {
+        return request != null;
     }
 
-    void begins(Consumer<Step> whenOver) {
-        end = whenOver;
+    void setCallback(Consumer<MappingStep> onResult) {
+        callback = onResult;
     }
 
     /** Abandons the request in flight. */
     void stop() {
-        ask = null;
+        request = null;
         dueNs = Env.NEVER;
     }
 
-    void over(Step with) {
+    void complete(MappingStep result) {
         stop();
-        end.accept(with);
+        callback.accept(result);
     }
 }

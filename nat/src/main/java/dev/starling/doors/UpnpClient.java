@@ -2,8 +2,8 @@ package dev.starling.doors;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.doors.GatewayText.Control;
-import dev.starling.doors.GatewayText.Place;
+import dev.starling.doors.UpnpMessages.ControlService;
+import dev.starling.doors.UpnpMessages.RouterUrl;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The UPnP Internet Gateway Device client. It performs an SSDP search, fetches the device description and then invokes
  * SOAP actions.
  */
-final class UpnpWay implements Way {
+final class UpnpClient implements MappingProtocol {
     private static final int INVALID_ARGUMENTS = 402;
     private static final int ACTION_FAILED = 501;
     private static final int CONFLICT_WITH_OTHER_MECHANISM = 729;
@@ -32,8 +32,8 @@ final class UpnpWay implements Way {
     private final IpAddress router;
     private final IpAddress self;
     private final int leaseSeconds;
-    private @Nullable Control control;
-    private @Nullable IpAddress outer;
+    private @Nullable ControlService control;
+    private @Nullable IpAddress external;
     /**
      * The locations that responded to the current search. A router may consist of several devices, of which one maps
      * ports.
@@ -42,11 +42,11 @@ final class UpnpWay implements Way {
     /** The reason why the last of those devices was unusable. */
     private String rejection = "";
 
-    private Step.@Nullable Ask describing;
+    private MappingStep.@Nullable Request describing;
     private boolean permanent;
-    private boolean forgotten;
+    private boolean stateLost;
 
-    UpnpWay(IpAddress router, IpAddress self, int leaseSeconds) {
+    UpnpClient(IpAddress router, IpAddress self, int leaseSeconds) {
         this.router = router;
         this.self = self;
         this.leaseSeconds = leaseSeconds;
@@ -58,38 +58,38 @@ final class UpnpWay implements Way {
     }
 
     @Override
-    public Step greet() {
+    public MappingStep probe() {
         locations.clear();
         rejection = "";
         return search();
     }
 
     /** Searches again, because the responses of other devices were dropped while this one was examined. */
-    private Step reject(String reason) {
+    private MappingStep reject(String reason) {
         rejection = reason;
-        return locations.size() < DEVICES_MAX ? search() : new Step.Refused(reason);
+        return locations.size() < DEVICES_MAX ? search() : new MappingStep.Refused(reason);
     }
 
     @Override
-    public Step unanswered(Step.Ask ask, String reason) {
-        if (ask.equals(describing)) {
+    public MappingStep onNoResponse(MappingStep.Request request, String reason) {
+        if (request.equals(describing)) {
             return reject(reason);
         }
-        return new Step.Refused(ask.call() || rejection.isEmpty() ? reason : rejection);
+        return new MappingStep.Refused(request.http() || rejection.isEmpty() ? reason : rejection);
     }
 
-    private Step search() {
-        byte[] question = GatewayText.search(router, GatewayText.TARGETS.getFirst());
-        return new Step.Ask(false, GatewayText.SEARCH_PORT, question, (data, nowNs) -> {
-            Optional<HttpAnswer> answer = HttpAnswer.of(data).filter(found -> found.status() == 200);
-            if (answer.isEmpty()) {
+    private MappingStep search() {
+        byte[] payload = UpnpMessages.search(router, UpnpMessages.TARGETS.getFirst());
+        return new MappingStep.Request(false, UpnpMessages.SEARCH_PORT, payload, (data, nowNs) -> {
+            Optional<HttpAnswer> response = HttpAnswer.of(data).filter(found -> found.status() == 200);
+            if (response.isEmpty()) {
                 return null;
             }
-            String location = answer.get().headers().getOrDefault("location", "");
+            String location = response.get().headers().getOrDefault("location", "");
             if (!locations.add(location)) {
                 return null;
             }
-            return GatewayText.place(location, router)
+            return UpnpMessages.parseUrl(location, router)
                     .map(this::describe)
                     .orElseGet(() -> reject("the device description is not on the router: " + shortened(location)));
         });
@@ -99,11 +99,11 @@ final class UpnpWay implements Way {
         return text.length() > 80 ? text.substring(0, 80) + "…" : text;
     }
 
-    private Step describe(Place place) {
-        describing = new Step.Ask(true, place.port(), GatewayText.get(router, place), (data, nowNs) -> {
-            List<Control> all = HttpAnswer.of(data)
-                    .filter(answer -> answer.status() == 200)
-                    .map(answer -> GatewayText.controls(answer.body(), place, router))
+    private MappingStep describe(RouterUrl url) {
+        describing = new MappingStep.Request(true, url.port(), UpnpMessages.get(router, url), (data, nowNs) -> {
+            List<ControlService> all = HttpAnswer.of(data)
+                    .filter(response -> response.status() == 200)
+                    .map(response -> UpnpMessages.controls(response.body(), url, router))
                     .orElseGet(List::of);
             return all.isEmpty() ? reject("the device description lists no port mapping service") : choose(all);
         });
@@ -111,39 +111,39 @@ final class UpnpWay implements Way {
     }
 
     /** Selects the service that has an external address. A DSL router lists one service for each type of connection. */
-    private Step choose(List<Control> left) {
+    private MappingStep choose(List<ControlService> left) {
         control = left.getFirst();
-        List<Control> others = left.subList(1, left.size());
+        List<ControlService> others = left.subList(1, left.size());
         if (others.isEmpty()) {
-            return new Step.Done();
+            return new MappingStep.Done();
         }
-        return call(
+        return invoke(
                 "GetExternalIPAddress",
                 Map.of(),
                 fields -> ip(fields.getOrDefault("NewExternalIPAddress", "")).isPresent()
-                        ? new Step.Done()
+                        ? new MappingStep.Done()
                         : choose(others),
                 code -> choose(others));
     }
 
     /** Invokes a SOAP action, and continues with either its output arguments or its error code. */
-    private Step call(
+    private MappingStep invoke(
             String action,
             Map<String, String> arguments,
-            Function<Map<String, String>, Step> done,
-            Function<Integer, Step> failed) {
-        Control at = control;
+            Function<Map<String, String>, MappingStep> done,
+            Function<Integer, MappingStep> failed) {
+        ControlService at = control;
         if (at == null) {
-            return new Step.Refused("no gateway device has been found");
+            return new MappingStep.Refused("no gateway device has been found");
         }
-        byte[] question = GatewayText.call(router, at, action, arguments);
-        return new Step.Ask(true, at.place().port(), question, (data, nowNs) -> {
-            Optional<HttpAnswer> answer = HttpAnswer.of(data);
+        byte[] payload = UpnpMessages.soapRequest(router, at, action, arguments);
+        return new MappingStep.Request(true, at.routerUrl().port(), payload, (data, nowNs) -> {
+            Optional<HttpAnswer> response = HttpAnswer.of(data);
             Map<String, String> fields = new LinkedHashMap<>();
-            answer.flatMap(whole -> XmlFields.of(whole.body()))
+            response.flatMap(whole -> XmlFields.of(whole.body()))
                     .orElseGet(List::of)
                     .forEach(fields::putAll);
-            return answer.filter(whole -> whole.status() == 200).isPresent()
+            return response.filter(whole -> whole.status() == 200).isPresent()
                     ? done.apply(fields)
                     : failed.apply(code(fields.getOrDefault("errorCode", "")));
         });
@@ -153,8 +153,8 @@ final class UpnpWay implements Way {
         return digits.matches("[0-9]{1,4}") ? Integer.parseInt(digits) : 0;
     }
 
-    private static Step refused(int code) {
-        return new Step.Refused(
+    private static MappingStep refused(int code) {
+        return new MappingStep.Refused(
                 switch (code) {
                     case 0 -> "the router sent an invalid response";
                     case 606 -> "the router is configured to refuse port mappings";
@@ -163,82 +163,82 @@ final class UpnpWay implements Way {
                 });
     }
 
-    private Step address(Function<IpAddress, Step> then) {
-        return call(
+    private MappingStep address(Function<IpAddress, MappingStep> then) {
+        return invoke(
                 "GetExternalIPAddress",
                 Map.of(),
                 fields -> {
                     Optional<IpAddress> ip = ip(fields.getOrDefault("NewExternalIPAddress", ""));
-                    forgotten |= ip.isPresent() && outer != null && !ip.get().equals(outer);
-                    outer = ip.orElse(outer);
-                    return ip.map(then).orElseGet(() -> new Step.Refused("the router has no external address"));
+                    stateLost |= ip.isPresent() && external != null && !ip.get().equals(external);
+                    external = ip.orElse(external);
+                    return ip.map(then).orElseGet(() -> new MappingStep.Refused("the router has no external address"));
                 },
-                UpnpWay::refused);
+                UpnpClient::refused);
     }
 
     private static Optional<IpAddress> ip(String text) {
         try {
             return Optional.of(IpAddress.parse(text)).filter(ip -> ip.v4() && !ip.isAny());
-        } catch (IllegalArgumentException none) {
+        } catch (IllegalArgumentException invalid) {
             return Optional.empty();
         }
     }
 
     @Override
-    public Step look() {
-        return address(ip -> new Step.Done());
+    public MappingStep poll() {
+        return address(ip -> new MappingStep.Done());
     }
 
     @Override
-    public Step open(Wish wish) {
-        return address(ip -> map(wish, ip, wish.outerPort(), PORTS_TRIED));
+    public MappingStep createMapping(MappingRequest wanted) {
+        return address(ip -> map(wanted, ip, wanted.externalPort(), PORTS_TRIED));
     }
 
-    private Step map(Wish wish, IpAddress ip, int outerPort, int tries) {
-        Map<String, String> arguments = named(wish, outerPort);
-        arguments.put("NewInternalPort", String.valueOf(wish.door().port()));
+    private MappingStep map(MappingRequest wanted, IpAddress ip, int externalPort, int tries) {
+        Map<String, String> arguments = mappingKey(wanted, externalPort);
+        arguments.put("NewInternalPort", String.valueOf(wanted.localPort().port()));
         arguments.put("NewInternalClient", self.toString());
         arguments.put("NewEnabled", "1");
-        arguments.put("NewPortMappingDescription", "Starling " + wish.door().port());
+        arguments.put("NewPortMappingDescription", "Starling " + wanted.localPort().port());
         arguments.put("NewLeaseDuration", String.valueOf(permanent ? 0 : leaseSeconds));
-        return call(
+        return invoke(
                 "AddPortMapping",
                 arguments,
-                fields -> new Step.Granted(new Endpoint(ip, outerPort), leaseSeconds),
+                fields -> new MappingStep.Granted(new Endpoint(ip, externalPort), leaseSeconds),
                 code -> {
                     // Some routers reject a finite lease with error 402, and report a port conflict as error 501.
                     if ((code == ONLY_PERMANENT || code == INVALID_ARGUMENTS) && !permanent) {
                         permanent = true;
-                        return map(wish, ip, outerPort, tries);
+                        return map(wanted, ip, externalPort, tries);
                     }
                     boolean taken = code == CONFLICT || code == ACTION_FAILED || code == CONFLICT_WITH_OTHER_MECHANISM;
                     return taken && tries > 1
-                            ? map(wish, ip, outerPort < 65_535 ? outerPort + 1 : LOWEST_PORT, tries - 1)
+                            ? map(wanted, ip, externalPort < 65_535 ? externalPort + 1 : LOWEST_PORT, tries - 1)
                             : refused(code);
                 });
     }
 
-    private static Map<String, String> named(Wish wish, int outerPort) {
+    private static Map<String, String> mappingKey(MappingRequest wanted, int externalPort) {
         Map<String, String> arguments = new LinkedHashMap<>();
         arguments.put("NewRemoteHost", "");
-        arguments.put("NewExternalPort", String.valueOf(outerPort));
-        arguments.put("NewProtocol", wish.door().kind().name().toUpperCase(Locale.ROOT));
+        arguments.put("NewExternalPort", String.valueOf(externalPort));
+        arguments.put("NewProtocol", wanted.localPort().kind().name().toUpperCase(Locale.ROOT));
         return arguments;
     }
 
     @Override
-    public Step shut(Wish wish) {
-        return call(
+    public MappingStep deleteMapping(MappingRequest wanted) {
+        return invoke(
                 "DeletePortMapping",
-                named(wish, wish.outerPort()),
-                fields -> new Step.Done(),
-                code -> code == NO_SUCH_MAPPING ? new Step.Done() : refused(code));
+                mappingKey(wanted, wanted.externalPort()),
+                fields -> new MappingStep.Done(),
+                code -> code == NO_SUCH_MAPPING ? new MappingStep.Done() : refused(code));
     }
 
     @Override
-    public boolean forgotten() {
-        boolean was = forgotten;
-        forgotten = false;
+    public boolean takeStateLost() {
+        boolean was = stateLost;
+        stateLost = false;
         return was;
     }
 }

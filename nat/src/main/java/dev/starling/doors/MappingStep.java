@@ -4,27 +4,27 @@ import dev.starling.core.Endpoint;
 import org.jspecify.annotations.Nullable;
 
 /** The next step of an exchange with the router: another request, or a result. */
-sealed interface Step {
+sealed interface MappingStep {
     /**
      * Sends a request and continues with its response.
      *
-     * @param call true for an HTTP request over TCP; false for a datagram, which is retransmitted
+     * @param http true for an HTTP request over TCP; false for a datagram, which is retransmitted
      * @param port the router's port
      */
-    record Ask(boolean call, int port, byte[] question, Answer answered) implements Step {}
+    record Request(boolean http, int port, byte[] payload, ResponseHandler handler) implements MappingStep {}
 
     /** Computes the next step from received data, or returns null if the data is not a response to the request. */
-    interface Answer {
+    interface ResponseHandler {
         @Nullable
-        Step then(byte[] data, long nowNs);
+        MappingStep handle(byte[] data, long nowNs);
     }
 
     /** The port is mapped. */
-    record Granted(Endpoint outer, int leaseSeconds) implements Step {}
+    record Granted(Endpoint external, int leaseSeconds) implements MappingStep {}
 
     /** The operation has succeeded. For a probe, this means that the router supports the protocol. */
-    record Done() implements Step {}
+    record Done() implements MappingStep {}
 
     /** The router does not support the protocol, or has refused the request. */
-    record Refused(String reason) implements Step {}
+    record Refused(String reason) implements MappingStep {}
 }

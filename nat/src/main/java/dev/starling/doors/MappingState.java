@@ -8,15 +8,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The state of one port that is mapped or waiting to be mapped. */
-final class OpenDoor {
-    final Door door;
+final class MappingState {
+    final Door localPort;
     private final Bytes nonce;
     /** The session that has mapped the port or is requesting the mapping. */
     @Nullable
-    Talk by;
+    MappingSession session;
 
     @Nullable
-    Endpoint outer;
+    Endpoint external;
     /** The time at which the mapping was last granted. The next field is its expiry time. */
     long sinceNs;
 
@@ -26,19 +26,19 @@ final class OpenDoor {
     /** Whether all protocols failed in the last attempt. */
     boolean failed;
     /** Whether the mapping is to be deleted. */
-    boolean shut;
+    boolean deleting;
     /** The sessions that have refused this port, with their reasons. */
-    final Map<Talk, String> refused = new LinkedHashMap<>();
+    final Map<MappingSession, String> refused = new LinkedHashMap<>();
 
-    OpenDoor(Door door, Bytes nonce, long nowNs) {
-        this.door = door;
+    MappingState(Door localPort, Bytes nonce, long nowNs) {
+        this.localPort = localPort;
         this.nonce = nonce;
         nextNs = nowNs;
     }
 
     /** Returns the request for this port. It suggests the current external port, or else the internal one. */
-    Wish wish() {
-        Endpoint known = outer;
-        return new Wish(door, nonce, known == null ? door.port() : known.port());
+    MappingRequest request() {
+        Endpoint known = external;
+        return new MappingRequest(localPort, nonce, known == null ? localPort.port() : known.port());
     }
 }

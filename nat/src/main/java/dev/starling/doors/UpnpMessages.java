@@ -14,12 +14,12 @@ import java.util.Optional;
  * Builds and parses UPnP messages: SSDP searches, description requests and SOAP actions (UPnP Device Architecture 1.1
  * §1.3, §3.2; WANIPConnection:1 §2.4).
  */
-final class GatewayText {
+final class UpnpMessages {
     /** The SSDP port. */
     static final int SEARCH_PORT = 1900;
 
     /** The SSDP multicast group. UPnP 1.0 devices need not respond to unicast searches. */
-    static final Endpoint EVERYBODY = new Endpoint(IpAddress.parse("239.255.255.250"), SEARCH_PORT);
+    static final Endpoint MULTICAST_GROUP = new Endpoint(IpAddress.parse("239.255.255.250"), SEARCH_PORT);
 
     private static final int SERVICES_MAX = 4;
     private static final String DEVICE = "urn:schemas-upnp-org:device:InternetGatewayDevice:1";
@@ -34,12 +34,12 @@ final class GatewayText {
             "upnp:rootdevice");
 
     /** The port and path of a URL on the router. */
-    record Place(int port, String path) {}
+    record RouterUrl(int port, String path) {}
 
     /** The control URL and type of a service, which SOAP actions are sent to. */
-    record Control(Place place, String service) {}
+    record ControlService(RouterUrl routerUrl, String service) {}
 
-    private GatewayText() {}
+    private UpnpMessages() {}
 
     /**
      * Returns a unicast search (§1.3.2), to which the router responds immediately. Devices of later versions respond
@@ -50,14 +50,14 @@ final class GatewayText {
                 + "\r\nMAN: \"ssdp:discover\"\r\nST: " + target + "\r\n\r\n");
     }
 
-    /** Returns a search for {@link #EVERYBODY}, to which devices respond within one second. */
-    static byte[] searchEverybody(String target) {
-        return bytes("M-SEARCH * HTTP/1.1\r\nHOST: " + EVERYBODY + "\r\nMAN: \"ssdp:discover\"\r\nMX: 1\r\nST: "
+    /** Returns a search for {@link #MULTICAST_GROUP}, to which devices respond within one second. */
+    static byte[] multicastSearch(String target) {
+        return bytes("M-SEARCH * HTTP/1.1\r\nHOST: " + MULTICAST_GROUP + "\r\nMAN: \"ssdp:discover\"\r\nMX: 1\r\nST: "
                 + target + "\r\n\r\n");
     }
 
-    static byte[] get(IpAddress router, Place place) {
-        return bytes("GET " + place.path() + " HTTP/1.1\r\nHOST: " + new Endpoint(router, place.port())
+    static byte[] get(IpAddress router, RouterUrl routerUrl) {
+        return bytes("GET " + routerUrl.path() + " HTTP/1.1\r\nHOST: " + new Endpoint(router, routerUrl.port())
                 + "\r\nCONNECTION: close\r\n\r\n");
     }
 
@@ -66,21 +66,21 @@ final class GatewayText {
      *
      * @param arguments the arguments in the order of the service description, which some routers require
      */
-    static byte[] call(IpAddress router, Control control, String action, Map<String, String> arguments) {
+    static byte[] soapRequest(IpAddress router, ControlService control, String action, Map<String, String> arguments) {
         StringBuilder body = new StringBuilder("<?xml version=\"1.0\"?>\r\n")
                 .append("<s:Envelope xmlns:s=\"http://schemas.xmlsoap.org/soap/envelope/\"")
                 .append(" s:encodingStyle=\"http://schemas.xmlsoap.org/soap/encoding/\"><s:Body>")
                 .append("<u:" + action + " xmlns:u=\"" + control.service() + "\">");
         arguments.forEach((name, value) -> body.append("<" + name + ">" + value + "</" + name + ">"));
         body.append("</u:" + action + "></s:Body></s:Envelope>\r\n");
-        Place place = control.place();
-        return bytes("POST " + place.path() + " HTTP/1.1\r\nHOST: " + new Endpoint(router, place.port())
+        RouterUrl routerUrl = control.routerUrl();
+        return bytes("POST " + routerUrl.path() + " HTTP/1.1\r\nHOST: " + new Endpoint(router, routerUrl.port())
                 + "\r\nCONTENT-TYPE: text/xml; charset=\"utf-8\"\r\nSOAPACTION: \"" + control.service() + "#" + action
                 + "\"\r\nCONTENT-LENGTH: " + body.length() + "\r\nCONNECTION: close\r\n\r\n" + body);
     }
 
     /**
-     * Encodes ASCII text. The parts that come from the router have been checked by {@link #place} and
+     * Encodes ASCII text. The parts that come from the router have been checked by {@link #parseUrl} and
      * {@link #controls}.
      */
     private static byte[] bytes(String text) {
@@ -91,18 +91,18 @@ final class GatewayText {
      * Parses a URL, or returns empty unless it points to the router itself. No other host is contacted, whatever the
      * router sends.
      */
-    static Optional<Place> place(String location, IpAddress router) {
+    static Optional<RouterUrl> parseUrl(String location, IpAddress router) {
         try {
             URI uri = new URI(location);
-            boolean ours = "http".equalsIgnoreCase(uri.getScheme())
+            boolean onRouter = "http".equalsIgnoreCase(uri.getScheme())
                     && router.toString().equals(uri.getHost())
                     && uri.getPort() != 0
                     && uri.getPort() < 65_536;
             String path = uri.getRawPath() + (uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery());
-            return ours && printable(path)
-                    ? Optional.of(new Place(uri.getPort() < 0 ? 80 : uri.getPort(), path.isEmpty() ? "/" : path))
+            return onRouter && printable(path)
+                    ? Optional.of(new RouterUrl(uri.getPort() < 0 ? 80 : uri.getPort(), path.isEmpty() ? "/" : path))
                     : Optional.empty();
-        } catch (URISyntaxException none) {
+        } catch (URISyntaxException invalid) {
             return Optional.empty();
         }
     }
@@ -116,22 +116,22 @@ final class GatewayText {
      *
      * @param from the location of the description, against which relative URLs are resolved
      */
-    static List<Control> controls(byte[] description, Place from, IpAddress router) {
+    static List<ControlService> controls(byte[] description, RouterUrl from, IpAddress router) {
         List<Map<String, String>> elements = XmlFields.of(description).orElseGet(List::of);
         // With URLBase, a UPnP 1.0 device may accept actions on a different port from that of its description.
-        Place root = elements.stream()
-                .flatMap(element -> place(element.getOrDefault("URLBase", ""), router).stream())
+        RouterUrl root = elements.stream()
+                .flatMap(element -> parseUrl(element.getOrDefault("URLBase", ""), router).stream())
                 .findFirst()
                 .orElse(from);
         String base = "http://" + new Endpoint(router, root.port()) + root.path();
-        List<Control> found = new ArrayList<>();
+        List<ControlService> found = new ArrayList<>();
         for (Map<String, String> element : elements) {
             String service = element.getOrDefault("serviceType", "");
             String url = element.get("controlURL");
             if (url != null && service.matches("urn:schemas-upnp-org:service:WAN(IP|PPP)Connection:[12]")) {
                 resolved(base, url)
-                        .flatMap(all -> place(all, router))
-                        .ifPresent(place -> found.add(new Control(place, service)));
+                        .flatMap(all -> parseUrl(all, router))
+                        .ifPresent(routerUrl -> found.add(new ControlService(routerUrl, service)));
             }
         }
         return found.stream().limit(SERVICES_MAX).toList();
@@ -140,7 +140,7 @@ final class GatewayText {
     private static Optional<String> resolved(String base, String url) {
         try {
             return Optional.of(new URI(base).resolve(new URI(url)).toString());
-        } catch (URISyntaxException none) {
+        } catch (URISyntaxException invalid) {
             return Optional.empty();
         }
     }
