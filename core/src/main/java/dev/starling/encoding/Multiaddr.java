@@ -66,7 +66,7 @@ public final class Multiaddr implements Comparable<Multiaddr> {
         }
 
         private int length() {
-            int prefix = protocol.value.size == MultiaddrValue.VARIABLE ? Varint.length(value.length()) : 0;
+            int prefix = protocol.value.size == MultiaddrValueCodec.VARIABLE ? Varint.length(value.length()) : 0;
             return Varint.length(protocol.code()) + prefix + value.length();
         }
 
@@ -76,7 +76,7 @@ public final class Multiaddr implements Comparable<Multiaddr> {
             if (!protocol.hasValue()) {
                 return "/" + protocol.label();
             }
-            String separator = protocol.value == MultiaddrValue.PATH ? "" : "/";
+            String separator = protocol.value == MultiaddrValueCodec.PATH ? "" : "/";
             return "/" + protocol.label() + separator + text();
         }
     }
@@ -95,7 +95,7 @@ public final class Multiaddr implements Comparable<Multiaddr> {
             throw new IllegalArgumentException("a multiaddr has at most " + BYTES_MAX + " bytes, not " + length);
         }
         for (Component component : components.subList(0, components.size() - 1)) {
-            if (component.protocol.value == MultiaddrValue.PATH) {
+            if (component.protocol.value == MultiaddrValueCodec.PATH) {
                 throw new IllegalArgumentException("nothing can follow " + component.protocol
                         + ", because its path extends to the end of the address");
             }
@@ -141,7 +141,7 @@ public final class Multiaddr implements Comparable<Multiaddr> {
                 throw new IllegalArgumentException("unknown multiaddr protocol code " + code + " in " + binary);
             }
             long size = protocol.value.size;
-            if (size == MultiaddrValue.VARIABLE) {
+            if (size == MultiaddrValueCodec.VARIABLE) {
                 size = Varint.decode(in, at, in.length);
                 at += Varint.length(size);
             }
@@ -163,7 +163,7 @@ public final class Multiaddr implements Comparable<Multiaddr> {
      */
     public static Multiaddr of(Endpoint endpoint, String transport) {
         MultiaddrProtocol protocol = MultiaddrProtocol.ofName(transport);
-        if (protocol == null || protocol.value != MultiaddrValue.PORT) {
+        if (protocol == null || protocol.value != MultiaddrValueCodec.PORT) {
             throw new IllegalArgumentException(
                     "not a transport with ports: \"" + transport + "\"; expected udp or tcp");
         }
@@ -208,7 +208,7 @@ public final class Multiaddr implements Comparable<Multiaddr> {
             String value = "";
             if (protocol.hasValue()) {
                 require(slash < text.length(), protocol.label() + " needs a value");
-                boolean path = protocol.value == MultiaddrValue.PATH;
+                boolean path = protocol.value == MultiaddrValueCodec.PATH;
                 end = path ? text.length() : end(text, slash);
                 value = text.substring(path ? slash : slash + 1, end);
                 slash = end;
@@ -230,7 +230,7 @@ public final class Multiaddr implements Comparable<Multiaddr> {
         for (Component component : components) {
             int size = component.value.length();
             at = Varint.encode(component.protocol.code(), out, at);
-            if (component.protocol.value.size == MultiaddrValue.VARIABLE) {
+            if (component.protocol.value.size == MultiaddrValueCodec.VARIABLE) {
                 at = Varint.encode(size, out, at);
             }
             System.arraycopy(component.value.shared(), 0, out, at, size);

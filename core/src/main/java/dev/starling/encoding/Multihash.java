@@ -132,12 +132,12 @@ public record Multihash(long code, Bytes digest) {
     }
 
     private static String name(long code) {
-        Function known = Function.of(code);
+        HashFunction known = HashFunction.of(code);
         return known == null ? "0x" + Long.toHexString(code) : known.label;
     }
 
     private static int digestBytesMax(long code) {
-        Function known = Function.of(code);
+        HashFunction known = HashFunction.of(code);
         return known == null ? DIGEST_BYTES_MAX : known.digestBytes;
     }
 
@@ -147,27 +147,27 @@ public record Multihash(long code, Bytes digest) {
     }
 
     /** The hash functions whose names and digest lengths are known. */
-    private enum Function {
+    private enum HashFunction {
         IDENTITY_DATA(IDENTITY, "identity", DIGEST_BYTES_MAX),
         SHA1_160(SHA1, "sha1", 20),
         SHA2_256_BITS(SHA2_256, "sha2-256", 32),
         SHA2_512_BITS(SHA2_512, "sha2-512", 64),
         BLAKE2B_256_BITS(BLAKE2B_256, "blake2b-256", 32);
 
-        private static final Function[] ALL = values();
+        private static final HashFunction[] ALL = values();
 
         private final long code;
         private final String label;
         private final int digestBytes;
 
-        Function(long code, String label, int digestBytes) {
+        HashFunction(long code, String label, int digestBytes) {
             this.code = code;
             this.label = label;
             this.digestBytes = digestBytes;
         }
 
-        static @Nullable Function of(long code) {
-            for (Function function : ALL) {
+        static @Nullable HashFunction of(long code) {
+            for (HashFunction function : ALL) {
                 if (function.code == code) {
                     return function;
                 }

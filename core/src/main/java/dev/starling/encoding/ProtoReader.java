@@ -89,20 +89,20 @@ public final class ProtoReader {
         return field;
     }
 
-    private void take(int wanted) {
+    private void beginValue(int expectedWireType) {
         if (!pending) {
             throw new IllegalStateException("field " + field + " has already been read");
         }
-        if (wireType != wanted) {
+        if (wireType != expectedWireType) {
             throw new IllegalArgumentException(
-                    "field " + field + " has the wire type " + wireType + " instead of " + wanted);
+                    "field " + field + " has the wire type " + wireType + " instead of " + expectedWireType);
         }
         pending = false;
     }
 
     /** Reads the current field as an unsigned varint. */
     public long number() {
-        take(VARINT);
+        beginValue(VARINT);
         return varint();
     }
 
@@ -113,8 +113,8 @@ public final class ProtoReader {
 
     /** Reads the current field as a fixed64. */
     public long fixed64() {
-        take(FIXED64);
-        need(8);
+        beginValue(FIXED64);
+        requireBytes(8);
         long value = 0;
         for (int i = 7; i >= 0; i--) {
             value = value << 8 | (data[at + i] & 0xff);
@@ -130,7 +130,7 @@ public final class ProtoReader {
      * @throws IllegalArgumentException if the field is longer
      */
     public Bytes bytes(int lengthMax) {
-        take(BYTES);
+        beginValue(BYTES);
         int length = length(lengthMax);
         Bytes value = Bytes.of(data, at, length);
         at += length;
@@ -149,7 +149,7 @@ public final class ProtoReader {
 
     /** Returns a reader for the current field as a nested message, without copying it. */
     public ProtoReader message() {
-        take(BYTES);
+        beginValue(BYTES);
         int length = length(end - at);
         ProtoReader nested = new ProtoReader(data, at, at + length);
         at += length;
@@ -158,11 +158,11 @@ public final class ProtoReader {
 
     /** Skips the current field. */
     public void skip() {
-        take(wireType);
+        beginValue(wireType);
         switch (wireType) {
             case VARINT -> varint();
             case FIXED64 -> {
-                need(8);
+                requireBytes(8);
                 at += 8;
             }
             case BYTES -> {
@@ -170,7 +170,7 @@ public final class ProtoReader {
                 at += length;
             }
             default -> {
-                need(4);
+                requireBytes(4);
                 at += 4;
             }
         }
@@ -189,7 +189,7 @@ public final class ProtoReader {
         return (int) length;
     }
 
-    private void need(int count) {
+    private void requireBytes(int count) {
         if (end - at < count) {
             throw new IllegalArgumentException("the message ends inside field " + field);
         }

@@ -12,46 +12,46 @@ import java.util.function.Function;
  * {@link IllegalArgumentException} for bytes whose text form would not parse back to the same bytes.
  */
 @SuppressWarnings("ImmutableEnumChecker") // The functions are stateless.
-enum MultiaddrValue {
+enum MultiaddrValueCodec {
     NONE(0, text -> Bytes.EMPTY, bytes -> "", bytes -> {}),
-    IPV4(4, MultiaddrValue::parseIpv4, bytes -> IpAddress.of(bytes.shared()).toString(), bytes -> {}),
-    IPV6(16, MultiaddrValue::parseIpv6, MultiaddrValue::formatIpv6, bytes -> {}),
+    IPV4(4, MultiaddrValueCodec::parseIpv4, bytes -> IpAddress.of(bytes.shared()).toString(), bytes -> {}),
+    IPV6(16, MultiaddrValueCodec::parseIpv6, MultiaddrValueCodec::formatIpv6, bytes -> {}),
     PORT(2, text -> bigEndian(decimal(text, 65535), 2), bytes -> Long.toString(number(bytes, 0, 2)), bytes -> {}),
     PREFIX_LENGTH(
             1,
             text -> bigEndian(decimal(text, 128), 1),
             bytes -> Long.toString(number(bytes, 0, 1)),
-            MultiaddrValue::checkPrefixLength),
+            MultiaddrValueCodec::checkPrefixLength),
     /** An unsigned 64-bit number. */
-    NUMBER(8, MultiaddrValue::parseNumber, bytes -> Long.toUnsignedString(number(bytes, 0, 8)), bytes -> {}),
-    TEXT(MultiaddrValue.VARIABLE, MultiaddrValue::utf8, Bytes::text, MultiaddrValue::checkText),
-    DOMAIN(MultiaddrValue.VARIABLE, MultiaddrValue::utf8, Bytes::text, MultiaddrValue::checkDomain),
-    PATH(MultiaddrValue.VARIABLE, MultiaddrValue::utf8, Bytes::text, MultiaddrValue::checkPath),
+    NUMBER(8, MultiaddrValueCodec::parseNumber, bytes -> Long.toUnsignedString(number(bytes, 0, 8)), bytes -> {}),
+    TEXT(MultiaddrValueCodec.VARIABLE, MultiaddrValueCodec::utf8, Bytes::text, MultiaddrValueCodec::checkText),
+    DOMAIN(MultiaddrValueCodec.VARIABLE, MultiaddrValueCodec::utf8, Bytes::text, MultiaddrValueCodec::checkDomain),
+    PATH(MultiaddrValueCodec.VARIABLE, MultiaddrValueCodec::utf8, Bytes::text, MultiaddrValueCodec::checkPath),
     PEER_ID(
-            MultiaddrValue.VARIABLE,
+            MultiaddrValueCodec.VARIABLE,
             text -> PeerId.parse(text).bytes(),
             bytes -> PeerId.of(bytes).toString(),
             PeerId::of),
-    HASH(MultiaddrValue.VARIABLE, Multibase::decode, Multibase.BASE64_URL::encode, Multihash::of),
+    HASH(MultiaddrValueCodec.VARIABLE, Multibase::decode, Multibase.BASE64_URL::encode, Multihash::of),
     PERCENT_CODED(
-            MultiaddrValue.VARIABLE,
-            MultiaddrValue::parsePercentCoded,
-            MultiaddrValue::formatPercentCoded,
-            MultiaddrValue::checkNotEmpty),
+            MultiaddrValueCodec.VARIABLE,
+            MultiaddrValueCodec::parsePercentCoded,
+            MultiaddrValueCodec::formatPercentCoded,
+            MultiaddrValueCodec::checkNotEmpty),
     /** A 10-byte host and a 2-byte port. */
-    ONION2(12, text -> parseOnion(text, 16), MultiaddrValue::formatOnion, MultiaddrValue::checkOnion),
+    ONION2(12, text -> parseOnion(text, 16), MultiaddrValueCodec::formatOnion, MultiaddrValueCodec::checkOnion),
     /** A 35-byte host and a 2-byte port. */
-    ONION3(37, text -> parseOnion(text, 56), MultiaddrValue::formatOnion, MultiaddrValue::checkOnion),
+    ONION3(37, text -> parseOnion(text, 56), MultiaddrValueCodec::formatOnion, MultiaddrValueCodec::checkOnion),
     GARLIC64(
-            MultiaddrValue.VARIABLE,
-            MultiaddrValue::parseGarlic64,
-            MultiaddrValue::formatGarlic64,
-            MultiaddrValue::checkGarlic64),
+            MultiaddrValueCodec.VARIABLE,
+            MultiaddrValueCodec::parseGarlic64,
+            MultiaddrValueCodec::formatGarlic64,
+            MultiaddrValueCodec::checkGarlic64),
     GARLIC32(
-            MultiaddrValue.VARIABLE,
+            MultiaddrValueCodec.VARIABLE,
             Multibase.BASE32::decodeDigits,
             Multibase.BASE32::encodeDigits,
-            MultiaddrValue::checkGarlic32);
+            MultiaddrValueCodec::checkGarlic32);
 
     /** The {@code size} of a value that is prefixed with its length. */
     static final int VARIABLE = -1;
@@ -69,7 +69,7 @@ enum MultiaddrValue {
     private final Function<Bytes, String> format;
     private final Consumer<Bytes> check;
 
-    MultiaddrValue(int size, Function<String, Bytes> parse, Function<Bytes, String> format, Consumer<Bytes> check) {
+    MultiaddrValueCodec(int size, Function<String, Bytes> parse, Function<Bytes, String> format, Consumer<Bytes> check) {
         this.size = size;
         this.parse = parse;
         this.format = format;
