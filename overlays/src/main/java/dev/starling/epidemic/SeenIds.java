@@ -85,7 +85,7 @@ public final class SeenIds {
         }
         ring[size++] = id;
         if (index.length > 0 || size > PLAIN_MAX) {
-            enter(size - 1);
+            addToIndex(size - 1);
         }
         return true;
     }
@@ -101,7 +101,7 @@ public final class SeenIds {
         oldest = (oldest + 1) % max;
     }
 
-    private void enter(int position) {
+    private void addToIndex(int position) {
         if (2 * size <= index.length) {
             index[find(ring[position])] = position + 1;
             return;
@@ -114,7 +114,7 @@ public final class SeenIds {
 
     /** Returns the index slot that holds the id, or the empty slot in which it would be inserted. */
     private int find(long id) {
-        int slot = home(id);
+        int slot = hashSlot(id);
         while (index[slot] != 0 && ring[index[slot] - 1] != id) {
             slot = (slot + 1) & (index.length - 1);
         }
@@ -126,7 +126,7 @@ public final class SeenIds {
         int mask = index.length - 1;
         int hole = find(id);
         for (int next = (hole + 1) & mask; index[next] != 0; next = (next + 1) & mask) {
-            int wanted = home(ring[index[next] - 1]);
+            int wanted = hashSlot(ring[index[next] - 1]);
             if (((next - wanted) & mask) >= ((next - hole) & mask)) {
                 index[hole] = index[next];
                 hole = next;
@@ -135,7 +135,7 @@ public final class SeenIds {
         index[hole] = 0;
     }
 
-    private int home(long id) {
+    private int hashSlot(long id) {
         return (int) ((id * 0x9e3779b97f4a7c15L) >>> 32) & (index.length - 1);
     }
 }
