@@ -28,13 +28,13 @@ public final class AntiEntropyMachine
     private static final int FRESH = -1;
 
     /** A stored item. */
-    private static final class Held {
+    private static final class StoredItem {
         /** The message with which the item is forwarded. */
         final Copy copy;
 
         int offered = FRESH;
 
-        Held(Copy copy) {
+        StoredItem(Copy copy) {
             this.copy = copy;
         }
     }
@@ -46,7 +46,7 @@ public final class AntiEntropyMachine
 
     private final int self;
     /** The stored items, oldest first. */
-    private final ArrayDeque<Held> kept = new ArrayDeque<>(1);
+    private final ArrayDeque<StoredItem> stored = new ArrayDeque<>(1);
 
     private final SeenIds seen;
     private long nextRoundNs;
@@ -125,10 +125,10 @@ public final class AntiEntropyMachine
         if (!seen.add(item.id())) {
             return false;
         }
-        if (kept.size() == config.itemsMax()) {
-            kept.remove();
+        if (stored.size() == config.itemsMax()) {
+            stored.remove();
         }
-        kept.add(new Held(new Copy(item, hops + 1)));
+        stored.add(new StoredItem(new Copy(item, hops + 1)));
         env.out(new OverlayOutput.Notify<>(new Delivered(item, hops)));
         return true;
     }
@@ -139,7 +139,7 @@ public final class AntiEntropyMachine
             forget(env);
         }
         Mode mode = config.mode();
-        if (mode == Mode.PUSH && kept.isEmpty()) {
+        if (mode == Mode.PUSH && stored.isEmpty()) {
             return;
         }
         Digest digest = new Digest(ids(), mode != Mode.PULL, mode != Mode.PUSH);
@@ -152,8 +152,8 @@ public final class AntiEntropyMachine
     }
 
     private void forget(Env<? super OverlayOutput<AntiEntropyMessage, EpidemicEvent>> env) {
-        for (Iterator<Held> all = kept.iterator(); all.hasNext(); ) {
-            Held one = all.next();
+        for (Iterator<StoredItem> all = stored.iterator(); all.hasNext(); ) {
+            StoredItem one = all.next();
             if (++one.offered == config.roundsOffered()) {
                 all.remove();
                 env.out(new OverlayOutput.Notify<>(new Retired(one.copy.item())));
@@ -162,9 +162,9 @@ public final class AntiEntropyMachine
     }
 
     private long[] ids() {
-        long[] ids = new long[kept.size()];
+        long[] ids = new long[stored.size()];
         int at = 0;
-        for (Held one : kept) {
+        for (StoredItem one : stored) {
             ids[at++] = one.copy.item().id();
         }
         return ids;
@@ -217,7 +217,7 @@ public final class AntiEntropyMachine
     private void send(
             int to, long[] ids, boolean among, Env<? super OverlayOutput<AntiEntropyMessage, EpidemicEvent>> env) {
         int left = config.copiesMax();
-        for (Iterator<Held> all = kept.descendingIterator(); all.hasNext() && left > 0; ) {
+        for (Iterator<StoredItem> all = stored.descendingIterator(); all.hasNext() && left > 0; ) {
             Copy copy = all.next().copy;
             if (contains(ids, copy.item().id()) == among) {
                 env.out(new OverlayOutput.Send<>(to, copy));
