@@ -20,13 +20,13 @@ public final class DandelionMachine
     private static final int SELF = -1;
     private static final int RELAYS = 2;
 
-    private record Waiting(Item item, long untilNs) {}
+    private record Embargo(Item item, long untilNs) {}
 
     private final DandelionConfig config;
     private final Neighbours neighbours;
     private final FloodMachine flood;
     /** The items that this peer forwarded on a stem and has not yet seen in a flood, in arrival order. */
-    private final Map<Long, Waiting> stems = new LinkedHashMap<>();
+    private final Map<Long, Embargo> stems = new LinkedHashMap<>();
 
     private final int[] relays = new int[RELAYS];
     private final Map<Integer, Integer> relayOf = new TreeMap<>();
@@ -54,10 +54,10 @@ public final class DandelionMachine
             Env<? super OverlayOutput<DandelionMessage, Delivered>> env) {
         switch (input) {
             case OverlayInput.Command<DandelionMessage, Publish> in ->
-                onStem(SELF, in.command().item(), env);
+                forwardOnStem(SELF, in.command().item(), env);
             case OverlayInput.Received<DandelionMessage, Publish> in -> {
                 switch (in.message()) {
-                    case DandelionMessage.Stem m -> stemmed(in.from(), m.item(), env);
+                    case DandelionMessage.Stem m -> onStemMessage(in.from(), m.item(), env);
                     case DandelionMessage.Fluff m -> {
                         stems.remove(m.copy().item().id());
                         flood(new OverlayInput.Received<>(in.from(), m.copy()), env);
@@ -75,7 +75,7 @@ public final class DandelionMachine
             }
             case OverlayInput.Tick<DandelionMessage, Publish> in -> {
                 while (env.nowNs() >= deadlineNs()) {
-                    Waiting first = stems.values().iterator().next();
+                    Embargo first = stems.values().iterator().next();
                     fluff(first.item(), env);
                 }
             }
@@ -83,20 +83,20 @@ public final class DandelionMachine
     }
 
     /** Handles a stem message. The stem ends with the fluff probability, or if it has looped back to this peer. */
-    private void stemmed(int from, Item item, Env<? super OverlayOutput<DandelionMessage, Delivered>> env) {
+    private void onStemMessage(int from, Item item, Env<? super OverlayOutput<DandelionMessage, Delivered>> env) {
         if (stems.containsKey(item.id()) || env.random().nextDouble() < config.fluff()) {
             fluff(item, env);
         } else {
-            onStem(from, item, env);
+            forwardOnStem(from, item, env);
         }
     }
 
-    private void onStem(int from, Item item, Env<? super OverlayOutput<DandelionMessage, Delivered>> env) {
+    private void forwardOnStem(int from, Item item, Env<? super OverlayOutput<DandelionMessage, Delivered>> env) {
         if (neighbours.size() == 0 || stems.size() >= config.stemsMax()) {
             fluff(item, env);
             return;
         }
-        stems.put(item.id(), new Waiting(item, env.nowNs() + config.failSafe().toNanos()));
+        stems.put(item.id(), new Embargo(item, env.nowNs() + config.failSafe().toNanos()));
         env.out(new OverlayOutput.Send<>(relay(from, env), new DandelionMessage.Stem(item)));
     }
 
