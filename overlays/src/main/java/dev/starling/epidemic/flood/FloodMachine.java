@@ -13,7 +13,7 @@ import dev.starling.epidemic.SeenIds;
 /** The state machine of a flooding peer. The package documentation describes the protocol. */
 public final class FloodMachine
         implements Machine<OverlayInput<FloodMessage, Publish>, OverlayOutput<FloodMessage, Delivered>> {
-    private static final int NOBODY = -1;
+    private static final int NO_PEER = -1;
 
     private final FloodConfig config;
     private final Neighbours neighbours;
@@ -51,7 +51,7 @@ public final class FloodMachine
 
     private void publish(Item item, Env<? super OverlayOutput<FloodMessage, Delivered>> env) {
         if (seen.add(item.id())) {
-            spread(item, config.ttl(), 0, NOBODY, env);
+            spread(item, config.ttl(), 0, NO_PEER, env);
         }
     }
 
