@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 /** The state machine of a peer that runs round-based gossip. The package documentation describes the protocol. */
 public final class GossipMachine
         implements Machine<OverlayInput<GossipMessage, Publish>, OverlayOutput<GossipMessage, EpidemicEvent>> {
-    private static final GossipMessage.Pull KNOWS_NOTHING = new GossipMessage.Pull(new long[0]);
+    private static final GossipMessage.Pull EMPTY_PULL = new GossipMessage.Pull(new long[0]);
     private static final int FRESH = -1;
 
     /** A stored item, as a node of a singly linked list. */
-    private static final class Held {
+    private static final class StoredItem {
         final long id;
         /**
          * The message with which the item is pushed. It is created once, because allocation dominates the cost of a
@@ -28,11 +28,11 @@ public final class GossipMachine
         final GossipMessage.Push push;
         /** The item that arrived before this one. */
         @Nullable
-        Held before;
+        StoredItem before;
         /** The number of rounds in which the item will still be forwarded, or {@link #FRESH} before its first round. */
-        int left = FRESH;
+        int roundsLeft = FRESH;
 
-        Held(Item item, int hops, @Nullable Held before) {
+        StoredItem(Item item, int hops, @Nullable StoredItem before) {
             id = item.id();
             push = new GossipMessage.Push(item, hops + 1);
             this.before = before;
@@ -44,7 +44,7 @@ public final class GossipMachine
     private final long firstRoundNs;
     private long nextRoundNs;
     /** The most recent item, which is the head of the list. */
-    private @Nullable Held newest;
+    private @Nullable StoredItem newest;
     /**
      * The id of {@link #newest}. Most messages carry that item, so this field detects most duplicates without a pointer
      * dereference.
@@ -53,7 +53,7 @@ public final class GossipMachine
 
     private int size;
     private int rejected;
-    private GossipMessage.Pull question = KNOWS_NOTHING;
+    private GossipMessage.Pull pullRequest = EMPTY_PULL;
 
     /**
      * Creates a peer without items.
@@ -94,13 +94,13 @@ public final class GossipMachine
     private void received(
             int from, GossipMessage message, Env<? super OverlayOutput<GossipMessage, EpidemicEvent>> env) {
         switch (message) {
-            case GossipMessage.Push push -> heard(push.item(), push.hops(), env);
-            case GossipMessage.Reply reply -> heard(reply.item(), reply.hops(), env);
-            case GossipMessage.Pull pull -> answer(from, pull.known(), env);
+            case GossipMessage.Push push -> onItem(push.item(), push.hops(), env);
+            case GossipMessage.Reply reply -> onItem(reply.item(), reply.hops(), env);
+            case GossipMessage.Pull pull -> onPull(from, pull.known(), env);
         }
     }
 
-    private void heard(Item item, int hops, Env<? super OverlayOutput<GossipMessage, EpidemicEvent>> env) {
+    private void onItem(Item item, int hops, Env<? super OverlayOutput<GossipMessage, EpidemicEvent>> env) {
         if (hops < 1) {
             rejected++;
         } else {
@@ -112,8 +112,8 @@ public final class GossipMachine
         if (newest != null && item.id() == newestId) {
             return;
         }
-        Held last = null;
-        for (Held one = newest; one != null; one = one.before) {
+        StoredItem last = null;
+        for (StoredItem one = newest; one != null; one = one.before) {
             if (one.id == item.id()) {
                 return;
             }
@@ -121,7 +121,7 @@ public final class GossipMachine
                 last = one;
             }
         }
-        newest = new Held(item, hops, newest);
+        newest = new StoredItem(item, hops, newest);
         newestId = item.id();
         if (size == config.itemsMax()) {
             // Evict the oldest item.
@@ -130,7 +130,7 @@ public final class GossipMachine
             size++;
         }
         if (config.mode().pulls()) {
-            question = new GossipMessage.Pull(ids());
+            pullRequest = new GossipMessage.Pull(ids());
         }
         if (nextRoundNs == Env.NEVER) {
             nextRoundNs = roundFrom(env.nowNs());
@@ -141,7 +141,7 @@ public final class GossipMachine
     private long[] ids() {
         long[] ids = new long[size];
         int at = 0;
-        for (Held one = newest; one != null; one = one.before) {
+        for (StoredItem one = newest; one != null; one = one.before) {
             ids[at++] = one.id;
         }
         return ids;
@@ -163,11 +163,11 @@ public final class GossipMachine
                 push(env);
             }
             if (config.mode().pulls()) {
-                send(view.draw(env.random()), question, env);
+                send(view.draw(env.random()), pullRequest, env);
             }
         }
-        boolean goesOn = hot || config.mode().pulls();
-        nextRoundNs = goesOn ? roundFrom(env.nowNs() + 1) : Env.NEVER;
+        boolean active = hot || config.mode().pulls();
+        nextRoundNs = active ? roundFrom(env.nowNs() + 1) : Env.NEVER;
     }
 
     /**
@@ -176,13 +176,13 @@ public final class GossipMachine
      */
     private boolean age(Env<? super OverlayOutput<GossipMessage, EpidemicEvent>> env) {
         boolean hot = false;
-        for (Held one = newest; one != null; one = one.before) {
-            if (one.left == FRESH) {
-                one.left = config.roundsHot();
-            } else if (one.left > 0 && one.left != GossipConfig.FOREVER && --one.left == 0) {
+        for (StoredItem one = newest; one != null; one = one.before) {
+            if (one.roundsLeft == FRESH) {
+                one.roundsLeft = config.roundsHot();
+            } else if (one.roundsLeft > 0 && one.roundsLeft != GossipConfig.FOREVER && --one.roundsLeft == 0) {
                 env.out(new OverlayOutput.Notify<>(new Retired(one.push.item())));
             }
-            hot |= one.left > 0;
+            hot |= one.roundsLeft > 0;
         }
         return hot;
     }
@@ -190,20 +190,20 @@ public final class GossipMachine
     /** Sends all hot items to one random partner. */
     private void push(Env<? super OverlayOutput<GossipMessage, EpidemicEvent>> env) {
         int partner = view.draw(env.random());
-        for (Held one = newest; one != null; one = one.before) {
-            if (one.left > 0) {
+        for (StoredItem one = newest; one != null; one = one.before) {
+            if (one.roundsLeft > 0) {
                 send(partner, one.push, env);
             }
         }
     }
 
-    private void answer(int from, long[] known, Env<? super OverlayOutput<GossipMessage, EpidemicEvent>> env) {
+    private void onPull(int from, long[] known, Env<? super OverlayOutput<GossipMessage, EpidemicEvent>> env) {
         if (known.length > config.idsMax()) {
             rejected++;
             return;
         }
-        for (Held one = newest; one != null; one = one.before) {
-            if (one.left > 0 && !contains(known, one.id)) {
+        for (StoredItem one = newest; one != null; one = one.before) {
+            if (one.roundsLeft > 0 && !contains(known, one.id)) {
                 send(from, new GossipMessage.Reply(one.push.item(), one.push.hops()), env);
             }
         }
