@@ -28,17 +28,17 @@ public final class RumorMachine
     }
 
     /** A stored rumor with its state. */
-    private static final class Known {
+    private static final class StoredRumor {
         final Item item;
         final int hops;
         State state = State.FRESH;
-        int bored;
+        int countedContacts;
         /** Whether any feedback arrived in this cycle. {@link #needed} records whether any of it was positive. */
-        boolean told;
+        boolean hasFeedback;
 
         boolean needed;
 
-        Known(Item item, int hops) {
+        StoredRumor(Item item, int hops) {
             this.item = item;
             this.hops = hops;
         }
@@ -49,7 +49,7 @@ public final class RumorMachine
     private final long firstCycleNs;
     private long nextCycleNs;
     /** The stored rumors in arrival order. */
-    private final List<Known> known = new ArrayList<>(1);
+    private final List<StoredRumor> known = new ArrayList<>(1);
 
     private int rejected;
 
@@ -100,8 +100,8 @@ public final class RumorMachine
                     send(from, new RumorMessage.Verdict(rumor.item().id(), needed), env);
                 }
             }
-            case RumorMessage.Verdict verdict -> verdict(verdict, env);
-            case RumorMessage.Ask ask -> tell(from, env);
+            case RumorMessage.Verdict verdict -> onFeedback(verdict, env);
+            case RumorMessage.Ask ask -> sendHotRumors(from, env);
         }
     }
 
@@ -113,7 +113,7 @@ public final class RumorMachine
         if (known.size() == config.rumorsMax()) {
             known.removeFirst();
         }
-        known.add(new Known(item, hops));
+        known.add(new StoredRumor(item, hops));
         if (nextCycleNs == Env.NEVER) {
             nextCycleNs = cycleFrom(env.nowNs());
         }
@@ -121,7 +121,7 @@ public final class RumorMachine
         return true;
     }
 
-    private @Nullable Known find(long id) {
+    private @Nullable StoredRumor find(long id) {
         for (int i = known.size() - 1; i >= 0; i--) {
             if (known.get(i).item.id() == id) {
                 return known.get(i);
@@ -140,7 +140,7 @@ public final class RumorMachine
             return;
         }
         boolean hot = false;
-        for (Known one : known) {
+        for (StoredRumor one : known) {
             closeCycle(one, env);
             if (one.state == State.FRESH) {
                 one.state = State.HOT;
@@ -150,22 +150,22 @@ public final class RumorMachine
         if (config.variant() == Variant.PULL) {
             send(view.draw(env.random()), ASK, env);
         } else if (hot) {
-            tell(view.draw(env.random()), env);
+            sendHotRumors(view.draw(env.random()), env);
         }
-        boolean goesOn = config.variant() == Variant.PULL || hot;
-        nextCycleNs = goesOn ? cycleFrom(env.nowNs() + 1) : Env.NEVER;
+        boolean active = config.variant() == Variant.PULL || hot;
+        nextCycleNs = active ? cycleFrom(env.nowNs() + 1) : Env.NEVER;
     }
 
     /** Evaluates and clears the feedback of the past cycle. Only pull with feedback and a counter uses the result. */
-    private void closeCycle(Known one, Env<? super OverlayOutput<RumorMessage, EpidemicEvent>> env) {
-        if (one.state == State.HOT && one.told && countsCycles()) {
+    private void closeCycle(StoredRumor one, Env<? super OverlayOutput<RumorMessage, EpidemicEvent>> env) {
+        if (one.state == State.HOT && one.hasFeedback && countsCycles()) {
             if (one.needed) {
-                one.bored = 0;
+                one.countedContacts = 0;
             } else {
-                bore(one, env);
+                countContact(one, env);
             }
         }
-        one.told = false;
+        one.hasFeedback = false;
         one.needed = false;
     }
 
@@ -174,26 +174,26 @@ public final class RumorMachine
     }
 
     /** Sends all hot rumors to a site. */
-    private void tell(int to, Env<? super OverlayOutput<RumorMessage, EpidemicEvent>> env) {
-        for (Known one : known) {
+    private void sendHotRumors(int to, Env<? super OverlayOutput<RumorMessage, EpidemicEvent>> env) {
+        for (StoredRumor one : known) {
             if (one.state == State.HOT) {
                 send(to, new RumorMessage.Rumor(one.item, one.hops + 1), env);
                 if (!config.feedback()) {
-                    bore(one, env);
+                    countContact(one, env);
                 }
             }
         }
     }
 
-    private void verdict(RumorMessage.Verdict verdict, Env<? super OverlayOutput<RumorMessage, EpidemicEvent>> env) {
-        Known one = find(verdict.id());
+    private void onFeedback(RumorMessage.Verdict verdict, Env<? super OverlayOutput<RumorMessage, EpidemicEvent>> env) {
+        StoredRumor one = find(verdict.id());
         if (one == null || one.state != State.HOT || !config.feedback()) {
             return;
         }
-        one.told = true;
+        one.hasFeedback = true;
         one.needed |= verdict.needed();
         if (!verdict.needed() && !countsCycles()) {
-            bore(one, env);
+            countContact(one, env);
         }
     }
 
@@ -201,9 +201,9 @@ public final class RumorMachine
      * Counts a contact, or a cycle of contacts, towards losing interest, and retires the rumor if the counter or coin
      * decides so.
      */
-    private void bore(Known one, Env<? super OverlayOutput<RumorMessage, EpidemicEvent>> env) {
-        one.bored++;
-        boolean over = config.counter() ? one.bored >= config.k() : env.random().nextInt(config.k()) == 0;
+    private void countContact(StoredRumor one, Env<? super OverlayOutput<RumorMessage, EpidemicEvent>> env) {
+        one.countedContacts++;
+        boolean over = config.counter() ? one.countedContacts >= config.k() : env.random().nextInt(config.k()) == 0;
         if (over) {
             one.state = State.REMOVED;
             env.out(new OverlayOutput.Notify<>(new Retired(one.item)));
