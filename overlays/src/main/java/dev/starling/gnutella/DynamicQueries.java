@@ -20,29 +20,29 @@ final class DynamicQueries {
     /** The time to wait for results, per hop of a query's TTL. */
     private static final long HOP_NS = 2_400_000_000L;
 
-    private static final int ENOUGH = 150;
-    private static final int ENOUGH_FOR_LEAF = 50;
+    private static final int RESULTS_WANTED = 150;
+    private static final int RESULTS_WANTED_FOR_LEAF = 50;
     private static final long HOSTS_MAX = 200_000;
     /** The maximum number of concurrent dynamic queries. Further queries are sent to all neighbours at once. */
-    private static final int AT_ONCE_MAX = 1_000;
+    private static final int CONCURRENT_MAX = 1_000;
 
-    private static final class Asking {
+    private static final class ActiveQuery {
         private final Query query;
-        private final int enough;
-        private final List<Integer> left;
+        private final int resultsWanted;
+        private final List<Integer> remainingPeers;
         private int hits;
         private double hosts;
         private long dueNs;
 
-        private Asking(Query query, int enough, List<Integer> left) {
+        private ActiveQuery(Query query, int resultsWanted, List<Integer> remainingPeers) {
             this.query = query;
-            this.enough = enough;
-            this.left = left;
+            this.resultsWanted = resultsWanted;
+            this.remainingPeers = remainingPeers;
         }
     }
 
     private final int ttlMax;
-    private final Map<Guid, Asking> asking = new LinkedHashMap<>();
+    private final Map<Guid, ActiveQuery> active = new LinkedHashMap<>();
 
     /**
      * Creates an instance without queries.
@@ -54,7 +54,7 @@ final class DynamicQueries {
     }
 
     long deadlineNs() {
-        return asking.values().stream().mapToLong(one -> one.dueNs).min().orElse(Env.NEVER);
+        return active.values().stream().mapToLong(one -> one.dueNs).min().orElse(Env.NEVER);
     }
 
     /**
@@ -68,23 +68,23 @@ final class DynamicQueries {
             boolean forLeaf,
             List<Integer> ultrapeers,
             Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
-        if (asking.size() >= AT_ONCE_MAX) {
+        if (active.size() >= CONCURRENT_MAX) {
             return false;
         }
-        Asking made = new Asking(query, forLeaf ? ENOUGH_FOR_LEAF : ENOUGH, new ArrayList<>(ultrapeers));
-        for (int i = 0; i < PROBES && !made.left.isEmpty(); i++) {
-            ask(made, Math.min(PROBE_TTL, ttlMax), ultrapeers.size(), env);
+        ActiveQuery made = new ActiveQuery(query, forLeaf ? RESULTS_WANTED_FOR_LEAF : RESULTS_WANTED, new ArrayList<>(ultrapeers));
+        for (int i = 0; i < PROBES && !made.remainingPeers.isEmpty(); i++) {
+            queryNextPeer(made, Math.min(PROBE_TTL, ttlMax), ultrapeers.size(), env);
         }
-        if (!made.left.isEmpty()) {
+        if (!made.remainingPeers.isEmpty()) {
             made.dueNs = env.nowNs() + PROBE_TTL * HOP_NS;
-            asking.put(query.guid(), made);
+            active.put(query.guid(), made);
         }
         return true;
     }
 
-    private static void ask(
-            Asking one, int ttl, int degree, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
-        int peer = one.left.remove(/* index */ env.random().nextInt(one.left.size()));
+    private static void queryNextPeer(
+            ActiveQuery one, int ttl, int degree, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
+        int peer = one.remainingPeers.remove(/* index */ env.random().nextInt(one.remainingPeers.size()));
         one.hosts += hosts(degree, ttl);
         env.out(new OverlayOutput.Send<>(peer, one.query.over(ttl, one.query.hops())));
     }
@@ -101,31 +101,31 @@ final class DynamicQueries {
     }
 
     /** Counts results that have arrived for a query. */
-    void answered(Guid guid, int results) {
-        Asking one = asking.get(guid);
+    void onResults(Guid guid, int results) {
+        ActiveQuery one = active.get(guid);
         if (one != null) {
             one.hits += results;
         }
     }
 
     /** Removes a disconnected neighbour from all running queries. */
-    void gone(int peer) {
-        asking.values().forEach(one -> one.left.remove(/* element */ (Integer) peer));
+    void removePeer(int peer) {
+        active.values().forEach(one -> one.remainingPeers.remove(/* element */ (Integer) peer));
     }
 
     /** Sends each due query to its next neighbour, or ends it if it has enough results or cannot go further. */
     void tick(int degree, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
-        for (Iterator<Asking> all = asking.values().iterator(); all.hasNext(); ) {
-            Asking one = all.next();
+        for (Iterator<ActiveQuery> all = active.values().iterator(); all.hasNext(); ) {
+            ActiveQuery one = all.next();
             if (one.dueNs > env.nowNs()) {
                 continue;
             }
-            if (one.left.isEmpty() || one.hits >= one.enough || one.hosts > HOSTS_MAX) {
+            if (one.remainingPeers.isEmpty() || one.hits >= one.resultsWanted || one.hosts > HOSTS_MAX) {
                 all.remove();
                 continue;
             }
             int ttl = ttl(one, degree);
-            ask(one, ttl, degree, env);
+            queryNextPeer(one, ttl, degree, env);
             one.dueNs = env.nowNs() + ttl * HOP_NS;
         }
     }
@@ -133,9 +133,9 @@ final class DynamicQueries {
     /**
      * Returns the lowest TTL that is expected to yield enough results if all remaining neighbours are queried with it.
      */
-    private int ttl(Asking one, int degree) {
+    private int ttl(ActiveQuery one, int degree) {
         double hitsOfHost = Math.max(0.5, one.hits) / one.hosts;
-        double wanted = (one.enough - one.hits) / hitsOfHost / one.left.size();
+        double wanted = (one.resultsWanted - one.hits) / hitsOfHost / one.remainingPeers.size();
         int ttl = 1;
         while (ttl < ttlMax && hosts(degree, ttl) < wanted) {
             ttl++;

@@ -203,25 +203,25 @@ public final class GnutellaCodec {
         return switch (type) {
             case PING -> new Ping(guid, ttl, hops, rest(in));
             case PONG -> {
-                need(in, PONG_BYTES, "a Pong");
+                requireRemaining(in, PONG_BYTES, "a Pong");
                 Endpoint address = address(in);
                 yield new Pong(guid, ttl, hops, address, u32(in), u32(in), rest(in));
             }
             case BYE -> {
-                need(in, 3, "a Bye");
+                requireRemaining(in, 3, "a Bye");
                 int code = u16(in);
                 Bytes text = text(in, "a Bye");
-                need(in, 0, 0, "a Bye");
+                requireRemaining(in, 0, 0, "a Bye");
                 yield new Bye(guid, ttl, hops, code, text);
             }
             case QUERY -> {
-                need(in, 3, "a Query");
+                requireRemaining(in, 3, "a Query");
                 int flags = Short.toUnsignedInt(Short.reverseBytes(in.getShort()));
                 yield new Query(guid, ttl, hops, flags, text(in, "a Query"), rest(in));
             }
             case QUERY_HIT -> hit(guid, ttl, hops, in);
             case PUSH -> {
-                need(in, PUSH_BYTES, "a Push");
+                requireRemaining(in, PUSH_BYTES, "a Push");
                 Guid servent = guid(in);
                 long index = u32(in);
                 IpAddress ip = ip(in);
@@ -233,25 +233,25 @@ public final class GnutellaCodec {
     }
 
     private static QueryHit hit(Guid guid, int ttl, int hops, ByteBuffer in) {
-        need(in, HIT_HEAD_BYTES + GUID_BYTES, "a QueryHit");
+        requireRemaining(in, HIT_HEAD_BYTES + GUID_BYTES, "a QueryHit");
         int count = u8(in);
         Endpoint address = address(in);
         long speed = u32(in);
         List<Result> results = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            need(in, RESULT_HEAD_BYTES + 2 + GUID_BYTES, "a QueryHit");
+            requireRemaining(in, RESULT_HEAD_BYTES + 2 + GUID_BYTES, "a QueryHit");
             results.add(new Result(u32(in), u32(in), text(in, "a QueryHit"), text(in, "a QueryHit")));
         }
-        need(in, GUID_BYTES, "a QueryHit");
-        Bytes vendor = take(in, in.remaining() - GUID_BYTES);
+        requireRemaining(in, GUID_BYTES, "a QueryHit");
+        Bytes vendor = readBytes(in, in.remaining() - GUID_BYTES);
         return new QueryHit(guid, ttl, hops, address, speed, List.copyOf(results), vendor, guid(in));
     }
 
     private static GnutellaMessage route(Guid guid, int ttl, int hops, ByteBuffer in) {
-        need(in, 1, "a route table message");
+        requireRemaining(in, 1, "a route table message");
         int variant = u8(in);
         if (variant == 0) {
-            need(in, RESET_BYTES - 1, RESET_BYTES - 1, "a reset");
+            requireRemaining(in, RESET_BYTES - 1, RESET_BYTES - 1, "a reset");
             long slots = u32(in);
             if (Long.bitCount(slots) != 1 || slots > SLOTS_MAX) {
                 throw new IllegalArgumentException("the size of a route table must be a power of two, not " + slots);
@@ -262,15 +262,15 @@ public final class GnutellaCodec {
             throw new IllegalArgumentException(
                     "the variant of a route table message must be 0 (reset) or 1 (patch), not " + variant);
         }
-        need(in, PATCH_HEAD_BYTES - 1, "a patch");
+        requireRemaining(in, PATCH_HEAD_BYTES - 1, "a patch");
         return new RoutePatch(guid, ttl, hops, u8(in), u8(in), u8(in), u8(in), rest(in));
     }
 
-    private static void need(ByteBuffer in, int bytesMin, String what) {
-        need(in, bytesMin, Integer.MAX_VALUE, what);
+    private static void requireRemaining(ByteBuffer in, int bytesMin, String what) {
+        requireRemaining(in, bytesMin, Integer.MAX_VALUE, what);
     }
 
-    private static void need(ByteBuffer in, int bytesMin, int bytesMax, String what) {
+    private static void requireRemaining(ByteBuffer in, int bytesMin, int bytesMax, String what) {
         if (in.remaining() < bytesMin || in.remaining() > bytesMax) {
             throw new IllegalArgumentException(what + " has a bad length: " + in.remaining() + " bytes remain, but "
                     + (in.remaining() < bytesMin ? "at least " + bytesMin : "at most " + bytesMax) + " are expected");
@@ -350,10 +350,10 @@ public final class GnutellaCodec {
     }
 
     private static Bytes rest(ByteBuffer in) {
-        return take(in, in.remaining());
+        return readBytes(in, in.remaining());
     }
 
-    private static Bytes take(ByteBuffer in, int length) {
+    private static Bytes readBytes(ByteBuffer in, int length) {
         byte[] bytes = new byte[length];
         in.get(bytes);
         return Bytes.wrap(bytes);
@@ -362,7 +362,7 @@ public final class GnutellaCodec {
     private static Bytes text(ByteBuffer in, String what) {
         for (int end = in.position(); end < in.limit(); end++) {
             if (in.get(end) == 0) {
-                Bytes text = take(in, end - in.position());
+                Bytes text = readBytes(in, end - in.position());
                 in.get();
                 return text;
             }

@@ -53,11 +53,11 @@ public final class GnutellaMachine
     private final Guid servent;
     private final Self self;
     private final Library library;
-    private final Peers peers;
+    private final NeighbourTable peers;
     private final GuidRoutes pings;
     private final GuidRoutes queries;
     private final GuidRoutes servents;
-    private final Tiers tiers;
+    private final UltrapeerRouting tiers;
     private boolean begun;
     private long pingAtNs;
     private int duplicates;
@@ -81,12 +81,12 @@ public final class GnutellaMachine
         this.servent = servent;
         this.self = self;
         this.library = library;
-        peers = new Peers(config, neighbours);
+        peers = new NeighbourTable(config, neighbours);
         long ageNs = config.routeAge().toNanos();
         pings = new GuidRoutes(config.routesMax(), ageNs);
         queries = new GuidRoutes(config.routesMax(), ageNs);
         servents = new GuidRoutes(config.routesMax(), ageNs);
-        tiers = new Tiers(config, self, library, peers);
+        tiers = new UltrapeerRouting(config, self, library, peers);
         pingAtNs = config.pingEvery().isZero() ? Env.NEVER : config.pingEvery().toNanos();
     }
 
@@ -128,7 +128,7 @@ public final class GnutellaMachine
             case OverlayInput.LinkUp<GnutellaMessage, GnutellaCommand> in -> peers.add(in.peer());
             case OverlayInput.LinkDown<GnutellaMessage, GnutellaCommand> in -> {
                 peers.remove(in.peer());
-                tiers.gone(in.peer());
+                tiers.removePeer(in.peer());
             }
             case OverlayInput.Tick<GnutellaMessage, GnutellaCommand> in -> tick(env);
         }
@@ -155,13 +155,13 @@ public final class GnutellaMachine
             case GnutellaCommand.Search c -> search(c.guid(), c.text(), env);
             case GnutellaCommand.Discover c -> discover(c.guid(), Math.clamp(c.ttl(), 1, config.ttl()), env);
             case GnutellaCommand.AskPush c ->
-                pushOn(
+                forwardPush(
                         new Push(c.guid(), config.hopsMax(), 0, c.servent(), c.index(), c.address(), Bytes.EMPTY),
                         SELF,
                         env);
             case GnutellaCommand.Meet c -> {
-                if (peers.meet(c.peer(), c.role())) {
-                    tiers.met(c.peer(), c.role(), env);
+                if (peers.addWithRole(c.peer(), c.role())) {
+                    tiers.onNeighbourAdded(c.peer(), c.role(), env);
                 }
             }
         }
@@ -174,13 +174,13 @@ public final class GnutellaMachine
         }
         if (queries.add(guid, SELF, env.nowNs())) {
             int flags = config.role() == Role.SERVENT ? 0 : Query.FLAGS;
-            queryOn(new Query(guid, config.ttl(), 0, flags, text, Bytes.EMPTY), SELF, env);
+            forwardQuery(new Query(guid, config.ttl(), 0, flags, text, Bytes.EMPTY), SELF, env);
         }
     }
 
     private void discover(Guid guid, int ttl, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
         if (pings.add(guid, SELF, env.nowNs())) {
-            toAllBut(SELF, new Ping(guid, ttl, 0, Bytes.EMPTY), env);
+            broadcastExcept(SELF, new Ping(guid, ttl, 0, Bytes.EMPTY), env);
         }
     }
 
@@ -207,7 +207,7 @@ public final class GnutellaMachine
 
     private void ping(int from, Ping ping, int ttl, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
         if (config.role() != Role.SERVENT) {
-            tiers.ping(from, ping, env);
+            tiers.onPing(from, ping, env);
             return;
         }
         if (!pings.add(ping.guid(), from, env.nowNs())) {
@@ -219,18 +219,18 @@ public final class GnutellaMachine
                 from,
                 new Pong(ping.guid(), back, 0, self.address(), library.files(), library.kilobytes(), Bytes.EMPTY)));
         if (ttl > 1) {
-            toAllBut(from, ping.over(ttl - 1, ping.hops() + 1), env);
+            broadcastExcept(from, ping.over(ttl - 1, ping.hops() + 1), env);
         }
     }
 
     private void pong(int from, Pong pong, int ttl, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
-        tiers.pong(from, pong);
+        tiers.onPong(from, pong);
         int to = pings.find(pong.guid(), env.nowNs());
         if (to == SELF) {
             env.out(new OverlayOutput.Notify<>(new GnutellaEvent.PeerFound(
                     pong.guid(), pong.address(), pong.files(), pong.kilobytes(), pong.hops() + 1)));
         } else {
-            back(from, to, pong, ttl, env);
+            routeResponse(from, to, pong, ttl, env);
         }
     }
 
@@ -246,17 +246,17 @@ public final class GnutellaMachine
         List<Result> found = library.find(query.text(), query.extensions(), config.resultsMax());
         env.out(new OverlayOutput.Notify<>(new GnutellaEvent.Asked(query, found.size())));
         if (!found.isEmpty()) {
-            answer(from, query, found, env);
+            sendHits(from, query, found, env);
         }
         // The ultrapeer originates a leaf's query, so the hop from the leaf does not count.
         if (config.role() == Role.ULTRAPEER && peers.isLeaf(from)) {
-            queryOn(query.over(config.ttl(), 0), from, env);
+            forwardQuery(query.over(config.ttl(), 0), from, env);
         } else if (config.role() != Role.LEAF) {
-            queryOn(query.over(ttl - 1, query.hops() + 1), from, env);
+            forwardQuery(query.over(ttl - 1, query.hops() + 1), from, env);
         }
     }
 
-    private void answer(
+    private void sendHits(
             int from, Query query, List<Result> found, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
         // Allow one extra hop, because the hop count of a leaf's query starts at its ultrapeer.
         int back = Math.min(config.hopsMax(), query.hops() + 2);
@@ -264,7 +264,7 @@ public final class GnutellaMachine
         int bytes = 0;
         for (Result result : found) {
             int size = GnutellaCodec.sizeOf(result);
-            if (!part.isEmpty() && bytes + size > ANSWER_BYTES_MAX) {
+            if (!part.isEmpty() && bytes + size > HIT_BYTES_MAX) {
                 env.out(new OverlayOutput.Send<>(from, hit(query, back, part)));
                 part = new ArrayList<>();
                 bytes = 0;
@@ -283,7 +283,7 @@ public final class GnutellaMachine
      * The maximum size of the results in one QueryHit. Further results go into further messages, because servents of
      * that era close the connection on messages above 4 KiB.
      */
-    private static final int ANSWER_BYTES_MAX = 4_000;
+    private static final int HIT_BYTES_MAX = 4_000;
 
     /** The speed that 0.4 servents on a modem reported. */
     private static final long SPEED_KBPS = 56;
@@ -306,11 +306,11 @@ public final class GnutellaMachine
      * Forwards a query to the neighbours that should receive it. In protocol 0.4, these are all neighbours except the
      * sender.
      */
-    private void queryOn(Query query, int from, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
+    private void forwardQuery(Query query, int from, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
         if (config.role() != Role.SERVENT) {
-            tiers.queryOn(query, from, env);
+            tiers.forwardQuery(query, from, env);
         } else if (query.ttl() > 0) {
-            toAllBut(from, query, env);
+            broadcastExcept(from, query, env);
         }
     }
 
@@ -321,11 +321,11 @@ public final class GnutellaMachine
             return;
         }
         servents.put(hit.servent(), from, env.nowNs());
-        tiers.answered(hit);
+        tiers.onQueryHit(hit);
         if (to == SELF) {
             env.out(new OverlayOutput.Notify<>(new GnutellaEvent.Hit(hit)));
         } else {
-            back(from, to, hit, ttl, env);
+            routeResponse(from, to, hit, ttl, env);
         }
     }
 
@@ -333,11 +333,11 @@ public final class GnutellaMachine
         if (push.servent().equals(servent)) {
             env.out(new OverlayOutput.Notify<>(new GnutellaEvent.PushAsked(push.index(), push.address())));
         } else if (ttl > 1) {
-            pushOn(push.over(ttl - 1, push.hops() + 1), from, env);
+            forwardPush(push.over(ttl - 1, push.hops() + 1), from, env);
         }
     }
 
-    private void pushOn(Push push, int from, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
+    private void forwardPush(Push push, int from, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
         int to = servents.find(push.servent(), env.nowNs());
         if (to == GuidRoutes.NONE || to == from || !peers.contains(to)) {
             unrouted++;
@@ -348,7 +348,7 @@ public final class GnutellaMachine
 
     private void routeTable(
             int from, GnutellaMessage message, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
-        String broken = tiers.routeTable(from, message);
+        String broken = tiers.onRouteTableMessage(from, message);
         if (broken != null) {
             rejected++;
             peers.remove(from);
@@ -357,7 +357,7 @@ public final class GnutellaMachine
     }
 
     /** Routes a response to the neighbour from which its request came. */
-    private void back(
+    private void routeResponse(
             int from,
             int to,
             GnutellaMessage answer,
@@ -370,7 +370,7 @@ public final class GnutellaMachine
         }
     }
 
-    private void toAllBut(
+    private void broadcastExcept(
             int except, GnutellaMessage message, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
         for (int i = 0; i < peers.size(); i++) {
             int peer = peers.at(i);

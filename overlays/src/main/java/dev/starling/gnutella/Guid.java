@@ -12,11 +12,11 @@ public record Guid(long high, long low) {
     /** Servents newer than protocol 0.4 set byte 8 of a GUID to 0xFF and byte 15 to 0. */
     private static final long MODERN = 0xff00_0000_0000_0000L;
 
-    private static final long FREE = 0x00ff_ffff_ffff_ff00L;
+    private static final long RANDOM_BITS = 0x00ff_ffff_ffff_ff00L;
 
     /** Returns a random GUID that is marked as coming from a modern servent. */
     public static Guid random(RandomGenerator random) {
-        return new Guid(random.nextLong(), (random.nextLong() & FREE) | MODERN);
+        return new Guid(random.nextLong(), (random.nextLong() & RANDOM_BITS) | MODERN);
     }
 
     @Override

@@ -57,8 +57,8 @@ final class GuidRoutes {
         if (size == 0) {
             return NONE;
         }
-        int place = index[slot(guid.high(), guid.low())] - 1;
-        return place < 0 || nowNs - sinceNs[place] > ageMaxNs ? NONE : peer[place];
+        int position = index[slot(guid.high(), guid.low())] - 1;
+        return position < 0 || nowNs - sinceNs[position] > ageMaxNs ? NONE : peer[position];
     }
 
     /**
@@ -68,23 +68,23 @@ final class GuidRoutes {
      */
     boolean add(Guid guid, int from, long nowNs) {
         while (size > 0 && nowNs - sinceNs[oldest] > ageMaxNs) {
-            forgetOldest();
+            evictOldest();
         }
         if (size > 0 && index[slot(guid.high(), guid.low())] != 0) {
             return false;
         }
         if (size == max) {
-            forgetOldest();
+            evictOldest();
         }
         if (size == peer.length) {
             grow();
         }
-        int place = (oldest + size++) & (peer.length - 1);
-        high[place] = guid.high();
-        low[place] = guid.low();
-        sinceNs[place] = nowNs;
-        peer[place] = from;
-        index[slot(guid.high(), guid.low())] = place + 1;
+        int position = (oldest + size++) & (peer.length - 1);
+        high[position] = guid.high();
+        low[position] = guid.low();
+        sinceNs[position] = nowNs;
+        peer[position] = from;
+        index[slot(guid.high(), guid.low())] = position + 1;
         return true;
     }
 
@@ -120,16 +120,16 @@ final class GuidRoutes {
         return wider;
     }
 
-    private void forgetOldest() {
+    private void evictOldest() {
         remove(slot(high[oldest], low[oldest]));
         oldest = (oldest + 1) & (peer.length - 1);
         size--;
     }
 
     /** Returns the index slot that holds the GUID, or the empty slot in which it would be inserted. */
-    private int slot(long itsHigh, long itsLow) {
-        int slot = home(itsHigh, itsLow);
-        while (index[slot] != 0 && (high[index[slot] - 1] != itsHigh || low[index[slot] - 1] != itsLow)) {
+    private int slot(long guidHigh, long guidLow) {
+        int slot = hashSlot(guidHigh, guidLow);
+        while (index[slot] != 0 && (high[index[slot] - 1] != guidHigh || low[index[slot] - 1] != guidLow)) {
             slot = (slot + 1) & (index.length - 1);
         }
         return slot;
@@ -140,8 +140,8 @@ final class GuidRoutes {
         int mask = index.length - 1;
         int hole = slot;
         for (int next = (hole + 1) & mask; index[next] != 0; next = (next + 1) & mask) {
-            int place = index[next] - 1;
-            int wanted = home(high[place], low[place]);
+            int position = index[next] - 1;
+            int wanted = hashSlot(high[position], low[position]);
             if (((next - wanted) & mask) >= ((next - hole) & mask)) {
                 index[hole] = index[next];
                 hole = next;
@@ -150,7 +150,7 @@ final class GuidRoutes {
         index[hole] = 0;
     }
 
-    private int home(long itsHigh, long itsLow) {
-        return (int) (Guid.mixed(itsHigh ^ salt, itsLow) >>> 32) & (index.length - 1);
+    private int hashSlot(long guidHigh, long guidLow) {
+        return (int) (Guid.mixed(guidHigh ^ salt, guidLow) >>> 32) & (index.length - 1);
     }
 }

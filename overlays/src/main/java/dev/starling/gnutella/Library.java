@@ -46,9 +46,9 @@ public interface Library {
     /**
      * Returns the files that match a query with extensions. By default, the extensions are ignored.
      *
-     * @param wishes the bytes after the search text, such as the URN of a file
+     * @param extensions the bytes after the search text, such as the URN of a file
      */
-    default List<Result> find(Bytes text, Bytes wishes, int max) {
+    default List<Result> find(Bytes text, Bytes extensions, int max) {
         return find(text, max);
     }
 
@@ -61,7 +61,7 @@ public interface Library {
      * @throws IllegalArgumentException if a name is longer than 4,096 bytes
      */
     static Library of(List<Result> files) {
-        return new WordLibrary(files);
+        return new KeywordLibrary(files);
     }
 
     /**
@@ -69,6 +69,6 @@ public interface Library {
      * at least two letters or digits, in lower case and without accents, so {@code cafe} matches {@code Café}.
      */
     static Set<String> words(Bytes text) {
-        return Words.of(text);
+        return KeywordTokenizer.of(text);
     }
 }

@@ -8,8 +8,8 @@ final class PongCache {
     private int next;
     private int size;
 
-    PongCache(int kept) {
-        ring = new Pong[kept];
+    PongCache(int capacity) {
+        ring = new Pong[capacity];
     }
 
     /**

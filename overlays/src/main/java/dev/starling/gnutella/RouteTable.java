@@ -33,11 +33,11 @@ final class RouteTable {
     private static final int CUT_CHARS_MAX = 3;
 
     /** The maximum number of slots in the sorted array, where each insertion costs a copy. */
-    private static final int FEW_MAX = 2_048;
+    private static final int SPARSE_MAX = 2_048;
 
     private final int slots;
-    private int[] few = {};
-    private @Nullable BitSet many;
+    private int[] sparse = {};
+    private @Nullable BitSet dense;
 
     RouteTable(int slots) {
         this.slots = slots;
@@ -72,29 +72,29 @@ final class RouteTable {
     }
 
     boolean has(int slot) {
-        return many == null ? Arrays.binarySearch(few, slot) >= 0 : many.get(slot);
+        return dense == null ? Arrays.binarySearch(sparse, slot) >= 0 : dense.get(slot);
     }
 
     int count() {
-        return many == null ? few.length : many.cardinality();
+        return dense == null ? sparse.length : dense.cardinality();
     }
 
     /**
      * Returns whether the table's owner may have a match for a query. Up to two words must all be present; of more
      * words, two thirds must be.
      */
-    boolean mayAnswer(Set<String> words) {
-        int asked = 0;
+    boolean mayMatch(Set<String> words) {
+        int wordCount = 0;
         int hits = 0;
         for (String word : words) {
             if (word.length() >= WORD_CHARS_MIN) {
-                asked++;
+                wordCount++;
                 if (has(slot(word, slots))) {
                     hits++;
                 }
             }
         }
-        return asked < 3 ? hits == asked : 3 * hits / asked >= 2;
+        return wordCount < 3 ? hits == wordCount : 3 * hits / wordCount >= 2;
     }
 
     /** Adds all slots that are set in another table of the same size. */
@@ -109,37 +109,37 @@ final class RouteTable {
     }
 
     private int[] present() {
-        return many == null ? few : many.stream().toArray();
+        return dense == null ? sparse : dense.stream().toArray();
     }
 
     private void set(int slot, boolean present) {
-        if (many != null) {
-            many.set(slot, present);
+        if (dense != null) {
+            dense.set(slot, present);
             return;
         }
-        int place = Arrays.binarySearch(few, slot);
+        int place = Arrays.binarySearch(sparse, slot);
         if (place >= 0 == present) {
             return;
         }
-        if (present && few.length >= Math.min(FEW_MAX, slots / Integer.SIZE)) {
+        if (present && sparse.length >= Math.min(SPARSE_MAX, slots / Integer.SIZE)) {
             BitSet bits = new BitSet(slots);
-            for (int one : few) {
+            for (int one : sparse) {
                 bits.set(one);
             }
             bits.set(slot);
-            many = bits;
-            few = new int[0];
+            dense = bits;
+            sparse = new int[0];
             return;
         }
         int at = present ? -place - 1 : place;
-        int[] changed = new int[few.length + (present ? 1 : -1)];
-        System.arraycopy(few, 0, changed, 0, at);
+        int[] changed = new int[sparse.length + (present ? 1 : -1)];
+        System.arraycopy(sparse, 0, changed, 0, at);
         System.arraycopy(
-                few, present ? at : at + 1, changed, present ? at + 1 : at, few.length - (present ? at : at + 1));
+                sparse, present ? at : at + 1, changed, present ? at + 1 : at, sparse.length - (present ? at : at + 1));
         if (present) {
             changed[at] = slot;
         }
-        few = changed;
+        sparse = changed;
     }
 
     /** Returns the RESET and PATCH messages that transfer this table. */
@@ -182,7 +182,7 @@ final class RouteTable {
     }
 
     /** Assembles a neighbour's table from its RESET and PATCH messages. */
-    static final class Incoming {
+    static final class Assembler {
         private final int slotsMax;
         private @Nullable RouteTable table;
         private boolean complete;
@@ -197,7 +197,7 @@ final class RouteTable {
          *
          * @param slotsMax the largest table size that is accepted from an untrusted peer
          */
-        Incoming(int slotsMax) {
+        Assembler(int slotsMax) {
             this.slotsMax = slotsMax;
         }
 
@@ -212,7 +212,7 @@ final class RouteTable {
          *
          * @throws IllegalArgumentException if the table is larger than the limit
          */
-        void take(RouteReset reset) {
+        void accept(RouteReset reset) {
             if (reset.slots() > slotsMax) {
                 throw new IllegalArgumentException(
                         "a route table of " + reset.slots() + " slots exceeds the limit of " + slotsMax);
@@ -232,7 +232,7 @@ final class RouteTable {
          *
          * @throws IllegalArgumentException if the part is out of sequence or malformed
          */
-        void take(RoutePatch patch) {
+        void accept(RoutePatch patch) {
             RouteTable target = table;
             if (target == null) {
                 throw new IllegalArgumentException("a route table patch arrived before any reset");
@@ -254,20 +254,20 @@ final class RouteTable {
             }
             data.writeBytes(patch.data().shared());
             next++;
-            int whole = target.slots * bits / Byte.SIZE;
-            if (compressor == 0 && data.size() > whole) {
-                throw new IllegalArgumentException("a patch is longer than the expected " + whole + " bytes");
+            int expectedBytes = target.slots * bits / Byte.SIZE;
+            if (compressor == 0 && data.size() > expectedBytes) {
+                throw new IllegalArgumentException("a patch is longer than the expected " + expectedBytes + " bytes");
             }
             if (next > count) {
-                apply(target, compressor == 1 ? inflated(data.toByteArray(), whole) : data.toByteArray(), whole);
+                apply(target, compressor == 1 ? inflated(data.toByteArray(), expectedBytes) : data.toByteArray(), expectedBytes);
                 complete = true;
                 expectFirst();
             }
         }
 
-        private void apply(RouteTable target, byte[] changes, int whole) {
-            if (changes.length != whole) {
-                throw new IllegalArgumentException("a patch has " + changes.length + " bytes instead of " + whole);
+        private void apply(RouteTable target, byte[] changes, int expectedBytes) {
+            if (changes.length != expectedBytes) {
+                throw new IllegalArgumentException("a patch has " + changes.length + " bytes instead of " + expectedBytes);
             }
             int perByte = Byte.SIZE / bits;
             for (int i = 0; i < changes.length; i++) {
@@ -283,11 +283,11 @@ final class RouteTable {
             }
         }
 
-        private static byte[] inflated(byte[] data, int whole) {
+        private static byte[] inflated(byte[] data, int expectedBytes) {
             Inflater inflater = new Inflater();
             try {
                 inflater.setInput(data);
-                byte[] out = new byte[whole + 1];
+                byte[] out = new byte[expectedBytes + 1];
                 int length = 0;
                 int more = inflater.inflate(out);
                 while (more > 0 && length + more < out.length) {

@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
 class RouteTableTest {
     private static final Guid GUID = new Guid(1, 2);
 
-    private static RouteTable.Incoming taken(List<GnutellaMessage> messages) {
-        RouteTable.Incoming incoming = new RouteTable.Incoming(1 << 16);
+    private static RouteTable.Assembler taken(List<GnutellaMessage> messages) {
+        RouteTable.Assembler incoming = new RouteTable.Assembler(1 << 16);
         for (GnutellaMessage message : messages) {
             if (message instanceof RouteReset reset) {
-                incoming.take(reset);
+                incoming.accept(reset);
             } else {
-                incoming.take((RoutePatch) message);
+                incoming.accept((RoutePatch) message);
             }
         }
         return incoming;
@@ -50,7 +50,7 @@ class RouteTableTest {
         assertThat(table).isNotNull();
         assertThat(table.count()).isEqualTo(1);
         assertThat(table.has(2)).isTrue();
-        assertThat(table.mayAnswer(Set.of("test"))).isTrue();
+        assertThat(table.mayMatch(Set.of("test"))).isTrue();
         assertThat(RouteTable.hash("test", 3)).isEqualTo(2);
     }
 
@@ -73,9 +73,9 @@ class RouteTableTest {
 
     @Test
     void a_second_patch_changes_the_first() {
-        RouteTable.Incoming incoming = taken(List.of(
+        RouteTable.Assembler incoming = taken(List.of(
                 new RouteReset(GUID, 1, 0, 8, 7), new RoutePatch(GUID, 1, 0, 1, 1, 0, 4, Bytes.fromHex("00a00000"))));
-        incoming.take(new RoutePatch(GUID, 1, 0, 1, 1, 0, 4, Bytes.fromHex("a0600000")));
+        incoming.accept(new RoutePatch(GUID, 1, 0, 1, 1, 0, 4, Bytes.fromHex("a0600000")));
         RouteTable table = incoming.table();
         assertThat(table).isNotNull();
         assertThat(table.has(0)).isTrue();
@@ -115,7 +115,7 @@ class RouteTableTest {
         assertThat(other).isNotNull();
         assertThat(other.count()).isEqualTo(table.count());
         for (String word : words) {
-            assertThat(other.mayAnswer(Set.of(word))).isTrue();
+            assertThat(other.mayMatch(Set.of(word))).isTrue();
         }
         RouteTable both = new RouteTable(65_536);
         both.merge(table);
@@ -126,10 +126,10 @@ class RouteTableTest {
     @Test
     void a_query_passes_by_all_words_or_by_two_in_three() {
         RouteTable table = RouteTable.of(Set.of("alpha", "beta"), 65_536);
-        assertThat(table.mayAnswer(Set.of("alpha", "gamma"))).isFalse();
-        assertThat(table.mayAnswer(Set.of("alpha", "beta", "gamma"))).isTrue();
-        assertThat(table.mayAnswer(Set.of("alpha", "gamma", "delta"))).isFalse();
-        assertThat(table.mayAnswer(Set.of("alph")))
+        assertThat(table.mayMatch(Set.of("alpha", "gamma"))).isFalse();
+        assertThat(table.mayMatch(Set.of("alpha", "beta", "gamma"))).isTrue();
+        assertThat(table.mayMatch(Set.of("alpha", "gamma", "delta"))).isFalse();
+        assertThat(table.mayMatch(Set.of("alph")))
                 .as("another form of the word")
                 .isTrue();
     }

@@ -18,40 +18,40 @@ import org.jspecify.annotations.Nullable;
  * The ultrapeer and leaf behaviour of protocol 0.6: answering Pings from pong caches, and forwarding a query only to
  * the leaves whose routing tables may match it.
  */
-final class Tiers {
+final class UltrapeerRouting {
     private final GnutellaConfig config;
     private final GnutellaMachine.Self self;
     private final Library library;
-    private final Peers peers;
+    private final NeighbourTable peers;
     private @Nullable List<GnutellaMessage> table;
     private long pingAtNs = Env.NEVER;
-    private final DynamicQueries turns;
+    private final DynamicQueries dynamicQueries;
 
-    Tiers(GnutellaConfig config, GnutellaMachine.Self self, Library library, Peers peers) {
+    UltrapeerRouting(GnutellaConfig config, GnutellaMachine.Self self, Library library, NeighbourTable peers) {
         this.config = config;
         this.self = self;
         this.library = library;
         this.peers = peers;
-        turns = new DynamicQueries(config.ttl());
+        dynamicQueries = new DynamicQueries(config.ttl());
     }
 
     long deadlineNs() {
-        return Math.min(pingAtNs, turns.deadlineNs());
+        return Math.min(pingAtNs, dynamicQueries.deadlineNs());
     }
 
-    void gone(int peer) {
-        turns.gone(peer);
+    void removePeer(int peer) {
+        dynamicQueries.removePeer(peer);
     }
 
-    void answered(GnutellaMessage.QueryHit hit) {
-        turns.answered(hit.guid(), hit.results().size());
+    void onQueryHit(GnutellaMessage.QueryHit hit) {
+        dynamicQueries.onResults(hit.guid(), hit.results().size());
     }
 
     /**
      * Handles a new neighbour. A leaf sends its routing table to a new ultrapeer, and an ultrapeer starts its periodic
      * Pings.
      */
-    void met(int peer, Role role, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
+    void onNeighbourAdded(int peer, Role role, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
         if (config.role() == Role.LEAF && role == Role.ULTRAPEER) {
             if (table == null) {
                 table = RouteTable.of(library.words(), config.tables().slots())
@@ -73,7 +73,7 @@ final class Tiers {
      * caches.
      */
     void tick(Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env, GuidRoutes pings) {
-        turns.tick(ultrapeers(-1).size(), env);
+        dynamicQueries.tick(ultrapeers(-1).size(), env);
         if (env.nowNs() < pingAtNs) {
             return;
         }
@@ -90,8 +90,8 @@ final class Tiers {
      * Answers a Ping with this servent's own Pong and, if the TTL is above 1, with Pongs cached from the other
      * neighbours.
      */
-    void ping(int from, Ping ping, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
-        Peers.Known asker = peers.known(from);
+    void onPing(int from, Ping ping, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
+        NeighbourTable.NeighbourState asker = peers.state(from);
         if (asker == null || env.nowNs() < asker.answersFromNs) {
             return;
         }
@@ -106,14 +106,14 @@ final class Tiers {
         int left = config.pongs().answered() - 1;
         for (int rank = 0; rank < config.pongs().kept() && left > 0; rank++) {
             for (int i = 0; i < peers.size() && left > 0; i++) {
-                left -= cached(from, peers.at(i), rank, ping, env) ? 1 : 0;
+                left -= sendCachedPong(from, peers.at(i), rank, ping, env) ? 1 : 0;
             }
         }
     }
 
-    private boolean cached(
+    private boolean sendCachedPong(
             int from, int of, int rank, Ping ping, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
-        Peers.Known known = peers.known(of);
+        NeighbourTable.NeighbourState known = peers.state(of);
         if (of == from || known == null || rank >= known.pongs.size()) {
             return false;
         }
@@ -128,8 +128,8 @@ final class Tiers {
         return true;
     }
 
-    void pong(int from, Pong pong) {
-        Peers.Known known = peers.known(from);
+    void onPong(int from, Pong pong) {
+        NeighbourTable.NeighbourState known = peers.state(from);
         if (known != null) {
             known.pongs.put(pong);
         }
@@ -146,23 +146,23 @@ final class Tiers {
     }
 
     /** Forwards a query to the ultrapeers if its TTL allows, and to the leaves whose routing tables may match it. */
-    void queryOn(Query query, int from, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
+    void forwardQuery(Query query, int from, Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
         Set<String> words = config.role() == Role.ULTRAPEER ? Library.words(query.text()) : Set.of();
         Query toLeaves = query.ttl() > 0 ? query : query.over(1, query.hops());
         boolean begins = config.role() == Role.ULTRAPEER && query.hops() == 0 && self.asksInTurn();
-        boolean inTurn = begins && turns.begin(query, from >= 0, ultrapeers(from), env);
+        boolean dynamic = begins && dynamicQueries.begin(query, from >= 0, ultrapeers(from), env);
         for (int i = 0; i < peers.size(); i++) {
             int peer = peers.at(i);
-            Peers.Known known = peers.known(peer);
+            NeighbourTable.NeighbourState known = peers.state(peer);
             if (peer == from || known == null) {
                 continue;
             }
             if (known.role == Role.LEAF) {
-                RouteTable its = known.table.table();
-                if (its == null || its.mayAnswer(words)) {
+                RouteTable leafTable = known.table.table();
+                if (leafTable == null || leafTable.mayMatch(words)) {
                     env.out(new OverlayOutput.Send<>(peer, toLeaves));
                 }
-            } else if (query.ttl() > 0 && !inTurn) {
+            } else if (query.ttl() > 0 && !dynamic) {
                 env.out(new OverlayOutput.Send<>(peer, query));
             }
         }
@@ -173,16 +173,16 @@ final class Tiers {
      * valid.
      */
     @Nullable
-    String routeTable(int from, GnutellaMessage message) {
-        Peers.Known known = peers.known(from);
+    String onRouteTableMessage(int from, GnutellaMessage message) {
+        NeighbourTable.NeighbourState known = peers.state(from);
         if (known == null || config.role() != Role.ULTRAPEER) {
             return "received an unexpected query routing table";
         }
         try {
             if (message instanceof RouteReset reset) {
-                known.table.take(reset);
+                known.table.accept(reset);
             } else if (message instanceof RoutePatch patch) {
-                known.table.take(patch);
+                known.table.accept(patch);
             }
             return null;
         } catch (IllegalArgumentException e) {

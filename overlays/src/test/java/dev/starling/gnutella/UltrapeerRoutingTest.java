@@ -22,7 +22,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** An ultrapeer with the ultrapeers 1 and 2 and the leaves 10 and 11, and a leaf. */
-class TiersTest {
+class UltrapeerRoutingTest {
     private static final Guid GUID = new Guid(1, 1);
     private static final Endpoint HOME = Endpoint.parse("10.0.0.7:6346");
     private static final Endpoint AWAY = Endpoint.parse("10.0.0.8:6346");

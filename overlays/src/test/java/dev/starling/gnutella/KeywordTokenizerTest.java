@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Names as words that other programs hash alike. */
-class WordsTest {
+class KeywordTokenizerTest {
     @ParameterizedTest
     @CsvSource({
         "Café Müller - Ça va.mp3, cafe muller ca va mp3",

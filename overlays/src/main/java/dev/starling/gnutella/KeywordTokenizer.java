@@ -13,7 +13,7 @@ import java.util.Set;
  * gtk-gnutella: case is folded, accents are removed, compatibility forms are decomposed, and a change of script starts
  * a new word.
  */
-final class Words {
+final class KeywordTokenizer {
     /** The minimum length of an ASCII word. In other scripts, a single character may be a word. */
     private static final int ASCII_CHARS_MIN = 2;
 
@@ -26,11 +26,11 @@ final class Words {
             + "\u0f74\u0f7a\u0f7b\u0f7c\u0f7d\u0f80\u0f82\u0f83\u0f84\u0f86\u0f87\u0fc6\u1037\u1039\u1714\u1734"
             + "\u18a9\u1939\u193a\u193b\u3099\u309a";
 
-    private Words() {}
+    private KeywordTokenizer() {}
 
     static Set<String> of(Bytes text) {
         String all = text.text();
-        String plain = isAscii(all) ? all.toLowerCase(Locale.ROOT) : plain(all);
+        String plain = isAscii(all) ? all.toLowerCase(Locale.ROOT) : normalize(all);
         Set<String> words = new LinkedHashSet<>();
         int begin = 0;
         for (int at = 0; at <= plain.length(); at++) {
@@ -49,18 +49,18 @@ final class Words {
     }
 
     /**
-     * Returns whether a character separates words. {@link #plain} has already replaced non-ASCII separators with
+     * Returns whether a character separates words. {@link #normalize} has already replaced non-ASCII separators with
      * spaces.
      */
     private static boolean isSeparator(char c) {
         return c < 128 && !(c >= 'a' && c <= 'z') && !(c >= '0' && c <= '9');
     }
 
-    private static String plain(String text) {
+    private static String normalize(String text) {
         StringBuilder folded = new StringBuilder();
         Normalizer.normalize(text, Normalizer.Form.NFC).codePoints().forEach(c -> fold(c, folded));
         StringBuilder kept = new StringBuilder();
-        Normalizer.normalize(folded, Normalizer.Form.NFKD).codePoints().forEach(c -> keep(c, kept));
+        Normalizer.normalize(folded, Normalizer.Form.NFKD).codePoints().forEach(c -> appendFiltered(c, kept));
         StringBuilder parted = new StringBuilder();
         int last = ' ';
         for (int c :
@@ -92,7 +92,7 @@ final class Words {
                 .forEach(out::appendCodePoint);
     }
 
-    private static void keep(int c, StringBuilder out) {
+    private static void appendFiltered(int c, StringBuilder out) {
         switch (Character.getType(c)) {
             case Character.LOWERCASE_LETTER,
                     Character.OTHER_LETTER,

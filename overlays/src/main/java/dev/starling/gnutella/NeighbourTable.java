@@ -9,33 +9,33 @@ import org.jspecify.annotations.Nullable;
  * The neighbours of a servent, with extra state for those whose role is known from a 0.6 handshake. For a 0.4 servent,
  * the table costs only one array.
  */
-final class Peers {
+final class NeighbourTable {
     /** The state of a neighbour in protocol 0.6. */
-    static final class Known {
+    static final class NeighbourState {
         final Role role;
         final PongCache pongs;
-        final RouteTable.Incoming table;
+        final RouteTable.Assembler table;
         /** The earliest time at which the neighbour's next Ping is answered. */
         long answersFromNs = Long.MIN_VALUE;
 
-        Known(Role role, GnutellaConfig config) {
+        NeighbourState(Role role, GnutellaConfig config) {
             this.role = role;
             pongs = new PongCache(config.pongs().kept());
             // A leaf sizes its table by how much it shares, regardless of the local table size.
-            table = new RouteTable.Incoming(GnutellaConfig.RouteTables.SLOTS_MAX);
+            table = new RouteTable.Assembler(GnutellaConfig.RouteTables.SLOTS_MAX);
         }
     }
 
     private final GnutellaConfig config;
     private final Neighbours all;
-    private @Nullable TreeMap<Integer, Known> known;
+    private @Nullable TreeMap<Integer, NeighbourState> states;
 
     /**
      * Creates the table.
      *
      * @param neighbours the initial neighbours; the array is not copied
      */
-    Peers(GnutellaConfig config, int... neighbours) {
+    NeighbourTable(GnutellaConfig config, int... neighbours) {
         this.config = config;
         all = new Neighbours(config.neighboursMax(), neighbours);
     }
@@ -56,32 +56,32 @@ final class Peers {
         return all.add(peer);
     }
 
-    boolean meet(int peer, Role role) {
+    boolean addWithRole(int peer, Role role) {
         if (!all.add(peer)) {
             return false;
         }
-        if (known == null) {
-            known = new TreeMap<>();
+        if (states == null) {
+            states = new TreeMap<>();
         }
-        known.put(peer, new Known(role, config));
+        states.put(peer, new NeighbourState(role, config));
         return true;
     }
 
     void remove(int peer) {
         all.remove(peer);
-        if (known != null) {
-            known.remove(peer);
+        if (states != null) {
+            states.remove(peer);
         }
     }
 
     /** Returns the state of a neighbour, or null if its role is unknown. */
     @Nullable
-    Known known(int peer) {
-        return known == null ? null : known.get(peer);
+    NeighbourState state(int peer) {
+        return states == null ? null : states.get(peer);
     }
 
     boolean isLeaf(int peer) {
-        Known its = known(peer);
-        return its != null && its.role == Role.LEAF;
+        NeighbourState neighbour = state(peer);
+        return neighbour != null && neighbour.role == Role.LEAF;
     }
 }

@@ -10,14 +10,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** A library that indexes files by the words of their names. */
-final class WordLibrary implements Library {
+final class KeywordLibrary implements Library {
     /** The maximum length of a file name. A name must fit into a QueryHit, and no file system allows longer ones. */
     private static final int NAME_BYTES_MAX = 4_096;
 
     private final List<Result> files;
-    private final Map<String, TreeSet<Integer>> places = new TreeMap<>();
+    private final Map<String, TreeSet<Integer>> filesByWord = new TreeMap<>();
 
-    WordLibrary(List<Result> files) {
+    KeywordLibrary(List<Result> files) {
         this.files = List.copyOf(files);
         for (int i = 0; i < files.size(); i++) {
             Result file = files.get(i);
@@ -25,8 +25,8 @@ final class WordLibrary implements Library {
                 throw new IllegalArgumentException("the name of a shared file must be at most " + NAME_BYTES_MAX
                         + " bytes, not " + file.name().length());
             }
-            for (String word : Words.of(file.name())) {
-                places.computeIfAbsent(word, none -> new TreeSet<>()).add(i);
+            for (String word : KeywordTokenizer.of(file.name())) {
+                filesByWord.computeIfAbsent(word, none -> new TreeSet<>()).add(i);
             }
         }
     }
@@ -44,8 +44,8 @@ final class WordLibrary implements Library {
     @Override
     public List<Result> find(Bytes text, int max) {
         Set<Integer> left = null;
-        for (String word : Words.of(text)) {
-            Set<Integer> having = places.getOrDefault(word, new TreeSet<>());
+        for (String word : KeywordTokenizer.of(text)) {
+            Set<Integer> having = filesByWord.getOrDefault(word, new TreeSet<>());
             if (left == null) {
                 left = new TreeSet<>(having);
             } else {
@@ -53,17 +53,17 @@ final class WordLibrary implements Library {
             }
         }
         List<Result> found = new ArrayList<>();
-        for (int place : left == null ? Set.<Integer>of() : left) {
+        for (int position : left == null ? Set.<Integer>of() : left) {
             if (found.size() == max) {
                 break;
             }
-            found.add(files.get(place));
+            found.add(files.get(position));
         }
         return found;
     }
 
     @Override
     public Set<String> words() {
-        return places.keySet();
+        return filesByWord.keySet();
     }
 }
