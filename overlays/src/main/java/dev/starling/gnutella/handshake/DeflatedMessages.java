@@ -23,7 +23,7 @@ public final class DeflatedMessages implements AutoCloseable {
      * The buffer for decompressed bytes. It holds the longest message plus the data that may be inflated together with
      * its end.
      */
-    private final ByteBuffer whole =
+    private final ByteBuffer inflated =
             ByteBuffer.allocate(GnutellaCodec.HEADER_BYTES + GnutellaCodec.PAYLOAD_BYTES_MAX + PART_BYTES);
 
     private boolean closed;
@@ -53,20 +53,20 @@ public final class DeflatedMessages implements AutoCloseable {
     /**
      * Consumes and decompresses all remaining bytes of the buffer.
      *
-     * @param taker the callback for each complete message
+     * @param consumer the callback for each complete message
      * @throws IllegalArgumentException if the compressed stream or a message is malformed
      */
-    public void inflate(ByteBuffer data, Consumer<? super GnutellaMessage> taker) {
+    public void inflate(ByteBuffer data, Consumer<? super GnutellaMessage> consumer) {
         byte[] bytes = new byte[data.remaining()];
         data.get(bytes);
         inflater.setInput(bytes);
         try {
             for (int length = inflater.inflate(part); length > 0; length = inflater.inflate(part)) {
-                whole.put(part, 0, length).flip();
-                for (GnutellaMessage next = GnutellaCodec.read(whole); next != null; next = GnutellaCodec.read(whole)) {
-                    taker.accept(next);
+                inflated.put(part, 0, length).flip();
+                for (GnutellaMessage next = GnutellaCodec.read(inflated); next != null; next = GnutellaCodec.read(inflated)) {
+                    consumer.accept(next);
                 }
-                whole.compact();
+                inflated.compact();
             }
         } catch (DataFormatException e) {
             throw new IllegalArgumentException("the peer announced deflate, but sent an invalid zlib stream", e);

@@ -56,7 +56,7 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
 
     private final boolean initiator;
     private final Standing self;
-    private final Manners manners;
+    private final Manners features;
     private final String userAgent;
     private String program = "";
     private boolean theyInflate;
@@ -79,11 +79,11 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
     }
 
     /** Creates one side of a handshake with the given optional features. */
-    public HandshakeMachine(boolean initiator, Standing self, String userAgent, Manners manners) {
+    public HandshakeMachine(boolean initiator, Standing self, String userAgent, Manners features) {
         this.initiator = initiator;
         this.self = self;
         this.userAgent = userAgent;
-        this.manners = manners;
+        this.features = features;
     }
 
     /** Returns the remote peer's {@code User-Agent}, or an empty string if it sent none. */
@@ -121,7 +121,7 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
         }
         switch (input) {
             case LayerInput.Begin in -> begin(env);
-            case LayerInput.FromBelow in -> below(in.data(), env);
+            case LayerInput.FromBelow in -> onData(in.data(), env);
             case LayerInput.FromAbove in -> env.out(new LayerOutput.Down<>(in.data()));
             case LayerInput.EndBelow in -> {
                 if (step == Step.DONE) {
@@ -143,13 +143,13 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
         deadlineNs = env.nowNs() + TIMEOUT.toNanos();
         step = initiator ? Step.ANSWER : Step.HEAD;
         if (initiator && self.role() == Role.SERVENT) {
-            say(new Head(CONNECT_04), LineEnd.LF, env);
+            send(new Head(CONNECT_04), LineEnd.LF, env);
         } else if (initiator) {
-            say(headers(CONNECT_06), LineEnd.CR_LF, env);
+            send(headers(CONNECT_06), LineEnd.CR_LF, env);
         }
     }
 
-    private void below(ByteBuffer data, Env<? super LayerOutput<Agreed>> env) {
+    private void onData(ByteBuffer data, Env<? super LayerOutput<Agreed>> env) {
         while (step != Step.DONE && step != Step.FAILED && data.hasRemaining()) {
             Head head;
             try {
@@ -159,7 +159,7 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
                 return;
             }
             if (head != null) {
-                head(head, env);
+                onHead(head, env);
             }
         }
         if (step == Step.DONE && data.hasRemaining()) {
@@ -167,15 +167,15 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
         }
     }
 
-    private void head(Head head, Env<? super LayerOutput<Agreed>> env) {
+    private void onHead(Head head, Env<? super LayerOutput<Agreed>> env) {
         tries = addresses(head.value("X-Try-Ultrapeers").orElse(""));
         program = head.value("User-Agent").orElse(program);
         theyInflate |=
-                manners.deflate && head.value("Accept-Encoding").orElse("").contains(DEFLATE);
+                features.deflate && head.value("Accept-Encoding").orElse("").contains(DEFLATE);
         theyDeflate = head.value("Content-Encoding").orElse("").equalsIgnoreCase(DEFLATE);
         switch (step) {
-            case HEAD -> asked(head, env);
-            case ANSWER -> answered(head, env);
+            case HEAD -> onRequest(head, env);
+            case ANSWER -> onResponse(head, env);
             case LAST -> {
                 if (accepted(head, env)) {
                     // An initiator without links becomes a leaf in this block if no further ultrapeer is needed.
@@ -190,27 +190,27 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
         return head.value("X-Ultrapeer").filter("false"::equalsIgnoreCase).isPresent();
     }
 
-    private void asked(Head head, Env<? super LayerOutput<Agreed>> env) {
+    private void onRequest(Head head, Env<? super LayerOutput<Agreed>> env) {
         if (head.line().equals(CONNECT_04)) {
-            if (self.role() != Role.SERVENT || !self.takesEqual()) {
+            if (self.role() != Role.SERVENT || !self.hasPeerSlot()) {
                 fail("refused", "no free slot for a servent of protocol 0.4", env);
                 return;
             }
-            say(new Head(OK_04), LineEnd.LF, env);
+            send(new Head(OK_04), LineEnd.LF, env);
             done(Role.SERVENT, head, env);
         } else if (head.line().equals(CONNECT_06) && self.role() != Role.SERVENT) {
             other = head.says("X-Ultrapeer") ? Role.ULTRAPEER : Role.LEAF;
             ultrapeerNeeded = self.needsUltrapeer();
-            boolean asUltrapeer = other == Role.ULTRAPEER && self.takesEqual();
-            boolean asLeaf = self.takesLeaf() && (other == Role.LEAF || !ultrapeerNeeded);
+            boolean asUltrapeer = other == Role.ULTRAPEER && self.hasPeerSlot();
+            boolean asLeaf = self.hasLeafSlot() && (other == Role.LEAF || !ultrapeerNeeded);
             if (asUltrapeer || asLeaf) {
-                say(
-                        deflating(headers(OK_06).with("X-Ultrapeer-Needed", ultrapeerNeeded ? "True" : "False")),
+                send(
+                        withContentEncoding(headers(OK_06).with("X-Ultrapeer-Needed", ultrapeerNeeded ? "True" : "False")),
                         LineEnd.CR_LF,
                         env);
                 step = Step.LAST;
             } else {
-                say(refusal(), LineEnd.CR_LF, env);
+                send(refusal(), LineEnd.CR_LF, env);
                 fail("refused", "no free slot for " + (other == Role.LEAF ? "a leaf" : "an ultrapeer"), env);
             }
         } else {
@@ -218,7 +218,7 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
         }
     }
 
-    private void answered(Head head, Env<? super LayerOutput<Agreed>> env) {
+    private void onResponse(Head head, Env<? super LayerOutput<Agreed>> env) {
         if (self.role() == Role.SERVENT) {
             if (head.line().equals(OK_04)) {
                 done(Role.SERVENT, head, env);
@@ -236,8 +236,8 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
                 .isPresent();
         boolean free = self.leaves() == 0 && self.ultrapeers() == 0;
         Role now = self.role() == Role.ULTRAPEER && advised && free ? Role.LEAF : self.role();
-        say(
-                deflating(new Head(OK_06).with("X-Ultrapeer", now == Role.ULTRAPEER ? "True" : "False")),
+        send(
+                withContentEncoding(new Head(OK_06).with("X-Ultrapeer", now == Role.ULTRAPEER ? "True" : "False")),
                 LineEnd.CR_LF,
                 env);
         step = Step.DONE;
@@ -274,19 +274,19 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
         if (ultrapeer) {
             head = head.with("X-Degree", String.valueOf(self.ultrapeersMax()));
             // gtk-gnutella leaves require both a high degree and dynamic querying.
-            head = manners.inTurn ? head.with("X-Dynamic-Querying", "0.1") : head;
+            head = features.inTurn ? head.with("X-Dynamic-Querying", "0.1") : head;
         }
-        if (manners.deflate) {
+        if (features.deflate) {
             head = head.with("Accept-Encoding", DEFLATE);
         }
-        if (manners.remote.isPresent()) {
-            head = head.with("Remote-IP", manners.remote.get().toString());
+        if (features.remote.isPresent()) {
+            head = head.with("Remote-IP", features.remote.get().toString());
         }
         return head.with("Listen-IP", self.listen().toString());
     }
 
     /** Adds {@code Content-Encoding} to the last outgoing header block if the messages after it will be compressed. */
-    private Head deflating(Head last) {
+    private Head withContentEncoding(Head last) {
         weDeflate = theyInflate;
         return weDeflate ? last.with("Content-Encoding", DEFLATE) : last;
     }
@@ -320,7 +320,7 @@ public final class HandshakeMachine implements Machine<LayerInput, LayerOutput<A
         }
     }
 
-    private static void say(Head head, LineEnd end, Env<? super LayerOutput<Agreed>> env) {
+    private static void send(Head head, LineEnd end, Env<? super LayerOutput<Agreed>> env) {
         env.out(new LayerOutput.Down<>(ByteBuffer.wrap(head.encode(end).shared())));
     }
 

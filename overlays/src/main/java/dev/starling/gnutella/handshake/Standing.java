@@ -34,12 +34,12 @@ public record Standing(
     }
 
     /** Returns whether this peer is an ultrapeer with a free leaf slot. */
-    boolean takesLeaf() {
+    boolean hasLeafSlot() {
         return role == Role.ULTRAPEER && leaves < leavesMax;
     }
 
     /** Returns whether this ultrapeer or servent has a free slot for a peer of the same role. */
-    boolean takesEqual() {
+    boolean hasPeerSlot() {
         return role != Role.LEAF && ultrapeers < ultrapeersMax;
     }
 
