@@ -38,7 +38,7 @@ public record Head(String line, List<Header> headers) {
     public record Header(String name, String value) {
         public Header {
             if (!isName(name)) {
-                throw new IllegalArgumentException("invalid header name \"" + shown(name) + "\"");
+                throw new IllegalArgumentException("invalid header name \"" + abbreviate(name) + "\"");
             }
             check(value);
             if (!value.equals(value.strip())) {
@@ -114,7 +114,7 @@ public record Head(String line, List<Header> headers) {
         }
     }
 
-    static String shown(String text) {
+    static String abbreviate(String text) {
         return text.length() <= 40 ? text : text.substring(0, 40) + "…";
     }
 }

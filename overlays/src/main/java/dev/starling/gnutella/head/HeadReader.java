@@ -22,7 +22,7 @@ public final class HeadReader {
     private final List<String> lines = new ArrayList<>();
     private final int headBytesMax;
     private final Charset charset;
-    private int taken;
+    private int bytesRead;
 
     /** Creates a parser in its initial state. */
     public HeadReader() {
@@ -37,7 +37,7 @@ public final class HeadReader {
 
     /** Returns whether part of a header block has been read. */
     public boolean begun() {
-        return taken > 0;
+        return bytesRead > 0;
     }
 
     /**
@@ -59,8 +59,8 @@ public final class HeadReader {
             if (ended) {
                 in.get();
             }
-            taken += part.length + (ended ? 1 : 0);
-            if (taken > headBytesMax) {
+            bytesRead += part.length + (ended ? 1 : 0);
+            if (bytesRead > headBytesMax) {
                 throw new IllegalArgumentException("a header block has more than " + headBytesMax + " bytes");
             }
             if (!ended) {
@@ -88,7 +88,7 @@ public final class HeadReader {
         }
         Head head = new Head(lines.getFirst(), headers(lines.subList(1, lines.size())));
         lines.clear();
-        taken = 0;
+        bytesRead = 0;
         return head;
     }
 
@@ -105,7 +105,7 @@ public final class HeadReader {
             }
             int colon = text.indexOf(':');
             if (colon < 0) {
-                throw new IllegalArgumentException("invalid header \"" + Head.shown(text) + "\": it has no colon");
+                throw new IllegalArgumentException("invalid header \"" + Head.abbreviate(text) + "\": it has no colon");
             }
             headers.add(new Head.Header(
                     text.substring(0, colon).strip(), text.substring(colon + 1).strip()));
