@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
  * @param to the offset of the last byte, inclusive
  */
 record ByteRange(long from, long to) {
-    private static final Pattern ASKED = Pattern.compile("bytes[= ](\\d{0,18})-(\\d{0,18})");
-    private static final Pattern TOLD = Pattern.compile("bytes[= ](\\d{1,18})-(\\d{1,18})/(\\d{1,18}|\\*)");
+    private static final Pattern RANGE = Pattern.compile("bytes[= ](\\d{0,18})-(\\d{0,18})");
+    private static final Pattern CONTENT_RANGE = Pattern.compile("bytes[= ](\\d{1,18})-(\\d{1,18})/(\\d{1,18}|\\*)");
 
     long length() {
         return to - from + 1;
@@ -22,32 +22,32 @@ record ByteRange(long from, long to) {
      * Parses a {@code Range} header for a file of the given size. Returns empty if the range is malformed or
      * unsatisfiable.
      */
-    static Optional<ByteRange> asked(String value, long size) {
-        Matcher asked = ASKED.matcher(value.strip());
-        if (!asked.matches() || (asked.group(1).isEmpty() && asked.group(2).isEmpty())) {
+    static Optional<ByteRange> parseRange(String value, long size) {
+        Matcher matcher = RANGE.matcher(value.strip());
+        if (!matcher.matches() || (matcher.group(1).isEmpty() && matcher.group(2).isEmpty())) {
             return Optional.empty();
         }
         long from;
         long to = size - 1;
-        if (asked.group(1).isEmpty()) {
+        if (matcher.group(1).isEmpty()) {
             // A suffix range selects the last bytes.
-            from = Math.max(0, size - Long.parseLong(asked.group(2)));
+            from = Math.max(0, size - Long.parseLong(matcher.group(2)));
         } else {
-            from = Long.parseLong(asked.group(1));
-            if (!asked.group(2).isEmpty()) {
-                to = Math.min(to, Long.parseLong(asked.group(2)));
+            from = Long.parseLong(matcher.group(1));
+            if (!matcher.group(2).isEmpty()) {
+                to = Math.min(to, Long.parseLong(matcher.group(2)));
             }
         }
         return from <= to ? Optional.of(new ByteRange(from, to)) : Optional.empty();
     }
 
     /** Parses a {@code Content-Range} header. Old servents write {@code bytes=}, which is also accepted. */
-    static Optional<ByteRange> told(String value) {
-        Matcher told = TOLD.matcher(value.strip());
-        if (!told.matches()) {
+    static Optional<ByteRange> parseContentRange(String value) {
+        Matcher matcher = CONTENT_RANGE.matcher(value.strip());
+        if (!matcher.matches()) {
             return Optional.empty();
         }
-        ByteRange range = new ByteRange(Long.parseLong(told.group(1)), Long.parseLong(told.group(2)));
+        ByteRange range = new ByteRange(Long.parseLong(matcher.group(1)), Long.parseLong(matcher.group(2)));
         return range.from <= range.to ? Optional.of(range) : Optional.empty();
     }
 }

@@ -26,7 +26,7 @@ public final class DownloadMachine implements Machine<TransferInput, TransferOut
     /** The number of body bytes of the current response that have not arrived yet. */
     private long left;
 
-    private boolean over;
+    private boolean finished;
 
     /**
      * Creates a download with an empty {@code Host} header. Strict servers refuse such requests, so prefer the other
@@ -65,11 +65,11 @@ public final class DownloadMachine implements Machine<TransferInput, TransferOut
 
     @Override
     public void handle(TransferInput input, Env<? super TransferOutput> env) {
-        if (over) {
+        if (finished) {
             return;
         }
         switch (input) {
-            case TransferInput.Begin in -> ask(env);
+            case TransferInput.Begin in -> requestRemainder(env);
             case TransferInput.Received in -> received(in.data(), env);
             case TransferInput.Served in ->
                 throw new IllegalStateException("Served is not a valid input for a download");
@@ -77,9 +77,9 @@ public final class DownloadMachine implements Machine<TransferInput, TransferOut
         }
     }
 
-    private void ask(Env<? super TransferOutput> env) {
+    private void requestRemainder(Env<? super TransferOutput> env) {
         if (offset == size) {
-            over = true;
+            finished = true;
             env.out(new TransferOutput.Done());
             return;
         }
@@ -93,7 +93,7 @@ public final class DownloadMachine implements Machine<TransferInput, TransferOut
     }
 
     private void received(ByteBuffer data, Env<? super TransferOutput> env) {
-        while (data.hasRemaining() && !over) {
+        while (data.hasRemaining() && !finished) {
             if (left > 0) {
                 content(data, env);
                 continue;
@@ -101,7 +101,7 @@ public final class DownloadMachine implements Machine<TransferInput, TransferOut
             try {
                 Head head = reader.read(data);
                 if (head != null) {
-                    answer(head, env);
+                    onResponse(head, env);
                 }
             } catch (IllegalArgumentException e) {
                 fail("bad-head", String.valueOf(e.getMessage()), env);
@@ -116,14 +116,14 @@ public final class DownloadMachine implements Machine<TransferInput, TransferOut
         offset += length;
         left -= length;
         if (left == 0) {
-            ask(env);
+            requestRemainder(env);
         }
     }
 
-    private void answer(Head head, Env<? super TransferOutput> env) {
+    private void onResponse(Head head, Env<? super TransferOutput> env) {
         String status = status(head.line());
         if (status.equals("503")) {
-            over = true;
+            finished = true;
             env.out(new TransferOutput.Busy((int)
                     Math.min(Integer.MAX_VALUE, number(head, "Retry-After").orElse((long) RETRY_SECONDS))));
             return;
@@ -136,13 +136,13 @@ public final class DownloadMachine implements Machine<TransferInput, TransferOut
         Optional<Long> length = number(head, "Content-Length");
         Optional<String> range = head.value("Content-Range");
         if (range.isPresent()) {
-            Optional<ByteRange> told = ByteRange.told(range.get());
-            if (told.isEmpty()) {
+            Optional<ByteRange> contentRange = ByteRange.parseContentRange(range.get());
+            if (contentRange.isEmpty()) {
                 fail("bad-range", "invalid Content-Range header", env);
                 return;
             }
-            from = told.get().from();
-            length = Optional.of(told.get().length());
+            from = contentRange.get().from();
+            length = Optional.of(contentRange.get().length());
         }
         if (from != offset || length.isEmpty() || length.get() < 1 || length.get() > size - offset) {
             fail(
@@ -164,7 +164,7 @@ public final class DownloadMachine implements Machine<TransferInput, TransferOut
     }
 
     private void fail(String code, String reason, Env<? super TransferOutput> env) {
-        over = true;
+        finished = true;
         env.out(new TransferOutput.Failed(code, reason));
     }
 }

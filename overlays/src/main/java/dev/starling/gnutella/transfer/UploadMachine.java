@@ -35,13 +35,13 @@ public final class UploadMachine implements Machine<TransferInput, TransferOutpu
             Pattern.compile("(GET|HEAD) /uri-res/N2R\\?(urn:sha1:[A-Za-z2-7]{32}) HTTP/1\\.([01])");
 
     private final Map<Long, Offered> files;
-    private final Function<String, OptionalLong> named;
+    private final Function<String, OptionalLong> indexByUrn;
     private final boolean busy;
     private final int retrySeconds;
     private final HeadReader reader = new HeadReader();
     private boolean serving;
     private boolean keepAlive;
-    private boolean over;
+    private boolean finished;
 
     /**
      * Creates the server side of a connection.
@@ -57,20 +57,20 @@ public final class UploadMachine implements Machine<TransferInput, TransferOutpu
     /**
      * Creates the server side of a connection on which files can also be requested by SHA-1 URN.
      *
-     * @param named maps {@code urn:sha1:…}, with the digest in upper case, to the file index, or to empty if there
+     * @param indexByUrn maps {@code urn:sha1:…}, with the digest in upper case, to the file index, or to empty if there
      *     is no such file
      */
     public UploadMachine(
-            Map<Long, Offered> files, Function<String, OptionalLong> named, boolean busy, int retrySeconds) {
+            Map<Long, Offered> files, Function<String, OptionalLong> indexByUrn, boolean busy, int retrySeconds) {
         this.files = Map.copyOf(files);
-        this.named = named;
+        this.indexByUrn = indexByUrn;
         this.busy = busy;
         this.retrySeconds = retrySeconds;
     }
 
     @Override
     public void handle(TransferInput input, Env<? super TransferOutput> env) {
-        if (over) {
+        if (finished) {
             return;
         }
         switch (input) {
@@ -91,7 +91,7 @@ public final class UploadMachine implements Machine<TransferInput, TransferOutpu
     }
 
     private void received(ByteBuffer data, Env<? super TransferOutput> env) {
-        while (data.hasRemaining() && !over) {
+        while (data.hasRemaining() && !finished) {
             if (serving) {
                 fail("pipelined", "a request arrived before the previous response was complete", env);
                 return;
@@ -120,7 +120,7 @@ public final class UploadMachine implements Machine<TransferInput, TransferOutpu
         String connection = head.value("Connection").orElse("").toLowerCase(Locale.ROOT);
         boolean modern = (byDigest ? digest.group(3) : request.group(4)).equals("1");
         keepAlive = modern ? !connection.contains("close") : connection.contains("keep-alive");
-        long index = byDigest ? named.apply(capitals(digest.group(2))).orElse(-1) : Long.parseLong(request.group(2));
+        long index = byDigest ? indexByUrn.apply(upperCaseDigest(digest.group(2))).orElse(-1) : Long.parseLong(request.group(2));
         Offered file = files.get(index);
         if (busy) {
             env.out(new TransferOutput.Send(new Head("HTTP/1.1 503 Busy")
@@ -132,15 +132,15 @@ public final class UploadMachine implements Machine<TransferInput, TransferOutpu
             refuse("404 Not Found", env);
             afterRefusal(env);
         } else {
-            answer(head, head.line().startsWith("GET"), index, file, env);
+            respond(head, head.line().startsWith("GET"), index, file, env);
         }
     }
 
-    private void answer(Head head, boolean body, long index, Offered file, Env<? super TransferOutput> env) {
+    private void respond(Head head, boolean body, long index, Offered file, Env<? super TransferOutput> env) {
         Optional<String> wanted = head.value("Range");
         Optional<ByteRange> range = wanted.isEmpty()
                 ? Optional.of(new ByteRange(0, file.size() - 1))
-                : ByteRange.asked(wanted.get(), file.size());
+                : ByteRange.parseRange(wanted.get(), file.size());
         if (range.isEmpty()) {
             env.out(new TransferOutput.Send(new Head("HTTP/1.1 416 Range Not Satisfiable")
                     .with("Content-Range", "bytes */" + file.size())
@@ -150,13 +150,13 @@ public final class UploadMachine implements Machine<TransferInput, TransferOutpu
             return;
         }
         ByteRange part = range.get();
-        Head answer = new Head(wanted.isEmpty() ? "HTTP/1.1 200 OK" : "HTTP/1.1 206 Partial Content")
+        Head response = new Head(wanted.isEmpty() ? "HTTP/1.1 200 OK" : "HTTP/1.1 206 Partial Content")
                 .with("Content-Type", "application/binary")
                 .with("Content-Length", String.valueOf(part.length()));
         if (wanted.isPresent()) {
-            answer = answer.with("Content-Range", "bytes " + part.from() + "-" + part.to() + "/" + file.size());
+            response = response.with("Content-Range", "bytes " + part.from() + "-" + part.to() + "/" + file.size());
         }
-        env.out(new TransferOutput.Send(answer.encode(Head.LineEnd.CR_LF)));
+        env.out(new TransferOutput.Send(response.encode(Head.LineEnd.CR_LF)));
         if (body && part.length() > 0) {
             serving = true;
             env.out(new TransferOutput.Serve(index, part.from(), part.length()));
@@ -165,7 +165,7 @@ public final class UploadMachine implements Machine<TransferInput, TransferOutpu
         }
     }
 
-    private static String capitals(String urn) {
+    private static String upperCaseDigest(String urn) {
         int digits = urn.lastIndexOf(':') + 1;
         return urn.substring(0, digits) + urn.substring(digits).toUpperCase(Locale.ROOT);
     }
@@ -191,12 +191,12 @@ public final class UploadMachine implements Machine<TransferInput, TransferOutpu
     }
 
     private void end(Env<? super TransferOutput> env) {
-        over = true;
+        finished = true;
         env.out(new TransferOutput.Done());
     }
 
     private void fail(String code, String reason, Env<? super TransferOutput> env) {
-        over = true;
+        finished = true;
         env.out(new TransferOutput.Failed(code, reason));
     }
 }
