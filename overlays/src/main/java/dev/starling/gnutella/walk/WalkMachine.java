@@ -21,17 +21,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WalkMachine
         implements Machine<OverlayInput<WalkMessage, Seek>, OverlayOutput<WalkMessage, WalkEvent>> {
-    private static final int NOBODY = -1;
+    private static final int NO_PEER = -1;
     /** The maximum number of walkers that wait here for a response from their origin. Further walkers are dropped. */
     private static final int WAITING_MAX = 4096;
 
-    private record Waiting(Step step, int from) {}
+    private record PausedWalker(Step step, int from) {}
 
     private final WalkConfig config;
     private final int self;
     private final Surroundings surroundings;
     private final Neighbours neighbours;
-    private @Nullable Map<Long, Waiting> waiting;
+    private @Nullable Map<Long, PausedWalker> waiting;
     private @Nullable Map<Long, SeenIds> walkedTo;
     private final SeenIds seen;
     /** The search that this peer started last. {@link #found} records whether it has a result. */
@@ -78,17 +78,17 @@ public final class WalkMachine
         seek = command;
         found = false;
         int holder = surroundings.holder(command.key());
-        if (holder != NOBODY) {
+        if (holder != NO_PEER) {
             found(command.search(), holder, holder == self ? 0 : 1, env);
             return;
         }
         switch (config.method()) {
             case WALK -> {
                 for (int i = 0; i < config.walkers() && neighbours.size() > 0; i++) {
-                    onward(new Step(command.search(), self, command.key(), i, 0), NOBODY, env);
+                    forwardWalker(new Step(command.search(), self, command.key(), i, 0), NO_PEER, env);
                 }
             }
-            case FLOOD -> spread(new Spread(command.search(), self, command.key(), 0, config.ttl(), 0), NOBODY, env);
+            case FLOOD -> spread(new Spread(command.search(), self, command.key(), 0, config.ttl(), 0), NO_PEER, env);
             case RING -> {
                 ring = 0;
                 nextRing(env);
@@ -108,18 +108,18 @@ public final class WalkMachine
             return;
         }
         nextRingNs = env.nowNs() + (ring + 1) * config.ringWait().toNanos();
-        spread(new Spread(current.search(), self, current.key(), ring, ring, 0), NOBODY, env);
+        spread(new Spread(current.search(), self, current.key(), ring, ring, 0), NO_PEER, env);
     }
 
     private void received(int from, WalkMessage message, Env<? super OverlayOutput<WalkMessage, WalkEvent>> env) {
         switch (message) {
-            case Step m -> stepped(from, m, env);
+            case Step m -> onStep(from, m, env);
             case Check m -> {
                 boolean wanted = seek != null && seek.search() == m.search() && !found;
                 env.out(new OverlayOutput.Send<>(from, new Checked(m.search(), m.walker(), wanted)));
             }
-            case Checked m -> checked(m, env);
-            case Spread m -> spreads(from, m, env);
+            case Checked m -> onChecked(m, env);
+            case Spread m -> onSpread(from, m, env);
             case Here m -> {
                 if (seek != null && seek.search() == m.search()) {
                     found(m.search(), m.holder(), m.steps(), env);
@@ -136,10 +136,10 @@ public final class WalkMachine
         }
     }
 
-    private void stepped(int from, Step step, Env<? super OverlayOutput<WalkMessage, WalkEvent>> env) {
+    private void onStep(int from, Step step, Env<? super OverlayOutput<WalkMessage, WalkEvent>> env) {
         env.out(new OverlayOutput.Notify<>(new WalkEvent.Asked(step.search())));
         int holder = surroundings.holder(step.key());
-        if (holder != NOBODY) {
+        if (holder != NO_PEER) {
             env.out(new OverlayOutput.Send<>(step.origin(), new Here(step.search(), holder, step.steps())));
         } else if (step.steps() >= config.ttl()) {
             return;
@@ -148,18 +148,18 @@ public final class WalkMachine
                 waiting = new LinkedHashMap<>();
             }
             if (waiting.size() < WAITING_MAX) {
-                waiting.put(id(step.search(), step.walker()), new Waiting(step, from));
+                waiting.put(id(step.search(), step.walker()), new PausedWalker(step, from));
                 env.out(new OverlayOutput.Send<>(step.origin(), new Check(step.search(), step.walker())));
             }
         } else {
-            onward(step, from, env);
+            forwardWalker(step, from, env);
         }
     }
 
-    private void checked(Checked answer, Env<? super OverlayOutput<WalkMessage, WalkEvent>> env) {
-        Waiting walker = waiting == null ? null : waiting.remove(id(answer.search(), answer.walker()));
+    private void onChecked(Checked answer, Env<? super OverlayOutput<WalkMessage, WalkEvent>> env) {
+        PausedWalker walker = waiting == null ? null : waiting.remove(id(answer.search(), answer.walker()));
         if (walker != null && answer.wanted()) {
-            onward(walker.step(), walker.from(), env);
+            forwardWalker(walker.step(), walker.from(), env);
         }
     }
 
@@ -167,17 +167,17 @@ public final class WalkMachine
      * Forwards a walker to a random neighbour or, if walks are biased, to the highest-capacity neighbour to which this
      * peer has not yet sent the search.
      */
-    private void onward(Step step, int from, Env<? super OverlayOutput<WalkMessage, WalkEvent>> env) {
+    private void forwardWalker(Step step, int from, Env<? super OverlayOutput<WalkMessage, WalkEvent>> env) {
         if (neighbours.size() == 0) {
             return;
         }
-        int to = surroundings.biased() ? best(step.search(), env) : any(from, env);
+        int to = surroundings.biased() ? highestCapacityNeighbour(step.search(), env) : randomNeighbour(from, env);
         env.out(new OverlayOutput.Send<>(
                 to, new Step(step.search(), step.origin(), step.key(), step.walker(), step.steps() + 1)));
     }
 
     /** Returns a random neighbour, avoiding the previous hop if there is another. */
-    private int any(int from, Env<?> env) {
+    private int randomNeighbour(int from, Env<?> env) {
         int to = neighbours.at(env.random().nextInt(neighbours.size()));
         while (to == from && neighbours.size() > 1) {
             to = neighbours.at(env.random().nextInt(neighbours.size()));
@@ -185,36 +185,36 @@ public final class WalkMachine
         return to;
     }
 
-    private int best(long search, Env<?> env) {
+    private int highestCapacityNeighbour(long search, Env<?> env) {
         if (walkedTo == null) {
             walkedTo = new LinkedHashMap<>();
         }
         if (walkedTo.size() > config.seenMax()) {
             walkedTo.remove(walkedTo.keySet().iterator().next());
         }
-        SeenIds gone = walkedTo.computeIfAbsent(search, none -> new SeenIds(neighbours.size()));
-        int best = NOBODY;
+        SeenIds visited = walkedTo.computeIfAbsent(search, none -> new SeenIds(neighbours.size()));
+        int best = NO_PEER;
         for (int i = 0; i < neighbours.size(); i++) {
             int peer = neighbours.at(i);
-            if (!gone.contains(peer) && (best == NOBODY || surroundings.capacity(peer) > surroundings.capacity(best))) {
+            if (!visited.contains(peer) && (best == NO_PEER || surroundings.capacity(peer) > surroundings.capacity(best))) {
                 best = peer;
             }
         }
-        if (best == NOBODY) {
+        if (best == NO_PEER) {
             best = neighbours.at(env.random().nextInt(neighbours.size()));
         }
-        gone.add(best);
+        visited.add(best);
         return best;
     }
 
-    private void spreads(int from, Spread copy, Env<? super OverlayOutput<WalkMessage, WalkEvent>> env) {
+    private void onSpread(int from, Spread copy, Env<? super OverlayOutput<WalkMessage, WalkEvent>> env) {
         if (copy.ttl() < 1 || copy.origin() == self || !seen.add(id(copy.search(), copy.ring()))) {
             return;
         }
         // Each ring is reported, because a later ring revisits the peers of the earlier ones.
         env.out(new OverlayOutput.Notify<>(new WalkEvent.Asked(copy.search())));
         int holder = surroundings.holder(copy.key());
-        if (holder != NOBODY) {
+        if (holder != NO_PEER) {
             env.out(new OverlayOutput.Send<>(copy.origin(), new Here(copy.search(), holder, copy.hops())));
         }
         int ttl = Math.min(copy.ttl(), config.method() == Method.WALK ? 0 : config.ttl()) - 1;
