@@ -103,7 +103,7 @@ public final class Frames implements Machine<LayerInput, LayerOutput<GossipVersi
     public void handle(LayerInput input, Env<? super LayerOutput<GossipVersion>> env) {
         switch (input) {
             case LayerInput.Begin() -> env.out(new LayerOutput.Ready<>(version));
-            case LayerInput.FromBelow(ByteBuffer data) -> below(data, env);
+            case LayerInput.FromBelow(ByteBuffer data) -> onData(data, env);
             case LayerInput.FromAbove(ByteBuffer data) -> env.out(new LayerOutput.Down<>(data));
             case LayerInput.EndAbove() -> env.out(new LayerOutput.End<>());
             case LayerInput.EndBelow() -> {
@@ -115,16 +115,16 @@ public final class Frames implements Machine<LayerInput, LayerOutput<GossipVersi
         }
     }
 
-    private void below(ByteBuffer data, Env<? super LayerOutput<GossipVersion>> env) {
+    private void onData(ByteBuffer data, Env<? super LayerOutput<GossipVersion>> env) {
         while (data.hasRemaining()) {
-            if (missing < 0 && !begins(data, env)) {
+            if (missing < 0 && !readLength(data, env)) {
                 return;
             }
             int bytes = (int) Math.min(missing, data.remaining());
             if (skipping) {
                 data.position(data.position() + bytes);
             } else {
-                take(data, bytes);
+                append(data, bytes);
             }
             missing -= bytes;
             if (missing == 0) {
@@ -138,7 +138,7 @@ public final class Frames implements Machine<LayerInput, LayerOutput<GossipVersi
         }
     }
 
-    private void take(ByteBuffer data, int bytes) {
+    private void append(ByteBuffer data, int bytes) {
         if (frameBytes + bytes > frame.length) {
             long wanted = Math.max(frameBytes + bytes, 2L * frame.length);
             frame = Arrays.copyOf(frame, (int) Math.min(wanted, frameBytes + missing));
@@ -148,15 +148,15 @@ public final class Frames implements Machine<LayerInput, LayerOutput<GossipVersi
     }
 
     /** Reads the length prefix, and returns whether it is complete. */
-    private boolean begins(ByteBuffer data, Env<? super LayerOutput<GossipVersion>> env) {
+    private boolean readLength(ByteBuffer data, Env<? super LayerOutput<GossipVersion>> env) {
         while (data.hasRemaining()) {
             length[lengthBytes++] = data.get();
             long bytes;
             try {
                 bytes = Varint.tryDecode(length, 0, lengthBytes);
-            } catch (IllegalArgumentException none) {
+            } catch (IllegalArgumentException malformed) {
                 data.position(data.limit());
-                env.out(new LayerOutput.Fail<>("malformed", "invalid RPC length prefix: " + none.getMessage()));
+                env.out(new LayerOutput.Fail<>("malformed", "invalid RPC length prefix: " + malformed.getMessage()));
                 return false;
             }
             if (bytes == 0) {

@@ -20,17 +20,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class GossipContext {
     final GossipConfig config;
-    final Map<PeerId, Neighbour> neighbours = new LinkedHashMap<>();
+    final Map<PeerId, GossipPeer> neighbours = new LinkedHashMap<>();
     final Map<String, TopicState> topics = new LinkedHashMap<>();
     /** The explicit peers, which receive all messages. */
     final Set<PeerId> explicit = new LinkedHashSet<>(0);
 
     final SeenMessages seen;
     final MessageCache cache;
-    final Promises promises = new Promises();
+    final IWantPromises promises = new IWantPromises();
 
     private final long[] counts = new long[GossipCount.values().length];
-    private final Set<Neighbour> toTell = new LinkedHashSet<>();
+    private final Set<GossipPeer> pendingPeers = new LinkedHashSet<>();
     private @Nullable Env<? super GossipOutput> env;
 
     GossipContext(GossipConfig config) {
@@ -39,16 +39,16 @@ final class GossipContext {
         cache = new MessageCache(config.gossip(), config.limits().cacheBytesMax());
     }
 
-    void begin(Env<? super GossipOutput> present) {
-        env = present;
+    void begin(Env<? super GossipOutput> current) {
+        env = current;
     }
 
     private Env<? super GossipOutput> env() {
-        Env<? super GossipOutput> present = env;
-        if (present == null) {
+        Env<? super GossipOutput> current = env;
+        if (current == null) {
             throw new IllegalStateException("the gossip context was used outside of handle()");
         }
-        return present;
+        return current;
     }
 
     long nowNs() {
@@ -65,47 +65,47 @@ final class GossipContext {
 
     // ---- counters
 
-    void count(GossipCount what) {
-        count(what, 1);
+    void count(GossipCount counter) {
+        count(counter, 1);
     }
 
-    void count(GossipCount what, int times) {
-        counts[what.ordinal()] += times;
-        if (what.isRefusal() && times > 0) {
-            out(new GossipOutput.Refused(what));
+    void count(GossipCount counter, int times) {
+        counts[counter.ordinal()] += times;
+        if (counter.isRefusal() && times > 0) {
+            out(new GossipOutput.Refused(counter));
         }
     }
 
-    long counted(GossipCount what) {
-        return counts[what.ordinal()];
+    long counted(GossipCount counter) {
+        return counts[counter.ordinal()];
     }
 
     // ---- peer selection
 
-    boolean isExplicit(Neighbour peer) {
+    boolean isExplicit(GossipPeer peer) {
         return !explicit.isEmpty() && explicit.contains(peer.id);
     }
 
     /** Returns a random selection of the peers that match the predicate, up to the given number. */
-    List<Neighbour> choose(Collection<Neighbour> from, int most, Predicate<Neighbour> fits) {
-        if (most <= 0) {
+    List<GossipPeer> choose(Collection<GossipPeer> from, int max, Predicate<GossipPeer> eligible) {
+        if (max <= 0) {
             return List.of();
         }
-        List<Neighbour> found = new ArrayList<>();
-        for (Neighbour peer : from) {
-            if (fits.test(peer)) {
+        List<GossipPeer> found = new ArrayList<>();
+        for (GossipPeer peer : from) {
+            if (eligible.test(peer)) {
                 found.add(peer);
             }
         }
-        return first(found, most);
+        return sample(found, max);
     }
 
     /**
      * Returns a random sample of up to the given size. It shuffles the list in place, and the sample is a view of its
      * start.
      */
-    <T> List<T> first(List<T> all, int most) {
-        int wanted = Math.min(most, all.size());
+    <T> List<T> sample(List<T> all, int max) {
+        int wanted = Math.min(max, all.size());
         for (int i = 0; i < wanted && all.size() > 1; i++) {
             Collections.swap(all, i, i + env().random().nextInt(all.size() - i));
         }
@@ -115,12 +115,12 @@ final class GossipContext {
     // ---- sending
 
     /** Returns the peer's pending control messages. {@link #finish} sends them together. */
-    Unsaid tell(Neighbour peer) {
-        toTell.add(peer);
-        return peer.unsaid;
+    PendingControl control(GossipPeer peer) {
+        pendingPeers.add(peer);
+        return peer.pendingControl;
     }
 
-    void send(Collection<Neighbour> to, Bytes frame, GossipOutput.Weight weight) {
+    void send(Collection<GossipPeer> to, Bytes frame, GossipOutput.Weight weight) {
         if (!to.isEmpty()) {
             List<PeerId> ids = new ArrayList<>(to.size());
             to.forEach(peer -> ids.add(peer.id));
@@ -132,17 +132,17 @@ final class GossipContext {
 
     /** Sends the pending control messages, and ends the handling of the current input. */
     void finish() {
-        if (!toTell.isEmpty()) {
+        if (!pendingPeers.isEmpty()) {
             int bytes = config.limits().controlBytes();
-            for (Neighbour peer : toTell) {
+            for (GossipPeer peer : pendingPeers) {
                 if (neighbours.get(peer.id) == peer) {
-                    peer.unsaid.takeFirm(bytes).forEach(frame -> send(List.of(peer), frame, GossipOutput.Weight.FIRM));
-                    peer.unsaid
+                    peer.pendingControl.takeEssential(bytes).forEach(frame -> send(List.of(peer), frame, GossipOutput.Weight.FIRM));
+                    peer.pendingControl
                             .takeGossip(bytes)
                             .forEach(frame -> send(List.of(peer), frame, GossipOutput.Weight.GOSSIP));
                 }
             }
-            toTell.clear();
+            pendingPeers.clear();
         }
         env = null;
     }

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 
 /** The GossipSub router of one host, for all its topics. */
 public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
-    private static final int STANDINGS_MAX = 10_000;
+    private static final int SCORES_MAX = 10_000;
     /**
      * The number of heartbeats between attempts to reconnect to explicit peers. The first attempt is made when the peer
      * is added.
@@ -24,13 +24,13 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
 
     private final GossipConfig config;
     private final GossipContext context;
-    private final Standings standings;
-    private final MeshKeeper meshes;
-    private final GossipTalk talk;
-    private final MessagePath path;
+    private final PeerScores peerScores;
+    private final MeshMaintainer meshes;
+    private final GossipControl gossip;
+    private final MessagePipeline pipeline;
     private long tick;
-    private long beatNs = Env.NEVER;
-    private long fadedNs;
+    private long nextHeartbeatNs = Env.NEVER;
+    private long lastDecayNs;
 
     /** Creates a router that has not joined any topic. */
     public GossipMachine(Identity identity, GossipConfig config) {
@@ -44,30 +44,30 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
     public GossipMachine(Identity identity, GossipConfig config, ProofVerifier verifier) {
         this.config = config;
         context = new GossipContext(config);
-        standings = new Standings(config.scoring(), STANDINGS_MAX);
-        meshes = new MeshKeeper(context);
-        talk = new GossipTalk(context);
-        path = new MessagePath(context, talk, identity, verifier);
+        peerScores = new PeerScores(config.scoring(), SCORES_MAX);
+        meshes = new MeshMaintainer(context);
+        gossip = new GossipControl(context);
+        pipeline = new MessagePipeline(context, gossip, identity, verifier);
     }
 
     @Override
     public long deadlineNs() {
-        return beatNs;
+        return nextHeartbeatNs;
     }
 
     @Override
     public void handle(GossipInput input, Env<? super GossipOutput> env) {
         context.begin(env);
         switch (input) {
-            case GossipInput.Received(PeerId from, Bytes rpc) -> received(from, rpc);
-            case GossipInput.PeerUp up -> up(up);
-            case GossipInput.PeerDown(PeerId peer) -> down(peer);
-            case GossipInput.Recorded(PeerId peer, Bytes envelope) -> recorded(peer, envelope);
-            case GossipInput.Tick() -> beatIfDue();
+            case GossipInput.Received(PeerId from, Bytes rpc) -> onRpc(from, rpc);
+            case GossipInput.PeerUp up -> onPeerUp(up);
+            case GossipInput.PeerDown(PeerId peer) -> onPeerDown(peer);
+            case GossipInput.Recorded(PeerId peer, Bytes envelope) -> onPeerRecord(peer, envelope);
+            case GossipInput.Tick() -> heartbeatIfDue();
             case GossipInput.Join(String name, TopicRules rules) -> join(topic(name), rules);
             case GossipInput.Leave(String name) -> leave(name);
-            case GossipInput.Publish(long token, String name, Bytes data) -> path.publish(token, topic(name), data);
-            case GossipInput.Judged(Bytes id, Verdict verdict) -> path.judged(id, verdict);
+            case GossipInput.Publish(long token, String name, Bytes data) -> pipeline.publish(token, topic(name), data);
+            case GossipInput.Judged(Bytes id, Verdict verdict) -> pipeline.onValidated(id, verdict);
             case GossipInput.Explicit(PeerId peer, boolean wanted) -> explicit(peer, wanted);
             case GossipInput.Rate(PeerId peer, double score) -> rate(peer, score);
         }
@@ -81,55 +81,55 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
 
     // ---- peers
 
-    private void up(GossipInput.PeerUp up) {
+    private void onPeerUp(GossipInput.PeerUp up) {
         if (context.neighbours.containsKey(up.peer())) {
-            down(up.peer());
+            onPeerDown(up.peer());
         }
         if (context.neighbours.size() >= config.limits().neighbours()) {
             context.count(GossipCount.TOO_MANY);
             return;
         }
-        Neighbour peer = new Neighbour(up, standings.enter(up.peer(), up.ip(), context.nowNs()));
+        GossipPeer peer = new GossipPeer(up, peerScores.onConnected(up.peer(), up.ip(), context.nowNs()));
         context.neighbours.put(peer.id, peer);
         if (config.testExtension() && peer.version.hasExtensions()) {
-            context.tell(peer).testExtension();
+            context.control(peer).testExtension();
         }
         for (TopicState topic : context.topics.values()) {
             if (topic.joined) {
-                context.tell(peer).subscription(topic.name, /* joins= */ true);
+                context.control(peer).subscription(topic.name, /* joins= */ true);
             }
         }
     }
 
-    private void down(PeerId id) {
-        Neighbour peer = context.neighbours.remove(id);
+    private void onPeerDown(PeerId id) {
+        GossipPeer peer = context.neighbours.remove(id);
         if (peer == null) {
             return;
         }
         for (TopicState topic : List.copyOf(peer.topics)) {
-            absent(peer, topic);
+            unsubscribe(peer, topic);
         }
-        context.promises.gone(peer);
-        talk.gone(peer);
-        standings.leave(peer.standing, peer.ip, context.nowNs());
+        context.promises.removePeer(peer);
+        gossip.removePeer(peer);
+        peerScores.onDisconnected(peer.peerScore, peer.ip, context.nowNs());
     }
 
-    private void absent(Neighbour peer, TopicState topic) {
-        meshes.gone(topic, peer);
-        topic.without(peer);
+    private void unsubscribe(GossipPeer peer, TopicState topic) {
+        meshes.removeFromMesh(topic, peer);
+        topic.removePeer(peer);
         peer.topics.remove(topic);
         context.out(new GossipOutput.Present(topic.name, peer.id, false));
-        forget(topic);
+        removeIfUnused(topic);
     }
 
-    private void forget(TopicState topic) {
+    private void removeIfUnused(TopicState topic) {
         if (topic.isEmpty()) {
             context.topics.remove(topic.name);
         }
     }
 
-    private void recorded(PeerId id, Bytes envelope) {
-        Neighbour peer = context.neighbours.get(id);
+    private void onPeerRecord(PeerId id, Bytes envelope) {
+        GossipPeer peer = context.neighbours.get(id);
         if (peer != null && envelope.length() <= config.limits().recordBytesMax()) {
             peer.record = envelope;
         }
@@ -139,19 +139,19 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         if (!wanted) {
             context.explicit.remove(id);
         } else if (context.explicit.add(id)) {
-            Neighbour peer = context.neighbours.get(id);
+            GossipPeer peer = context.neighbours.get(id);
             if (peer == null) {
                 context.out(new GossipOutput.Seek(id, Bytes.EMPTY, id));
             } else {
-                peer.topics.forEach(topic -> meshes.gone(topic, peer));
+                peer.topics.forEach(topic -> meshes.removeFromMesh(topic, peer));
             }
         }
     }
 
     private void rate(PeerId id, double score) {
-        Neighbour peer = context.neighbours.get(id);
+        GossipPeer peer = context.neighbours.get(id);
         if (peer != null) {
-            peer.standing.application(score);
+            peer.peerScore.setApplicationScore(score);
         }
     }
 
@@ -170,14 +170,14 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
         if (topic != null && topic.joined) {
             topic.joined = false;
             meshes.leave(topic);
-            forget(topic);
+            removeIfUnused(topic);
         }
     }
 
     // ---- received RPCs
 
-    private void received(PeerId from, Bytes encoded) {
-        Neighbour peer = context.neighbours.get(from);
+    private void onRpc(PeerId from, Bytes encoded) {
+        GossipPeer peer = context.neighbours.get(from);
         if (peer == null) {
             return;
         }
@@ -190,34 +190,34 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
             rpc = RpcReader.read(encoded, config.limits());
         } catch (IllegalArgumentException malformed) {
             context.count(GossipCount.MALFORMED);
-            peer.standing.misdeed(1);
+            peer.peerScore.penalize(1);
             return;
         }
-        if (rpc.leftOut() > 0) {
-            context.count(GossipCount.TOO_MANY, rpc.leftOut());
+        if (rpc.dropped() > 0) {
+            context.count(GossipCount.TOO_MANY, rpc.dropped());
         }
-        if (!peer.heard) {
-            peer.heard = true;
+        if (!peer.rpcReceived) {
+            peer.rpcReceived = true;
             if (rpc.testExtension() && config.testExtension()) {
                 context.count(GossipCount.TEST_EXTENSION);
-                context.send(List.of(peer), Unsaid.testMessage(), GossipOutput.Weight.FIRM);
+                context.send(List.of(peer), PendingControl.testMessage(), GossipOutput.Weight.FIRM);
             }
         }
-        rpc.subscriptions().forEach(said -> subscribing(peer, said));
-        rpc.messages().forEach(message -> path.receive(peer, message));
-        talk.onUnwanted(peer, rpc.unwanted(), tick);
-        talk.onHaving(peer, rpc.having());
-        talk.onAsked(peer, rpc.asked());
+        rpc.subscriptions().forEach(entry -> onSubscription(peer, entry));
+        rpc.messages().forEach(message -> pipeline.receive(peer, message));
+        gossip.onIDontWant(peer, rpc.idontwantIds(), tick);
+        gossip.onIHave(peer, rpc.ihaves());
+        gossip.onIWant(peer, rpc.iwantIds());
         for (String name : rpc.grafts()) {
             TopicState topic = context.topics.get(name);
             if (topic != null && peer.version.hasMesh()) {
-                grafting(peer, topic);
+                onGraft(peer, topic);
             }
         }
-        for (Rpc.Pruning said : rpc.prunes()) {
-            TopicState topic = context.topics.get(said.topic());
+        for (Rpc.Prune entry : rpc.prunes()) {
+            TopicState topic = context.topics.get(entry.topic());
             if (topic != null) {
-                meshes.onPrune(peer, topic, said);
+                meshes.onPrune(peer, topic, entry);
             }
         }
     }
@@ -226,32 +226,32 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
      * Handles a GRAFT. It implies a subscription, even if the peer has not announced one; otherwise the peer would not
      * be removed from the mesh when it disconnects.
      */
-    private void grafting(Neighbour peer, TopicState topic) {
+    private void onGraft(GossipPeer peer, TopicState topic) {
         if (topic.joined) {
-            subscribing(peer, new Rpc.Subscribing(topic.name, /* joins= */ true));
+            onSubscription(peer, new Rpc.Subscription(topic.name, /* joins= */ true));
         }
         if (!topic.joined || peer.topics.contains(topic)) {
             meshes.onGraft(peer, topic);
         }
     }
 
-    private void subscribing(Neighbour peer, Rpc.Subscribing said) {
-        TopicState known = context.topics.get(said.topic());
-        if (!said.joins()) {
+    private void onSubscription(GossipPeer peer, Rpc.Subscription subscription) {
+        TopicState known = context.topics.get(subscription.topic());
+        if (!subscription.joins()) {
             if (known != null && peer.topics.contains(known)) {
-                absent(peer, known);
+                unsubscribe(peer, known);
             }
         } else if (known == null || !peer.topics.contains(known)) {
             if (peer.topics.size() >= config.limits().topicsOfPeer()) {
                 context.count(GossipCount.SUBSCRIPTIONS_FULL);
                 return;
             }
-            TopicState topic = topic(said.topic());
+            TopicState topic = topic(subscription.topic());
             peer.topics.add(topic);
             topic.subscribers.add(peer);
             context.out(new GossipOutput.Present(topic.name, peer.id, true));
-            meshes.subscribed(topic, peer);
-            path.subscribed(topic, peer);
+            meshes.onSubscribed(topic, peer);
+            pipeline.onSubscribed(topic, peer);
         }
     }
 
@@ -264,38 +264,38 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
                 || !context.cache.isEmpty()
                 || context.seen.size() > 0;
         if (!busy) {
-            beatNs = Env.NEVER;
-        } else if (beatNs == Env.NEVER) {
-            beatNs = context.nowNs() + config.mesh().firstHeartbeatNs();
+            nextHeartbeatNs = Env.NEVER;
+        } else if (nextHeartbeatNs == Env.NEVER) {
+            nextHeartbeatNs = context.nowNs() + config.mesh().firstHeartbeatNs();
         }
     }
 
-    private void beatIfDue() {
+    private void heartbeatIfDue() {
         long nowNs = context.nowNs();
-        if (nowNs < beatNs) {
+        if (nowNs < nextHeartbeatNs) {
             return;
         }
-        beatNs = nowNs + config.mesh().heartbeatNs();
+        nextHeartbeatNs = nowNs + config.mesh().heartbeatNs();
         tick++;
-        talk.beat(tick);
-        if (nowNs - fadedNs >= config.scoring().decayNs()) {
-            fadedNs = nowNs;
-            context.neighbours.values().forEach(peer -> peer.standing.fade(nowNs));
-            standings.expire(nowNs);
+        gossip.heartbeat(tick);
+        if (nowNs - lastDecayNs >= config.scoring().decayNs()) {
+            lastDecayNs = nowNs;
+            context.neighbours.values().forEach(peer -> peer.peerScore.decay(nowNs));
+            peerScores.expire(nowNs);
         }
         for (TopicState topic : new ArrayList<>(context.topics.values())) {
             if (topic.joined) {
-                meshes.beat(topic, tick);
+                meshes.heartbeat(topic, tick);
             } else if (!topic.fanout.isEmpty() && topic.fanoutUntilNs <= nowNs) {
                 topic.fanout.clear();
-                forget(topic);
+                removeIfUnused(topic);
             }
             if (topic.joined || !topic.fanout.isEmpty()) {
-                talk.gossip(topic);
+                gossip.emitGossip(topic);
             }
         }
         context.cache.shift();
-        path.expire(nowNs);
+        pipeline.expire(nowNs);
         meshes.expire(nowNs);
         if (tick % EXPLICIT_TICKS == 0) {
             context.explicit.stream()
@@ -307,16 +307,16 @@ public final class GossipMachine implements Machine<GossipInput, GossipOutput> {
     // ---- inspection
 
     /** Returns the value of one counter. */
-    public long counted(GossipCount what) {
-        return context.counted(what);
+    public long counted(GossipCount counter) {
+        return context.counted(counter);
     }
 
     /** Returns all non-zero counters, keyed by {@link GossipCount#code}. */
     public SortedMap<String, Long> counters() {
         SortedMap<String, Long> all = new TreeMap<>();
         Arrays.stream(GossipCount.values())
-                .filter(what -> context.counted(what) > 0)
-                .forEach(what -> all.put(what.code(), context.counted(what)));
+                .filter(counter -> context.counted(counter) > 0)
+                .forEach(counter -> all.put(counter.code(), context.counted(counter)));
         return all;
     }
 

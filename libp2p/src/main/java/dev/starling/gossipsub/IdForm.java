@@ -26,7 +26,7 @@ public enum IdForm {
     private static final String[][] TEXTS = {{"12D3KooW", "52"}, {"16Uiu2HA", "53"}, {"Qm", "46"}};
 
     /**
-     * Returns the format used by the implementation with this agent version. Once a peer has sent an id, {@link #in}
+     * Returns the format used by the implementation with this agent version. Once a peer has sent an id, {@link #detect}
      * can detect its format as well.
      */
     public static IdForm ofAgent(String agentVersion) {
@@ -60,44 +60,44 @@ public enum IdForm {
     }
 
     /** Guesses the format of a received id from its first byte. */
-    static IdForm in(Bytes said) {
-        if (said.length() > NUMBER_BYTES && said.at(0) == ED25519.at(0)) {
+    static IdForm detect(Bytes wireId) {
+        if (wireId.length() > NUMBER_BYTES && wireId.at(0) == ED25519.at(0)) {
             return PUBLIC_KEY;
         }
-        return said.length() > NUMBER_BYTES && (said.at(0) == '1' || said.at(0) == 'Q') ? TEXT : PEER_ID;
+        return wireId.length() > NUMBER_BYTES && (wireId.at(0) == '1' || wireId.at(0) == 'Q') ? TEXT : PEER_ID;
     }
 
     /** Converts a received id to the format of {@link MessageIds#DEFAULT}. An unrecognized id is returned unchanged. */
-    static Bytes read(Bytes said) {
+    static Bytes read(Bytes wireId) {
         try {
-            return switch (in(said)) {
-                case PEER_ID -> said;
-                case PUBLIC_KEY -> ofKey(said);
-                case TEXT -> ofText(said.text()).orElse(said);
+            return switch (detect(wireId)) {
+                case PEER_ID -> wireId;
+                case PUBLIC_KEY -> ofKey(wireId);
+                case TEXT -> ofText(wireId.text()).orElse(wireId);
             };
-        } catch (IllegalArgumentException noneOfThem) {
-            return said;
+        } catch (IllegalArgumentException unrecognized) {
+            return wireId;
         }
     }
 
-    private static Bytes ofKey(Bytes said) {
-        if (said.length() == ED25519_ID_BYTES && said.slice(0, ED25519.length()).equals(ED25519)) {
-            return Bytes.concat(INLINE, said);
+    private static Bytes ofKey(Bytes wireId) {
+        if (wireId.length() == ED25519_ID_BYTES && wireId.slice(0, ED25519.length()).equals(ED25519)) {
+            return Bytes.concat(INLINE, wireId);
         }
-        int keyBytes = said.length() - NUMBER_BYTES;
-        Bytes author = PublicKey.of(said.slice(0, keyBytes)).peerId().bytes();
-        return Bytes.concat(author, said.slice(keyBytes, said.length()));
+        int keyBytes = wireId.length() - NUMBER_BYTES;
+        Bytes author = PublicKey.of(wireId.slice(0, keyBytes)).peerId().bytes();
+        return Bytes.concat(author, wireId.slice(keyBytes, wireId.length()));
     }
 
-    private static Optional<Bytes> ofText(String said) {
+    private static Optional<Bytes> ofText(String wireId) {
         for (String[] text : TEXTS) {
             int chars = Integer.parseInt(text[1]);
-            if (said.startsWith(text[0]) && said.length() > chars) {
+            if (wireId.startsWith(text[0]) && wireId.length() > chars) {
                 byte[] number = ByteBuffer.allocate(NUMBER_BYTES)
-                        .putLong(Long.parseUnsignedLong(said.substring(chars)))
+                        .putLong(Long.parseUnsignedLong(wireId.substring(chars)))
                         .array();
                 return Optional.of(
-                        Bytes.concat(PeerId.parse(said.substring(0, chars)).bytes(), Bytes.wrap(number)));
+                        Bytes.concat(PeerId.parse(wireId.substring(0, chars)).bytes(), Bytes.wrap(number)));
             }
         }
         return Optional.empty();

@@ -13,57 +13,57 @@ import org.jspecify.annotations.Nullable;
 /** The message cache (mcache). It holds the validated messages of the last few heartbeats, to serve IWANT requests. */
 final class MessageCache {
     /** A cached message, with the number of times that each peer has requested it. */
-    static final class Kept {
+    static final class CachedMessage {
         final Bytes id;
         final GossipMessage message;
         /** Whether this is our own message and has not been sent to any peer yet. */
-        boolean unheard;
+        boolean unsent;
 
-        private final Map<Neighbour, Integer> answers = new HashMap<>(2);
+        private final Map<GossipPeer, Integer> requests = new HashMap<>(2);
 
-        Kept(Bytes id, GossipMessage message) {
+        CachedMessage(Bytes id, GossipMessage message) {
             this.id = id;
             this.message = message;
         }
 
         /** Counts a request by {@code peer}, and returns the number of its requests including this one. */
-        int answer(Neighbour peer) {
-            return answers.merge(peer, 1, Integer::sum);
+        int countRequest(GossipPeer peer) {
+            return requests.merge(peer, 1, Integer::sum);
         }
     }
 
     private final int windows;
-    private final int told;
+    private final int gossipWindows;
     private final long bytesMax;
-    private final Map<Bytes, Kept> messages = new HashMap<>();
+    private final Map<Bytes, CachedMessage> messages = new HashMap<>();
     /** One window of messages per heartbeat, the current window first. */
-    private final Deque<Deque<Kept>> history = new ArrayDeque<>();
+    private final Deque<Deque<CachedMessage>> history = new ArrayDeque<>();
 
     private long bytes;
 
     MessageCache(GossipConfig.Gossip gossip, long bytesMax) {
         windows = gossip.windows();
-        told = gossip.told();
+        gossipWindows = gossip.told();
         this.bytesMax = bytesMax;
         history.addFirst(new ArrayDeque<>());
     }
 
-    Kept add(Bytes id, GossipMessage message) {
-        Kept kept = new Kept(id, message);
-        if (messages.putIfAbsent(id, kept) == null) {
-            history.getFirst().add(kept);
+    CachedMessage add(Bytes id, GossipMessage message) {
+        CachedMessage cached = new CachedMessage(id, message);
+        if (messages.putIfAbsent(id, cached) == null) {
+            history.getFirst().add(cached);
             bytes += message.encoded().length();
             while (bytes > bytesMax && messages.size() > 1) {
                 dropOldest();
             }
         }
-        return kept;
+        return cached;
     }
 
     private void dropOldest() {
-        Iterator<Deque<Kept>> oldestFirst = history.descendingIterator();
+        Iterator<Deque<CachedMessage>> oldestFirst = history.descendingIterator();
         while (oldestFirst.hasNext()) {
-            Kept oldest = oldestFirst.next().poll();
+            CachedMessage oldest = oldestFirst.next().poll();
             if (oldest != null) {
                 drop(oldest);
                 return;
@@ -71,27 +71,27 @@ final class MessageCache {
         }
     }
 
-    private void drop(Kept kept) {
-        messages.remove(kept.id);
-        bytes -= kept.message.encoded().length();
+    private void drop(CachedMessage cached) {
+        messages.remove(cached.id);
+        bytes -= cached.message.encoded().length();
     }
 
     @Nullable
-    Kept get(Bytes id) {
+    CachedMessage get(Bytes id) {
         return messages.get(id);
     }
 
     /** Returns the messages of the topic that are recent enough to be advertised with IHAVE. */
-    List<Kept> told(String topic) {
-        List<Kept> found = new ArrayList<>();
+    List<CachedMessage> recent(String topic) {
+        List<CachedMessage> found = new ArrayList<>();
         int window = 0;
-        for (Deque<Kept> one : history) {
-            if (window++ == told) {
+        for (Deque<CachedMessage> one : history) {
+            if (window++ == gossipWindows) {
                 break;
             }
-            for (Kept kept : one) {
-                if (kept.message.topic().equals(topic)) {
-                    found.add(kept);
+            for (CachedMessage cached : one) {
+                if (cached.message.topic().equals(topic)) {
+                    found.add(cached);
                 }
             }
         }
@@ -99,16 +99,16 @@ final class MessageCache {
     }
 
     /** Returns our own messages in the topic that had no recipient, and marks them as sent. */
-    List<Kept> takeUnheard(String topic) {
-        List<Kept> found = new ArrayList<>(0);
-        for (Deque<Kept> one : history.reversed()) {
-            for (Kept kept : one) {
-                if (kept.unheard && kept.message.topic().equals(topic)) {
-                    found.add(kept);
+    List<CachedMessage> takeUnsent(String topic) {
+        List<CachedMessage> found = new ArrayList<>(0);
+        for (Deque<CachedMessage> one : history.reversed()) {
+            for (CachedMessage cached : one) {
+                if (cached.unsent && cached.message.topic().equals(topic)) {
+                    found.add(cached);
                 }
             }
         }
-        found.forEach(kept -> kept.unheard = false);
+        found.forEach(cached -> cached.unsent = false);
         return found;
     }
 

@@ -6,34 +6,34 @@ import java.util.List;
 /**
  * A decoded GossipSub RPC.
  *
- * @param asked the ids in IWANT
- * @param unwanted the ids in IDONTWANT
+ * @param iwantIds the ids in IWANT
+ * @param idontwantIds the ids in IDONTWANT
  * @param grafts the topics in GRAFT
  * @param testExtension whether the sender supports the test extension
- * @param leftOut the number of entries that were dropped because they exceeded a limit
+ * @param dropped the number of entries that were dropped because they exceeded a limit
  */
 record Rpc(
-        List<Subscribing> subscriptions,
+        List<Subscription> subscriptions,
         List<GossipMessage> messages,
-        List<Having> having,
-        List<Bytes> asked,
-        List<Bytes> unwanted,
+        List<IHave> ihaves,
+        List<Bytes> iwantIds,
+        List<Bytes> idontwantIds,
         List<String> grafts,
-        List<Pruning> prunes,
+        List<Prune> prunes,
         boolean testExtension,
-        int leftOut) {
+        int dropped) {
     /** A subscription to a topic, or its cancellation. */
-    record Subscribing(String topic, boolean joins) {}
+    record Subscription(String topic, boolean joins) {}
 
     /** An IHAVE control message. */
-    record Having(String topic, List<Bytes> ids) {}
+    record IHave(String topic, List<Bytes> ids) {}
 
     /**
      * A PRUNE control message.
      *
      * @param backOffSeconds the backoff as an unsigned number, or 0 if the field is absent
      */
-    record Pruning(String topic, List<Exchanged> peers, long backOffSeconds) {}
+    record Prune(String topic, List<PeerInfo> peers, long backOffSeconds) {}
 
     /**
      * A peer exchange entry, which names another peer in the topic.
@@ -41,5 +41,5 @@ record Rpc(
      * @param peer the peer id
      * @param record that peer's signed peer record, or empty if it is absent
      */
-    record Exchanged(Bytes peer, Bytes record) {}
+    record PeerInfo(Bytes peer, Bytes record) {}
 }

@@ -17,16 +17,16 @@ final class RpcReader {
 
     private final GossipConfig.Limits limits;
     // Most RPCs contain only one kind of entry, so the lists are allocated on demand.
-    private List<Rpc.Subscribing> subscriptions = List.of();
+    private List<Rpc.Subscription> subscriptions = List.of();
     private List<GossipMessage> messages = List.of();
-    private List<Rpc.Having> having = List.of();
-    private List<Bytes> asked = List.of();
-    private List<Bytes> unwanted = List.of();
+    private List<Rpc.IHave> ihaves = List.of();
+    private List<Bytes> iwantIds = List.of();
+    private List<Bytes> idontwantIds = List.of();
     private List<String> grafts = List.of();
-    private List<Rpc.Pruning> prunes = List.of();
-    private int havingIds;
+    private List<Rpc.Prune> prunes = List.of();
+    private int ihaveIds;
     private boolean testExtension;
-    private int leftOut;
+    private int dropped;
 
     private RpcReader(GossipConfig.Limits limits) {
         this.limits = limits;
@@ -46,7 +46,7 @@ final class RpcReader {
             switch (in.field()) {
                 case 1 -> subscription(in.message());
                 case 2 -> {
-                    if (room(messages.size(), limits.entriesMax())) {
+                    if (hasRoom(messages.size(), limits.entriesMax())) {
                         messages = with(messages, GossipMessage.decode(in.bytes(bytes)));
                     }
                 }
@@ -54,7 +54,7 @@ final class RpcReader {
                 default -> in.skip();
             }
         }
-        return new Rpc(subscriptions, messages, having, asked, unwanted, grafts, prunes, testExtension, leftOut);
+        return new Rpc(subscriptions, messages, ihaves, iwantIds, idontwantIds, grafts, prunes, testExtension, dropped);
     }
 
     private static <T> List<T> with(List<T> list, T one) {
@@ -63,11 +63,11 @@ final class RpcReader {
         return longer;
     }
 
-    private boolean room(int taken, int most) {
-        if (taken < most) {
+    private boolean hasRoom(int taken, int max) {
+        if (taken < max) {
             return true;
         }
-        leftOut++;
+        dropped++;
         return false;
     }
 
@@ -77,7 +77,7 @@ final class RpcReader {
     private String topic(ProtoReader in) {
         Bytes name = in.bytes(Integer.MAX_VALUE);
         if (name.length() > limits.topicBytesMax()) {
-            leftOut++;
+            dropped++;
             return "";
         }
         return name.text();
@@ -93,49 +93,49 @@ final class RpcReader {
                 default -> in.skip();
             }
         }
-        if (!topic.isEmpty() && room(subscriptions.size(), limits.entriesMax())) {
-            subscriptions = with(subscriptions, new Rpc.Subscribing(topic, joins));
+        if (!topic.isEmpty() && hasRoom(subscriptions.size(), limits.entriesMax())) {
+            subscriptions = with(subscriptions, new Rpc.Subscription(topic, joins));
         }
     }
 
     private void control(ProtoReader in) {
         while (in.next()) {
             switch (in.field()) {
-                case 1 -> having(in.message());
-                case 2 -> asked = ids(in.message(), asked, limits.idsMax());
+                case 1 -> ihave(in.message());
+                case 2 -> iwantIds = ids(in.message(), iwantIds, limits.idsMax());
                 case 3 -> graft(in.message());
                 case 4 -> prune(in.message());
-                case 5 -> unwanted = ids(in.message(), unwanted, limits.unwantedMax());
+                case 5 -> idontwantIds = ids(in.message(), idontwantIds, limits.unwantedMax());
                 case 6 -> extensions(in.message());
                 default -> in.skip();
             }
         }
     }
 
-    private void having(ProtoReader in) {
+    private void ihave(ProtoReader in) {
         String topic = "";
         List<Bytes> ids = new ArrayList<>();
         while (in.next()) {
             switch (in.field()) {
                 case 1 -> topic = topic(in);
                 case 2 -> {
-                    if (room(havingIds, limits.idsMax())) {
-                        havingIds++;
+                    if (hasRoom(ihaveIds, limits.idsMax())) {
+                        ihaveIds++;
                         id(in, ids);
                     }
                 }
                 default -> in.skip();
             }
         }
-        if (!topic.isEmpty() && room(having.size(), limits.entriesMax())) {
-            having = with(having, new Rpc.Having(topic, ids));
+        if (!topic.isEmpty() && hasRoom(ihaves.size(), limits.entriesMax())) {
+            ihaves = with(ihaves, new Rpc.IHave(topic, ids));
         }
     }
 
-    private List<Bytes> ids(ProtoReader in, List<Bytes> before, int most) {
+    private List<Bytes> ids(ProtoReader in, List<Bytes> before, int max) {
         List<Bytes> to = before.isEmpty() ? new ArrayList<>() : before;
         while (in.next()) {
-            if (in.field() == 1 && room(to.size(), most)) {
+            if (in.field() == 1 && hasRoom(to.size(), max)) {
                 id(in, to);
             }
         }
@@ -145,7 +145,7 @@ final class RpcReader {
     private void id(ProtoReader in, List<Bytes> to) {
         Bytes id = in.bytes(Integer.MAX_VALUE);
         if (id.length() > limits.idBytesMax()) {
-            leftOut++;
+            dropped++;
         } else {
             to.add(id);
         }
@@ -153,7 +153,7 @@ final class RpcReader {
 
     private void graft(ProtoReader in) {
         while (in.next()) {
-            if (in.field() == 1 && room(grafts.size(), limits.entriesMax())) {
+            if (in.field() == 1 && hasRoom(grafts.size(), limits.entriesMax())) {
                 grafts = with(grafts, topic(in));
             }
         }
@@ -162,22 +162,22 @@ final class RpcReader {
     private void prune(ProtoReader in) {
         String topic = "";
         long backOff = 0;
-        List<Rpc.Exchanged> peers = new ArrayList<>(0);
+        List<Rpc.PeerInfo> peers = new ArrayList<>(0);
         while (in.next()) {
             switch (in.field()) {
                 case 1 -> topic = topic(in);
-                case 2 -> exchanged(in.message(), peers);
+                case 2 -> peerInfo(in.message(), peers);
                 case 3 -> backOff = in.number();
                 default -> in.skip();
             }
         }
-        if (!topic.isEmpty() && room(prunes.size(), limits.entriesMax())) {
-            prunes = with(prunes, new Rpc.Pruning(topic, peers, backOff));
+        if (!topic.isEmpty() && hasRoom(prunes.size(), limits.entriesMax())) {
+            prunes = with(prunes, new Rpc.Prune(topic, peers, backOff));
         }
     }
 
-    private void exchanged(ProtoReader in, List<Rpc.Exchanged> peers) {
-        if (!room(peers.size(), limits.exchangedMax())) {
+    private void peerInfo(ProtoReader in, List<Rpc.PeerInfo> peers) {
+        if (!hasRoom(peers.size(), limits.exchangedMax())) {
             return;
         }
         Bytes peer = Bytes.EMPTY;
@@ -189,7 +189,7 @@ final class RpcReader {
                 default -> in.skip();
             }
         }
-        peers.add(new Rpc.Exchanged(peer, record));
+        peers.add(new Rpc.PeerInfo(peer, record));
     }
 
     private void extensions(ProtoReader in) {

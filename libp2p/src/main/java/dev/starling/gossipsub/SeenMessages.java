@@ -43,47 +43,47 @@ final class SeenMessages {
         private final boolean numbered;
 
         State state = State.UNJUDGED;
-        long judgedNs;
+        long validatedNs;
         /** The peers other than the first that sent the message while its validation was pending. */
         @Nullable
-        List<Neighbour> others;
+        List<GossipPeer> duplicateSenders;
 
         Entry(long untilNs, boolean numbered) {
             this.untilNs = untilNs;
             this.numbered = numbered;
         }
 
-        void judged(State as, long nowNs) {
-            state = as;
-            judgedNs = nowNs;
+        void setResult(State result, long nowNs) {
+            state = result;
+            validatedNs = nowNs;
         }
 
-        void alsoFrom(Neighbour peer) {
-            if (others == null) {
-                others = new ArrayList<>(2);
+        void addDuplicateSender(GossipPeer peer) {
+            if (duplicateSenders == null) {
+                duplicateSenders = new ArrayList<>(2);
             }
-            if (!others.contains(peer)) {
-                others.add(peer);
+            if (!duplicateSenders.contains(peer)) {
+                duplicateSenders.add(peer);
             }
         }
 
-        List<Neighbour> takeOthers() {
-            List<Neighbour> taken = others == null ? List.of() : others;
-            others = null;
+        List<GossipPeer> takeDuplicateSenders() {
+            List<GossipPeer> taken = duplicateSenders == null ? List.of() : duplicateSenders;
+            duplicateSenders = null;
             return taken;
         }
     }
 
-    private final int most;
-    private final long lifeNs;
+    private final int capacity;
+    private final long ttlNs;
     /** All entries have the same TTL, so the oldest comes first. */
     private final Map<Bytes, Entry> entries = new LinkedHashMap<>();
 
-    private final ExpiringMap<Bytes, Long> forgotten = new ExpiringMap<>(AUTHORS_MAX);
+    private final ExpiringMap<Bytes, Long> highestExpired = new ExpiringMap<>(AUTHORS_MAX);
 
-    SeenMessages(int most, long lifeNs) {
-        this.most = most;
-        this.lifeNs = lifeNs;
+    SeenMessages(int capacity, long ttlNs) {
+        this.capacity = capacity;
+        this.ttlNs = ttlNs;
     }
 
     @Nullable
@@ -101,14 +101,14 @@ final class SeenMessages {
      * @param numbered whether the id is the {@link MessageIds#DEFAULT} id of a signed message
      */
     Entry add(Bytes id, boolean numbered, long nowNs, long epochMs) {
-        if (entries.size() >= most) {
-            forgetFirst(nowNs);
+        if (entries.size() >= capacity) {
+            evictOldest(nowNs);
         }
-        boolean dated = numbered && isDated(id, epochMs);
+        boolean dated = numbered && isTimestamp(id, epochMs);
         if (numbered && !dated) {
-            forgotten.put(author(id), UNORDERED, nowNs + AUTHOR_NS);
+            highestExpired.put(author(id), UNORDERED, nowNs + AUTHOR_NS);
         }
-        Entry entry = new Entry(nowNs + lifeNs, dated);
+        Entry entry = new Entry(nowNs + ttlNs, dated);
         entries.put(id, entry);
         return entry;
     }
@@ -118,16 +118,16 @@ final class SeenMessages {
     }
 
     /** Returns whether an id that is not in the cache belongs to a message that has already expired from it. */
-    boolean isOld(Bytes id, long nowNs, long epochMs) {
-        Long highest = forgotten.get(author(id), nowNs);
-        return highest != null && highest != UNORDERED && isDated(id, epochMs) && number(id) <= highest;
+    boolean isReplay(Bytes id, long nowNs, long epochMs) {
+        Long highest = highestExpired.get(author(id), nowNs);
+        return highest != null && highest != UNORDERED && isTimestamp(id, epochMs) && number(id) <= highest;
     }
 
     /**
      * Returns whether the sequence number is a timestamp within the last year. go-libp2p and rust-libp2p count up from
      * their start time.
      */
-    private static boolean isDated(Bytes id, long epochMs) {
+    private static boolean isTimestamp(Bytes id, long epochMs) {
         long ageMs = epochMs - number(id) / NS_PER_MS;
         return ageMs > -DAY_MS && ageMs < 365 * DAY_MS;
     }
@@ -135,7 +135,7 @@ final class SeenMessages {
     void expire(long nowNs) {
         Optional<Entry> first = first();
         while (first.isPresent() && first.get().untilNs <= nowNs) {
-            forgetFirst(nowNs);
+            evictOldest(nowNs);
             first = first();
         }
     }
@@ -146,16 +146,16 @@ final class SeenMessages {
                 : Optional.of(entries.values().iterator().next());
     }
 
-    private void forgetFirst(long nowNs) {
+    private void evictOldest(long nowNs) {
         Iterator<Map.Entry<Bytes, Entry>> all = entries.entrySet().iterator();
         Map.Entry<Bytes, Entry> first = all.next();
         Bytes id = first.getKey();
         if (first.getValue().numbered) {
             Bytes author = author(id);
-            Long before = forgotten.get(author, nowNs);
+            Long before = highestExpired.get(author, nowNs);
             long number = number(id);
             if (before == null || (before != UNORDERED && before < number)) {
-                forgotten.put(author, number, nowNs + AUTHOR_NS);
+                highestExpired.put(author, number, nowNs + AUTHOR_NS);
             }
         }
         all.remove();

@@ -11,11 +11,11 @@ final class TopicState {
     boolean joined;
 
     /** The neighbours that have subscribed to the topic. */
-    final Set<Neighbour> subscribers = new LinkedHashSet<>(4);
+    final Set<GossipPeer> subscribers = new LinkedHashSet<>(4);
     /** The subscribers with which we exchange full messages. The set is empty unless the topic is joined. */
-    final Set<Neighbour> mesh = new LinkedHashSet<>(4);
+    final Set<GossipPeer> mesh = new LinkedHashSet<>(4);
     /** The peers to which we publish while the topic is not joined. */
-    final Set<Neighbour> fanout = new LinkedHashSet<>(0);
+    final Set<GossipPeer> fanout = new LinkedHashSet<>(0);
 
     long fanoutUntilNs;
 
@@ -27,7 +27,7 @@ final class TopicState {
         return !joined && subscribers.isEmpty() && fanout.isEmpty();
     }
 
-    void without(Neighbour peer) {
+    void removePeer(GossipPeer peer) {
         subscribers.remove(peer);
         mesh.remove(peer);
         fanout.remove(peer);

@@ -34,12 +34,12 @@ class GossipAttackTest {
         host.give(new GossipInput.Received(stranger.id, GossipNet.unframed(frame)));
     }
 
-    private void gossip(Unsaid unsaid) {
+    private void gossip(PendingControl unsaid) {
         unsaid.takeGossip(1 << 20).forEach(this::say);
     }
 
     private GossipMessage message(String text, long epochMs) {
-        return new Authorship(Signing.STRICT_SIGN, author, ProofVerifier.EACH_TIME)
+        return new MessageSigner(Signing.STRICT_SIGN, author, ProofVerifier.EACH_TIME)
                 .publish(GossipNet.TOPIC, Bytes.utf8(text), epochMs);
     }
 
@@ -58,8 +58,8 @@ class GossipAttackTest {
     @Test
     void gossip_about_more_than_5000_messages_or_more_than_ten_times_a_heartbeat_is_not_taken_notice_of() {
         for (int i = 0; i < 12; i++) {
-            Unsaid unsaid = new Unsaid();
-            unsaid.having(GossipNet.TOPIC, ids("round " + i + " ", 1000), 1 << 20);
+            PendingControl unsaid = new PendingControl();
+            unsaid.ihave(GossipNet.TOPIC, ids("round " + i + " ", 1000), 1 << 20);
             gossip(unsaid);
         }
 
@@ -69,8 +69,8 @@ class GossipAttackTest {
 
     @Test
     void whoever_says_that_he_has_a_message_and_does_not_send_it_loses_his_place() {
-        Unsaid unsaid = new Unsaid();
-        unsaid.having(GossipNet.TOPIC, ids("nothing", 1), 1000);
+        PendingControl unsaid = new PendingControl();
+        unsaid.ihave(GossipNet.TOPIC, ids("nothing", 1), 1000);
         gossip(unsaid);
         net.run(3200 * GossipNet.MS);
 
@@ -83,8 +83,8 @@ class GossipAttackTest {
         GossipMessage message = message("asked for", 1);
         say(Frames.of(message));
         for (int i = 0; i < 5; i++) {
-            Unsaid unsaid = new Unsaid();
-            unsaid.asking(List.of(MessageIds.DEFAULT.of(message)), 1000);
+            PendingControl unsaid = new PendingControl();
+            unsaid.iwant(List.of(MessageIds.DEFAULT.of(message)), 1000);
             gossip(unsaid);
         }
 
@@ -144,10 +144,10 @@ class GossipAttackTest {
                         signature(author, Bytes.utf8("libp2p-peer-record"), covered),
                         ownKey),
                 GossipMessage.signed(GossipNet.TOPIC, content, from, number, Bytes.EMPTY, ownKey));
-        assertThat(all).noneMatch(new Authorship(Signing.STRICT_SIGN, thief, ProofVerifier.EACH_TIME)::holds);
+        assertThat(all).noneMatch(new MessageSigner(Signing.STRICT_SIGN, thief, ProofVerifier.EACH_TIME)::verify);
         assertThat(GossipMessage.signed(
                         GossipNet.TOPIC, content, from, number, signature(author, domain, covered), ownKey))
-                .matches(new Authorship(Signing.STRICT_SIGN, thief, ProofVerifier.EACH_TIME)::holds);
+                .matches(new MessageSigner(Signing.STRICT_SIGN, thief, ProofVerifier.EACH_TIME)::verify);
     }
 
     private static Bytes signature(Identity by, Bytes domain, Bytes covered) {
@@ -170,7 +170,7 @@ class GossipAttackTest {
 
     @Test
     void an_old_message_that_is_played_again_when_it_was_forgotten_is_not_delivered_twice() {
-        Authorship writer = new Authorship(Signing.STRICT_SIGN, author, ProofVerifier.EACH_TIME);
+        MessageSigner writer = new MessageSigner(Signing.STRICT_SIGN, author, ProofVerifier.EACH_TIME);
         GossipMessage first = writer.publish(GossipNet.TOPIC, Bytes.utf8("first"), host.epochMs());
         GossipMessage second = writer.publish(GossipNet.TOPIC, Bytes.utf8("second"), host.epochMs());
         say(Frames.of(first));
@@ -186,9 +186,9 @@ class GossipAttackTest {
 
     @Test
     void one_peer_subscribes_to_1000_topics_at_most() {
-        Unsaid unsaid = new Unsaid();
+        PendingControl unsaid = new PendingControl();
         IntStream.range(0, 3000).forEach(i -> unsaid.subscription("topic " + i, true));
-        unsaid.takeFirm(1 << 20).forEach(this::say);
+        unsaid.takeEssential(1 << 20).forEach(this::say);
 
         assertThat(host.outputs(GossipOutput.Present.class)).hasSize(1000);
         assertThat(host.counted(GossipCount.SUBSCRIPTIONS_FULL)).isEqualTo(2000);
@@ -196,10 +196,10 @@ class GossipAttackTest {
 
     @Test
     void a_graft_for_a_topic_that_is_not_ours_is_not_answered() {
-        Unsaid unsaid = new Unsaid();
+        PendingControl unsaid = new PendingControl();
         unsaid.graft("secret");
         int before = host.outputs.size();
-        unsaid.takeFirm(1000).forEach(this::say);
+        unsaid.takeEssential(1000).forEach(this::say);
 
         assertThat(host.outputs).hasSize(before);
     }
@@ -207,12 +207,12 @@ class GossipAttackTest {
     @Test
     void whatever_comes_nothing_is_thrown() {
         Random random = new Random(4);
-        Unsaid unsaid = new Unsaid();
+        PendingControl unsaid = new PendingControl();
         unsaid.subscription(GossipNet.TOPIC, true);
         unsaid.graft(GossipNet.TOPIC);
-        unsaid.prune(GossipNet.TOPIC, List.of(new Rpc.Exchanged(stranger.id.bytes(), Bytes.utf8("no record"))), 60);
+        unsaid.prune(GossipNet.TOPIC, List.of(new Rpc.PeerInfo(stranger.id.bytes(), Bytes.utf8("no record"))), 60);
         byte[] good = Bytes.concat(
-                        GossipNet.unframed(unsaid.takeFirm(1000).getFirst()),
+                        GossipNet.unframed(unsaid.takeEssential(1000).getFirst()),
                         GossipNet.unframed(Frames.of(message("x", 1))))
                 .toArray();
         assertThatCode(() -> {
@@ -267,9 +267,9 @@ class GossipAttackTest {
 
     @Test
     void who_grafts_without_subscribing_leaves_the_mesh_with_the_connection() {
-        Unsaid unsaid = new Unsaid();
+        PendingControl unsaid = new PendingControl();
         unsaid.graft(GossipNet.TOPIC);
-        unsaid.takeFirm(1000).forEach(this::say);
+        unsaid.takeEssential(1000).forEach(this::say);
         host.give(new GossipInput.PeerDown(stranger.id));
         assertThat(host.machine.mesh(GossipNet.TOPIC)).isEmpty();
     }
@@ -277,8 +277,8 @@ class GossipAttackTest {
     @Test
     void a_promise_is_kept_by_a_message_that_is_too_long_here() {
         GossipMessage message = message("x".repeat(70_000), 1);
-        Unsaid unsaid = new Unsaid();
-        unsaid.having(GossipNet.TOPIC, List.of(MessageIds.DEFAULT.of(message)), 1000);
+        PendingControl unsaid = new PendingControl();
+        unsaid.ihave(GossipNet.TOPIC, List.of(MessageIds.DEFAULT.of(message)), 1000);
         gossip(unsaid);
         say(Frames.of(message));
         net.run(5 * GossipNet.SECOND);

@@ -104,9 +104,9 @@ class GossipDeliveryTest {
     }
 
     private static Bytes pruning(String topic) {
-        Unsaid unsaid = new Unsaid();
+        PendingControl unsaid = new PendingControl();
         unsaid.prune(topic, List.of(), 60);
-        return unsaid.takeFirm(1000).getFirst();
+        return unsaid.takeEssential(1000).getFirst();
     }
 
     @Test

@@ -46,7 +46,7 @@ class IdFormTest {
             GossipMessage message = by(key);
             Bytes id = MessageIds.DEFAULT.of(message);
             assertThat(IdForm.read(form.write(id, message))).isEqualTo(id);
-            assertThat(IdForm.in(form.write(id, message))).isEqualTo(form);
+            assertThat(IdForm.detect(form.write(id, message))).isEqualTo(form);
         }
     }
 

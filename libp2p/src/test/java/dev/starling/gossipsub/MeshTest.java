@@ -32,25 +32,25 @@ class MeshTest {
         return stranger;
     }
 
-    private static void say(Node to, Node from, Unsaid unsaid) {
-        unsaid.takeFirm(1 << 20)
+    private static void say(Node to, Node from, PendingControl unsaid) {
+        unsaid.takeEssential(1 << 20)
                 .forEach(frame -> to.give(new GossipInput.Received(from.id, GossipNet.unframed(frame))));
     }
 
     private static void subscribe(Node to, Node from) {
-        Unsaid unsaid = new Unsaid();
+        PendingControl unsaid = new PendingControl();
         unsaid.subscription(GossipNet.TOPIC, true);
         say(to, from, unsaid);
     }
 
     private static void graft(Node to, Node from) {
-        Unsaid unsaid = new Unsaid();
+        PendingControl unsaid = new PendingControl();
         unsaid.graft(GossipNet.TOPIC);
         say(to, from, unsaid);
     }
 
     private static void prune(Node to, Node from, long seconds) {
-        Unsaid unsaid = new Unsaid();
+        PendingControl unsaid = new PendingControl();
         unsaid.prune(GossipNet.TOPIC, List.of(), seconds);
         say(to, from, unsaid);
     }
@@ -181,15 +181,15 @@ class MeshTest {
         Node seed = net.node();
         Identity other = Identity.generate(new Random(5));
         Bytes record = PeerRecord.seal(other, 1, List.of()).encoded();
-        Unsaid unsaid = new Unsaid();
+        PendingControl unsaid = new PendingControl();
         unsaid.prune(
                 GossipNet.TOPIC,
                 List.of(
-                        new Rpc.Exchanged(other.peerId().bytes(), record),
-                        new Rpc.Exchanged(seed.id.bytes(), record),
-                        new Rpc.Exchanged(net.node().id.bytes(), Bytes.EMPTY)),
+                        new Rpc.PeerInfo(other.peerId().bytes(), record),
+                        new Rpc.PeerInfo(seed.id.bytes(), record),
+                        new Rpc.PeerInfo(net.node().id.bytes(), Bytes.EMPTY)),
                 60);
-        Bytes frame = GossipNet.unframed(unsaid.takeFirm(1 << 20).getFirst());
+        Bytes frame = GossipNet.unframed(unsaid.takeEssential(1 << 20).getFirst());
 
         net.link(host, seed);
         host.give(new GossipInput.Received(seed.id, frame));

@@ -20,12 +20,12 @@ class RpcTest {
     /** By the field numbers of rpc.proto: subscription {1, 2}, control 3, graft 3, prune 4. */
     @Test
     void control_messages_are_written_as_the_specification_has_them() {
-        Unsaid unsaid = new Unsaid();
+        PendingControl unsaid = new PendingControl();
         unsaid.subscription("a", true);
         unsaid.graft("a");
         unsaid.prune("b", List.of(), 60);
 
-        assertThat(unsaid.takeFirm(1000))
+        assertThat(unsaid.takeEssential(1000))
                 .containsExactly(
                         Bytes.fromHex("15" + "0a0508011201" + "61" + "1a0c" + "1a030a0161" + "22050a0162" + "183c"));
         assertThat(unsaid.isEmpty()).isTrue();
@@ -33,28 +33,28 @@ class RpcTest {
 
     @Test
     void what_is_written_is_read() {
-        Unsaid unsaid = new Unsaid();
+        PendingControl unsaid = new PendingControl();
         unsaid.subscription("a", true);
         unsaid.subscription("b", false);
         unsaid.graft("a");
-        unsaid.prune("b", List.of(new Rpc.Exchanged(Bytes.of((byte) 7), Bytes.utf8("record"))), 3600);
+        unsaid.prune("b", List.of(new Rpc.PeerInfo(Bytes.of((byte) 7), Bytes.utf8("record"))), 3600);
         unsaid.testExtension();
-        unsaid.having("a", List.of(Bytes.utf8("one"), Bytes.utf8("two")), 1000);
-        unsaid.asking(List.of(Bytes.utf8("three")), 1000);
+        unsaid.ihave("a", List.of(Bytes.utf8("one"), Bytes.utf8("two")), 1000);
+        unsaid.iwant(List.of(Bytes.utf8("three")), 1000);
 
-        Rpc firm = read(unsaid.takeFirm(1000).getFirst());
+        Rpc firm = read(unsaid.takeEssential(1000).getFirst());
         Rpc gossip = read(unsaid.takeGossip(1000).getFirst());
 
         assertThat(firm.subscriptions())
-                .containsExactly(new Rpc.Subscribing("a", true), new Rpc.Subscribing("b", false));
+                .containsExactly(new Rpc.Subscription("a", true), new Rpc.Subscription("b", false));
         assertThat(firm.grafts()).containsExactly("a");
         assertThat(firm.prunes())
-                .containsExactly(new Rpc.Pruning(
-                        "b", List.of(new Rpc.Exchanged(Bytes.of((byte) 7), Bytes.utf8("record"))), 3600));
+                .containsExactly(new Rpc.Prune(
+                        "b", List.of(new Rpc.PeerInfo(Bytes.of((byte) 7), Bytes.utf8("record"))), 3600));
         assertThat(firm.testExtension()).isTrue();
-        assertThat(gossip.having()).containsExactly(new Rpc.Having("a", List.of(Bytes.utf8("one"), Bytes.utf8("two"))));
-        assertThat(gossip.asked()).containsExactly(Bytes.utf8("three"));
-        assertThat(read(Unsaid.unwanted(Bytes.utf8("four"))).unwanted()).containsExactly(Bytes.utf8("four"));
+        assertThat(gossip.ihaves()).containsExactly(new Rpc.IHave("a", List.of(Bytes.utf8("one"), Bytes.utf8("two"))));
+        assertThat(gossip.iwantIds()).containsExactly(Bytes.utf8("three"));
+        assertThat(read(PendingControl.idontwant(Bytes.utf8("four"))).idontwantIds()).containsExactly(Bytes.utf8("four"));
     }
 
     @Test
@@ -62,8 +62,8 @@ class RpcTest {
         List<Bytes> ids = IntStream.range(0, 5000)
                 .mapToObj(i -> Bytes.utf8("x".repeat(40) + i))
                 .toList();
-        Unsaid unsaid = new Unsaid();
-        unsaid.having("a", ids, LIMITS.controlBytes());
+        PendingControl unsaid = new PendingControl();
+        unsaid.ihave("a", ids, LIMITS.controlBytes());
 
         List<Bytes> frames = unsaid.takeGossip(LIMITS.controlBytes());
 
@@ -71,7 +71,7 @@ class RpcTest {
                 .hasSizeGreaterThan(10)
                 .allSatisfy(frame -> assertThat(frame.length()).isLessThan(LIMITS.controlBytes() + 100));
         assertThat(frames.stream()
-                        .flatMap(frame -> read(frame).having().stream())
+                        .flatMap(frame -> read(frame).ihaves().stream())
                         .flatMap(one -> one.ids().stream()))
                 .containsExactlyElementsOf(ids);
     }
@@ -88,9 +88,9 @@ class RpcTest {
 
         Rpc read = RpcReader.read(rpc, LIMITS);
 
-        assertThat(read.unwanted()).hasSize(512);
-        assertThat(read.subscriptions()).containsExactly(new Rpc.Subscribing("a", true));
-        assertThat(read.leftOut()).isEqualTo(600 - 512 + 1);
+        assertThat(read.idontwantIds()).hasSize(512);
+        assertThat(read.subscriptions()).containsExactly(new Rpc.Subscription("a", true));
+        assertThat(read.dropped()).isEqualTo(600 - 512 + 1);
     }
 
     @Test
@@ -100,7 +100,7 @@ class RpcTest {
                 .message(10, new ProtoWriter().text(1, "a"))
                 .toBytes();
 
-        assertThat(RpcReader.read(future, LIMITS).leftOut()).isZero();
+        assertThat(RpcReader.read(future, LIMITS).dropped()).isZero();
         assertThatThrownBy(() -> RpcReader.read(Bytes.fromHex("0aff"), LIMITS))
                 .isInstanceOf(IllegalArgumentException.class);
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Signs published messages and verifies received ones (pubsub/README.md, "Message Signing"). */
-final class Authorship {
+final class MessageSigner {
     private static final Bytes DOMAIN = Bytes.utf8("libp2p-pubsub:");
     private static final int NUMBER_BYTES = 8;
     private static final long NS_PER_MS = 1_000_000L;
@@ -20,9 +20,9 @@ final class Authorship {
     private final ProofVerifier verifier;
     private final Bytes self;
     private final Bytes key;
-    private long number;
+    private long seqno;
 
-    Authorship(Signing signing, Identity identity, ProofVerifier verifier) {
+    MessageSigner(Signing signing, Identity identity, ProofVerifier verifier) {
         this.verifier = verifier;
         this.signing = signing;
         this.identity = identity;
@@ -38,60 +38,60 @@ final class Authorship {
         if (signing == Signing.STRICT_NO_SIGN) {
             return GossipMessage.unsigned(topic, data);
         }
-        number = Math.max(number + 1, epochMs * NS_PER_MS);
+        seqno = Math.max(seqno + 1, epochMs * NS_PER_MS);
         Bytes written =
-                Bytes.wrap(ByteBuffer.allocate(NUMBER_BYTES).putLong(number).array());
+                Bytes.wrap(ByteBuffer.allocate(NUMBER_BYTES).putLong(seqno).array());
         Bytes signature =
                 Bytes.wrap(identity.sign(signedPart(topic, data, self, written).shared()));
         return GossipMessage.signed(topic, data, self, written, signature, key);
     }
 
-    private static Bytes signedPart(String topic, @Nullable Bytes data, Bytes from, Bytes number) {
+    private static Bytes signedPart(String topic, @Nullable Bytes data, Bytes from, Bytes seqno) {
         return Bytes.concat(
-                DOMAIN, GossipMessage.write(topic, data, from, number).toBytes());
+                DOMAIN, GossipMessage.write(topic, data, from, seqno).toBytes());
     }
 
     /**
      * Checks the presence of the signature fields against the policy, without any cryptography. Returns the violation,
      * if any.
      */
-    Optional<GossipCount> misfit(GossipMessage message) {
-        Bytes number = message.number();
+    Optional<GossipCount> policyViolation(GossipMessage message) {
+        Bytes seqno = message.number();
         if (signing == Signing.STRICT_NO_SIGN) {
             boolean bare =
-                    message.from() == null && number == null && message.signature() == null && message.key() == null;
+                    message.from() == null && seqno == null && message.signature() == null && message.key() == null;
             return bare ? Optional.empty() : Optional.of(GossipCount.SIGNED_THOUGH_UNWANTED);
         }
         return message.from() == null
                         || message.signature() == null
-                        || number == null
-                        || number.length() != NUMBER_BYTES
+                        || seqno == null
+                        || seqno.length() != NUMBER_BYTES
                 ? Optional.of(GossipCount.UNSIGNED)
                 : Optional.empty();
     }
 
     /** Returns whether the message has a valid signature by its author, or true if the policy uses no signatures. */
-    boolean holds(GossipMessage message) {
+    boolean verify(GossipMessage message) {
         Bytes from = message.from();
-        Bytes number = message.number();
+        Bytes seqno = message.number();
         Bytes signature = message.signature();
         if (signing == Signing.STRICT_NO_SIGN) {
             return true;
         }
-        if (from == null || number == null || signature == null) {
+        if (from == null || seqno == null || signature == null) {
             return false;
         }
         try {
             PeerId author = PeerId.of(from);
             Optional<Bytes> inline = author.inlineKey();
-            Bytes said = message.key();
-            if (inline.isPresent() && said != null && !said.equals(inline.get())) {
+            Bytes includedKey = message.key();
+            if (inline.isPresent() && includedKey != null && !includedKey.equals(inline.get())) {
                 return false;
             }
-            Bytes encoded = inline.orElse(said == null ? Bytes.EMPTY : said);
+            Bytes encoded = inline.orElse(includedKey == null ? Bytes.EMPTY : includedKey);
             PublicKey signer = PublicKey.of(encoded);
             return (inline.isPresent() || signer.peerId().equals(author))
-                    && verifier.signature(signer, signedPart(message.topic(), message.data(), from, number), signature);
+                    && verifier.signature(signer, signedPart(message.topic(), message.data(), from, seqno), signature);
         } catch (IllegalArgumentException noKey) {
             return false;
         }

@@ -12,21 +12,21 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** The seven parts of a score. */
-class StandingTest {
+class PeerScoreTest {
     private static final long SECOND = 1_000_000_000L;
 
     private final Random random = new Random(1);
     private final TopicState topic = new TopicState("news");
-    private final Standings all = new Standings(PeerScoring.DEFAULT, 100);
-    private final Standing peer = enter("203.0.113.1");
+    private final PeerScores all = new PeerScores(PeerScoring.DEFAULT, 100);
+    private final PeerScore peer = enter("203.0.113.1");
 
-    private Standing enter(String ip) {
-        return all.enter(Identity.generate(random).peerId(), Optional.of(IpAddress.parse(ip)), 0);
+    private PeerScore enter(String ip) {
+        return all.onConnected(Identity.generate(random).peerId(), Optional.of(IpAddress.parse(ip)), 0);
     }
 
     private void fade(int seconds) {
         for (int i = 1; i <= seconds; i++) {
-            peer.fade(i * SECOND);
+            peer.decay(i * SECOND);
         }
     }
 
@@ -36,7 +36,7 @@ class StandingTest {
         fade(100);
         assertThat(peer.score()).isCloseTo(100 * 0.001, within(1e-9));
 
-        peer.first(topic);
+        peer.onFirstDelivery(topic);
         assertThat(peer.score()).isCloseTo(0.1 + 0.5, within(1e-9));
     }
 
@@ -58,9 +58,9 @@ class StandingTest {
 
     @Test
     void invalid_messages_count_by_their_square_and_fade_slowly() {
-        peer.invalid(topic);
+        peer.onInvalidMessage(topic);
         assertThat(peer.score()).isEqualTo(-10);
-        peer.invalid(topic);
+        peer.onInvalidMessage(topic);
         assertThat(peer.score()).isEqualTo(-40);
         fade(60);
         assertThat(peer.score()).isBetween(-20.0, -5.0);
@@ -68,25 +68,25 @@ class StandingTest {
 
     @Test
     void misdeeds_are_forgiven_within_seconds_and_the_application_has_its_say() {
-        peer.misdeed(2);
+        peer.penalize(2);
         assertThat(peer.score()).isEqualTo(-40);
         fade(3);
         assertThat(peer.score()).isZero();
-        peer.application(3);
+        peer.setApplicationScore(3);
         assertThat(peer.score()).isEqualTo(3);
     }
 
     @Test
     void more_than_ten_peers_of_one_address_lose_together_and_homes_are_spared() {
-        List<Standing> others = new ArrayList<>();
+        List<PeerScore> others = new ArrayList<>();
         for (int i = 0; i < 11; i++) {
             others.add(enter("203.0.113.1"));
         }
         assertThat(peer.score()).isEqualTo(-5 * 4);
-        all.leave(others.get(0), Optional.of(IpAddress.parse("203.0.113.1")), 0);
+        all.onDisconnected(others.get(0), Optional.of(IpAddress.parse("203.0.113.1")), 0);
         assertThat(peer.score()).isEqualTo(-5);
 
-        List<Standing> home = new ArrayList<>();
+        List<PeerScore> home = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             home.add(enter("192.168.1.7"));
         }

@@ -15,114 +15,114 @@ import java.util.Set;
  * Processes pubsub messages: deduplication, signature verification, validation, delivery and forwarding. It also
  * publishes the host's own messages.
  */
-final class MessagePath {
+final class MessagePipeline {
     /** The validation timeout. A message that has no result after this time is dropped. */
-    private static final long JUDGED_WITHIN_NS = 30_000_000_000L;
+    private static final long VALIDATION_TIMEOUT_NS = 30_000_000_000L;
 
-    private record Waiting(TopicState topic, GossipMessage message, Neighbour via, SeenMessages.Entry entry) {}
+    private record PendingMessage(TopicState topic, GossipMessage message, GossipPeer via, SeenMessages.Entry entry) {}
 
     private final GossipContext context;
-    private final GossipTalk talk;
-    private final Authorship authorship;
+    private final GossipControl gossip;
+    private final MessageSigner signer;
     private final Bytes self;
-    private final ExpiringMap<Bytes, Waiting> waiting;
+    private final ExpiringMap<Bytes, PendingMessage> validating;
 
-    MessagePath(GossipContext context, GossipTalk talk, Identity identity, ProofVerifier verifier) {
+    MessagePipeline(GossipContext context, GossipControl gossip, Identity identity, ProofVerifier verifier) {
         this.context = context;
-        this.talk = talk;
-        authorship = new Authorship(context.config.signing(), identity, verifier);
+        this.gossip = gossip;
+        signer = new MessageSigner(context.config.signing(), identity, verifier);
         self = identity.peerId().bytes();
-        waiting = new ExpiringMap<>(context.config.limits().judgedMax());
+        validating = new ExpiringMap<>(context.config.limits().judgedMax());
     }
 
     // ---- received messages
 
-    void receive(Neighbour via, GossipMessage message) {
+    void receive(GossipPeer via, GossipMessage message) {
         TopicState topic = context.topics.get(message.topic());
         if (topic == null || !topic.joined) {
             context.count(GossipCount.FOREIGN_TOPIC);
             return;
         }
-        Optional<GossipCount> misfit = authorship.misfit(message);
-        if (misfit.isPresent()) {
-            context.count(misfit.get());
-            via.standing.invalid(topic);
+        Optional<GossipCount> violation = signer.policyViolation(message);
+        if (violation.isPresent()) {
+            context.count(violation.get());
+            via.peerScore.onInvalidMessage(topic);
             return;
         }
         Bytes id = topic.rules.ids().of(message);
         SeenMessages.Entry known = context.seen.get(id);
         if (known != null) {
-            context.promises.kept(id);
-            again(via, topic, known);
+            context.promises.fulfil(id);
+            onDuplicate(via, topic, known);
             return;
         }
         boolean numbered = message.from() != null && topic.rules.hasDefaultIds();
         long nowNs = context.nowNs();
         if (tooLong(topic, message)) {
-            passOver(id, message, GossipCount.TOO_LONG);
-        } else if (numbered && context.seen.isOld(id, nowNs, context.epochMs())) {
-            passOver(id, message, GossipCount.REPLAYED);
+            drop(id, message, GossipCount.TOO_LONG);
+        } else if (numbered && context.seen.isReplay(id, nowNs, context.epochMs())) {
+            drop(id, message, GossipCount.REPLAYED);
         } else if (message.isFrom(self)) {
-            passOver(id, message, GossipCount.NOT_OURS);
-        } else if (!authorship.holds(message)) {
+            drop(id, message, GossipCount.NOT_OURS);
+        } else if (!signer.verify(message)) {
             // The id is not marked as seen, because the genuine message with this id may still arrive.
             context.count(GossipCount.BAD_SIGNATURE);
-            via.standing.invalid(topic);
+            via.peerScore.onInvalidMessage(topic);
         } else {
             context.count(GossipCount.RECEIVED);
-            context.promises.kept(id);
+            context.promises.fulfil(id);
             SeenMessages.Entry entry = context.seen.add(id, numbered, nowNs, context.epochMs());
             // IDONTWANT follows the signature check. Otherwise a forged message could stop peers from sending the
             // genuine one.
-            talk.announce(topic, id, message, via);
-            judge(id, new Waiting(topic, message, via, entry));
+            gossip.sendIDontWant(topic, id, message, via);
+            validate(id, new PendingMessage(topic, message, via, entry));
         }
     }
 
     /** Drops a message. If its signature is valid, it still fulfils the IWANT promises for its id. */
-    private void passOver(Bytes id, GossipMessage message, GossipCount why) {
-        context.count(why);
-        if (context.promises.has(id) && authorship.holds(message)) {
-            context.promises.kept(id);
+    private void drop(Bytes id, GossipMessage message, GossipCount reason) {
+        context.count(reason);
+        if (context.promises.has(id) && signer.verify(message)) {
+            context.promises.fulfil(id);
         }
     }
 
     private boolean tooLong(TopicState topic, GossipMessage message) {
-        int most = topic.rules.messageBytesMax().orElse(context.config.limits().messageBytesMax());
-        return message.content().length() > most;
+        int limit = topic.rules.messageBytesMax().orElse(context.config.limits().messageBytesMax());
+        return message.content().length() > limit;
     }
 
     /** Handles a duplicate, which affects the score of its sender. */
-    private void again(Neighbour via, TopicState topic, SeenMessages.Entry known) {
+    private void onDuplicate(GossipPeer via, TopicState topic, SeenMessages.Entry known) {
         context.count(GossipCount.DUPLICATES);
         switch (known.state) {
-            case UNJUDGED -> known.alsoFrom(via);
+            case UNJUDGED -> known.addDuplicateSender(via);
             case GOOD -> {
-                if (context.nowNs() - known.judgedNs
+                if (context.nowNs() - known.validatedNs
                         <= topic.rules.scoring().mesh().windowNs()) {
-                    via.standing.alsoPassedOn(topic);
+                    via.peerScore.onDuplicateDelivery(topic);
                 }
             }
-            case BAD -> via.standing.invalid(topic);
+            case BAD -> via.peerScore.onInvalidMessage(topic);
             case IGNORED -> {}
         }
     }
 
-    private void judge(Bytes id, Waiting message) {
+    private void validate(Bytes id, PendingMessage message) {
         if (!message.topic.rules.judged()) {
             accept(id, message);
-        } else if (waiting.size() >= context.config.limits().judgedMax()) {
+        } else if (validating.size() >= context.config.limits().judgedMax()) {
             // Forget the id, so that a later copy can be validated when the queue has room.
             context.seen.remove(id);
             context.count(GossipCount.UNJUDGED);
         } else {
-            waiting.put(id, message, context.nowNs() + JUDGED_WITHIN_NS);
+            validating.put(id, message, context.nowNs() + VALIDATION_TIMEOUT_NS);
             context.out(new GossipOutput.Judge(id, message.message, message.via.id));
         }
     }
 
-    void judged(Bytes id, Verdict verdict) {
-        Waiting message = waiting.remove(id, context.nowNs());
+    void onValidated(Bytes id, Verdict verdict) {
+        PendingMessage message = validating.remove(id, context.nowNs());
         if (message == null) {
             return;
         }
@@ -131,43 +131,43 @@ final class MessagePath {
             case ACCEPT -> accept(id, message);
             case REJECT -> {
                 context.count(GossipCount.REJECTED);
-                entry.judged(SeenMessages.State.BAD, context.nowNs());
-                message.via.standing.invalid(message.topic);
-                entry.takeOthers().forEach(other -> other.standing.invalid(message.topic));
+                entry.setResult(SeenMessages.State.BAD, context.nowNs());
+                message.via.peerScore.onInvalidMessage(message.topic);
+                entry.takeDuplicateSenders().forEach(other -> other.peerScore.onInvalidMessage(message.topic));
             }
             case IGNORE -> {
                 context.count(GossipCount.IGNORED);
-                entry.judged(SeenMessages.State.IGNORED, context.nowNs());
-                entry.takeOthers();
+                entry.setResult(SeenMessages.State.IGNORED, context.nowNs());
+                entry.takeDuplicateSenders();
             }
         }
     }
 
-    private void accept(Bytes id, Waiting accepted) {
+    private void accept(Bytes id, PendingMessage accepted) {
         SeenMessages.Entry entry = accepted.entry;
         TopicState topic = accepted.topic;
-        entry.judged(SeenMessages.State.GOOD, context.nowNs());
-        accepted.via.standing.first(topic);
-        List<Neighbour> others = entry.takeOthers();
-        others.forEach(other -> other.standing.alsoPassedOn(topic));
+        entry.setResult(SeenMessages.State.GOOD, context.nowNs());
+        accepted.via.peerScore.onFirstDelivery(topic);
+        List<GossipPeer> others = entry.takeDuplicateSenders();
+        others.forEach(other -> other.peerScore.onDuplicateDelivery(topic));
         if (!topic.joined) {
             return;
         }
         context.cache.add(id, accepted.message);
         context.count(GossipCount.DELIVERED);
         context.out(new GossipOutput.Delivered(id, accepted.message, accepted.via.id));
-        passOn(id, accepted, others);
+        forward(id, accepted, others);
     }
 
-    private void passOn(Bytes id, Waiting accepted, List<Neighbour> others) {
+    private void forward(Bytes id, PendingMessage accepted, List<GossipPeer> others) {
         TopicState topic = accepted.topic;
-        Set<Neighbour> to = new LinkedHashSet<>();
-        for (Neighbour peer : topic.mesh) {
+        Set<GossipPeer> to = new LinkedHashSet<>();
+        for (GossipPeer peer : topic.mesh) {
             offer(id, peer, to);
         }
         if (topic.mesh.size() < topic.subscribers.size()) {
-            for (Neighbour peer : topic.subscribers) {
-                if (takesAll(peer)) {
+            for (GossipPeer peer : topic.subscribers) {
+                if (receivesAll(peer)) {
                     offer(id, peer, to);
                 }
             }
@@ -182,13 +182,13 @@ final class MessagePath {
     }
 
     /** Returns whether the peer receives every message, which applies to explicit peers and FloodSub peers. */
-    private boolean takesAll(Neighbour peer) {
+    private boolean receivesAll(GossipPeer peer) {
         return context.isExplicit(peer)
                 || (!peer.version.hasMesh()
                         && peer.score() >= context.config.scoring().thresholds().publish());
     }
 
-    private void offer(Bytes id, Neighbour peer, Set<Neighbour> to) {
+    private void offer(Bytes id, GossipPeer peer, Set<GossipPeer> to) {
         if (!peer.unwanted.isEmpty() && peer.unwanted.containsKey(id)) {
             context.count(GossipCount.IDONTWANT_HEEDED);
         } else {
@@ -199,33 +199,33 @@ final class MessagePath {
     // ---- publishing
 
     void publish(long token, TopicState topic, Bytes data) {
-        GossipMessage message = authorship.publish(topic.name, data, context.epochMs());
+        GossipMessage message = signer.publish(topic.name, data, context.epochMs());
         Bytes id = topic.rules.ids().of(message);
         boolean numbered = message.from() != null && topic.rules.hasDefaultIds();
         List<PeerId> ids = List.of();
         if (!context.seen.has(id)) {
             context.seen
                     .add(id, numbered, context.nowNs(), context.epochMs())
-                    .judged(SeenMessages.State.GOOD, context.nowNs());
+                    .setResult(SeenMessages.State.GOOD, context.nowNs());
             context.count(GossipCount.PUBLISHED);
-            Set<Neighbour> to = listeners(topic);
-            context.cache.add(id, message).unheard = to.isEmpty();
+            Set<GossipPeer> to = recipients(topic);
+            context.cache.add(id, message).unsent = to.isEmpty();
             context.send(to, Frames.of(message), GossipOutput.Weight.MESSAGE);
             ids = to.stream().map(peer -> peer.id).toList();
         }
         context.out(new GossipOutput.Published(token, id, ids));
     }
 
-    private Set<Neighbour> listeners(TopicState topic) {
+    private Set<GossipPeer> recipients(TopicState topic) {
         double threshold = context.config.scoring().thresholds().publish();
-        Set<Neighbour> to = new LinkedHashSet<>();
-        for (Neighbour peer : topic.subscribers) {
-            if (takesAll(peer) || (context.config.floodPublish() && peer.score() >= threshold)) {
+        Set<GossipPeer> to = new LinkedHashSet<>();
+        for (GossipPeer peer : topic.subscribers) {
+            if (receivesAll(peer) || (context.config.floodPublish() && peer.score() >= threshold)) {
                 to.add(peer);
             }
         }
         if (!context.config.floodPublish()) {
-            Set<Neighbour> some = topic.joined ? topic.mesh : fanout(topic, threshold);
+            Set<GossipPeer> some = topic.joined ? topic.mesh : fanout(topic, threshold);
             to.addAll(some);
             to.addAll(context.choose(
                     topic.subscribers,
@@ -236,7 +236,7 @@ final class MessagePath {
     }
 
     /** Fills and returns the topic's fanout set, and extends its TTL. */
-    private Set<Neighbour> fanout(TopicState topic, double threshold) {
+    private Set<GossipPeer> fanout(TopicState topic, double threshold) {
         topic.fanoutUntilNs = context.nowNs() + context.config.mesh().fanoutNs();
         topic.fanout.addAll(context.choose(
                 topic.subscribers,
@@ -246,18 +246,18 @@ final class MessagePath {
     }
 
     /** Sends a new subscriber the recently published messages that had no recipient. */
-    void subscribed(TopicState topic, Neighbour peer) {
+    void onSubscribed(TopicState topic, GossipPeer peer) {
         if (!context.cache.isEmpty()) {
-            List<GossipMessage> unheard = new ArrayList<>(0);
-            context.cache.takeUnheard(topic.name).forEach(kept -> unheard.add(kept.message));
-            for (GossipMessage message : unheard) {
+            List<GossipMessage> unsent = new ArrayList<>(0);
+            context.cache.takeUnsent(topic.name).forEach(cached -> unsent.add(cached.message));
+            for (GossipMessage message : unsent) {
                 context.send(List.of(peer), Frames.of(message), GossipOutput.Weight.MESSAGE);
             }
         }
     }
 
     void expire(long nowNs) {
-        waiting.expire(nowNs);
+        validating.expire(nowNs);
         context.seen.expire(nowNs);
     }
 }

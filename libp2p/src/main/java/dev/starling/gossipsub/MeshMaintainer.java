@@ -10,41 +10,41 @@ import java.util.List;
 /**
  * Maintains the mesh of each topic. It sends and handles GRAFT and PRUNE, and rebalances the mesh at each heartbeat.
  */
-final class MeshKeeper {
+final class MeshMaintainer {
     private static final long SECOND = 1_000_000_000L;
 
     private final GossipContext context;
     private final GossipConfig.Mesh config;
-    private final BackOffs backOffs;
+    private final PruneBackoffs backOffs;
 
-    MeshKeeper(GossipContext context) {
+    MeshMaintainer(GossipContext context) {
         this.context = context;
         config = context.config.mesh();
-        backOffs = new BackOffs(config.heartbeatNs());
+        backOffs = new PruneBackoffs(config.heartbeatNs());
     }
 
     // ---- joining and leaving
 
     void join(TopicState topic) {
-        for (Neighbour peer : context.neighbours.values()) {
-            context.tell(peer).subscription(topic.name, /* joins= */ true);
+        for (GossipPeer peer : context.neighbours.values()) {
+            context.control(peer).subscription(topic.name, /* joins= */ true);
         }
         // Prefer the fanout peers, which are known to be subscribed.
-        context.choose(topic.fanout, config.wanted(), peer -> fits(topic, peer)).forEach(peer -> graft(topic, peer));
+        context.choose(topic.fanout, config.wanted(), peer -> canGraft(topic, peer)).forEach(peer -> graft(topic, peer));
         topic.fanout.clear();
         fill(topic, config.wanted());
     }
 
     void leave(TopicState topic) {
-        for (Neighbour peer : List.copyOf(topic.mesh)) {
+        for (GossipPeer peer : List.copyOf(topic.mesh)) {
             prune(topic, peer, context.config.backOff().leaveNs(), context.config.exchange());
         }
-        for (Neighbour peer : context.neighbours.values()) {
-            context.tell(peer).subscription(topic.name, /* joins= */ false);
+        for (GossipPeer peer : context.neighbours.values()) {
+            context.control(peer).subscription(topic.name, /* joins= */ false);
         }
     }
 
-    private boolean fits(TopicState topic, Neighbour peer) {
+    private boolean canGraft(TopicState topic, GossipPeer peer) {
         return peer.version.hasMesh()
                 && !topic.mesh.contains(peer)
                 && !context.isExplicit(peer)
@@ -53,79 +53,79 @@ final class MeshKeeper {
     }
 
     private void fill(TopicState topic, int wanted) {
-        context.choose(topic.subscribers, wanted - topic.mesh.size(), peer -> fits(topic, peer))
+        context.choose(topic.subscribers, wanted - topic.mesh.size(), peer -> canGraft(topic, peer))
                 .forEach(peer -> graft(topic, peer));
     }
 
     /** Grafts a new subscriber immediately if the mesh is too small. */
-    void subscribed(TopicState topic, Neighbour peer) {
-        if (topic.joined && topic.mesh.size() < config.low() && fits(topic, peer)) {
+    void onSubscribed(TopicState topic, GossipPeer peer) {
+        if (topic.joined && topic.mesh.size() < config.low() && canGraft(topic, peer)) {
             graft(topic, peer);
         }
     }
 
-    private void graft(TopicState topic, Neighbour peer) {
-        enter(topic, peer);
+    private void graft(TopicState topic, GossipPeer peer) {
+        addToMesh(topic, peer);
         context.count(GossipCount.GRAFT_SENT);
-        context.tell(peer).graft(topic.name);
+        context.control(peer).graft(topic.name);
     }
 
-    private void enter(TopicState topic, Neighbour peer) {
+    private void addToMesh(TopicState topic, GossipPeer peer) {
         topic.mesh.add(peer);
-        peer.standing.grafted(topic, context.nowNs());
+        peer.peerScore.grafted(topic, context.nowNs());
         if (peer.meshes++ == 0) {
             context.out(new GossipOutput.Meshed(peer.id, true));
         }
     }
 
-    void gone(TopicState topic, Neighbour peer) {
+    void removeFromMesh(TopicState topic, GossipPeer peer) {
         if (topic.mesh.remove(peer)) {
-            peer.standing.pruned(topic);
+            peer.peerScore.pruned(topic);
             if (--peer.meshes == 0) {
                 context.out(new GossipOutput.Meshed(peer.id, false));
             }
         }
     }
 
-    private void prune(TopicState topic, Neighbour peer, long backOffNs, boolean exchange) {
-        gone(topic, peer);
+    private void prune(TopicState topic, GossipPeer peer, long backOffNs, boolean exchange) {
+        removeFromMesh(topic, peer);
         backOffs.begin(topic, peer, backOffNs, context.nowNs());
         context.count(GossipCount.PRUNE_SENT);
         boolean old = !peer.version.hasBackOff();
-        context.tell(peer)
-                .prune(topic.name, old || !exchange ? List.of() : others(topic, peer), old ? 0 : backOffNs / SECOND);
+        context.control(peer)
+                .prune(topic.name, old || !exchange ? List.of() : peersToExchange(topic, peer), old ? 0 : backOffNs / SECOND);
     }
 
     /** Selects the peers for peer exchange: other subscribers for which we have a signed peer record. */
-    private List<Rpc.Exchanged> others(TopicState topic, Neighbour except) {
+    private List<Rpc.PeerInfo> peersToExchange(TopicState topic, GossipPeer except) {
         return context
                 .choose(
                         topic.subscribers,
                         context.config.limits().exchangedMax(),
                         peer -> peer != except && peer.score() >= 0 && !peer.record.isEmpty())
                 .stream()
-                .map(peer -> new Rpc.Exchanged(peer.id.bytes(), peer.record))
+                .map(peer -> new Rpc.PeerInfo(peer.id.bytes(), peer.record))
                 .toList();
     }
 
     // ---- received control messages
 
-    void onGraft(Neighbour peer, TopicState topic) {
+    void onGraft(GossipPeer peer, TopicState topic) {
         context.count(GossipCount.GRAFT_RECEIVED);
         if (!topic.joined || topic.mesh.contains(peer)) {
             // A GRAFT for an unknown topic gets no response, because a peer could otherwise probe for topics.
             return;
         }
         long nowNs = context.nowNs();
-        BackOffs.BackOff waiting = backOffs.of(topic, peer, nowNs);
+        PruneBackoffs.Backoff backoff = backOffs.of(topic, peer, nowNs);
         long pruneNs = context.config.backOff().pruneNs();
         if (context.isExplicit(peer)) {
             context.count(GossipCount.GRAFT_REFUSED);
             prune(topic, peer, pruneNs, /* exchange= */ false);
-        } else if (waiting != null && nowNs < waiting.untilNs()) {
+        } else if (backoff != null && nowNs < backoff.untilNs()) {
             context.count(GossipCount.GRAFT_TOO_EARLY);
-            boolean flood = nowNs - waiting.sinceNs() < context.config.backOff().floodNs();
-            peer.standing.misdeed(flood ? 2 : 1);
+            boolean flood = nowNs - backoff.sinceNs() < context.config.backOff().floodNs();
+            peer.peerScore.penalize(flood ? 2 : 1);
             prune(topic, peer, pruneNs, /* exchange= */ false);
         } else if (peer.score() < 0) {
             context.count(GossipCount.GRAFT_REFUSED);
@@ -136,21 +136,21 @@ final class MeshKeeper {
             context.count(GossipCount.GRAFT_REFUSED);
             prune(topic, peer, pruneNs, context.config.exchange());
         } else {
-            enter(topic, peer);
+            addToMesh(topic, peer);
         }
     }
 
-    void onPrune(Neighbour peer, TopicState topic, Rpc.Pruning said) {
+    void onPrune(GossipPeer peer, TopicState topic, Rpc.Prune received) {
         context.count(GossipCount.PRUNE_RECEIVED);
-        gone(topic, peer);
+        removeFromMesh(topic, peer);
         GossipConfig.BackOff limits = context.config.backOff();
-        long seconds = said.backOffSeconds();
+        long seconds = received.backOffSeconds();
         // The value is unsigned on the wire and untrusted, so it is range-checked before the multiplication.
         long backOffNs = seconds == 0
                 ? limits.pruneNs()
                 : seconds < 0 || seconds > limits.maxNs() / SECOND ? limits.maxNs() : seconds * SECOND;
         backOffs.begin(topic, peer, backOffNs, context.nowNs());
-        if (said.peers().isEmpty() || !topic.joined) {
+        if (received.peers().isEmpty() || !topic.joined) {
             return;
         }
         if (!peer.trusted
@@ -158,28 +158,28 @@ final class MeshKeeper {
             context.count(GossipCount.EXCHANGE_UNTRUSTED);
             return;
         }
-        said.peers().forEach(named -> seek(named, peer));
+        received.peers().forEach(listed -> connectTo(listed, peer));
     }
 
-    private void seek(Rpc.Exchanged named, Neighbour teller) {
+    private void connectTo(Rpc.PeerInfo listed, GossipPeer sender) {
         try {
-            PeerId peer = PeerId.of(named.peer());
+            PeerId peer = PeerId.of(listed.peer());
             if (!context.neighbours.containsKey(peer)) {
-                PeerRecord record = PeerRecord.open(SignedEnvelope.of(named.record()));
+                PeerRecord record = PeerRecord.open(SignedEnvelope.of(listed.record()));
                 if (!record.peerId().equals(peer)) {
                     throw new IllegalArgumentException("the signed peer record belongs to another peer");
                 }
-                context.out(new GossipOutput.Seek(peer, named.record(), teller.id));
+                context.out(new GossipOutput.Seek(peer, listed.record(), sender.id));
             }
-        } catch (IllegalArgumentException unproven) {
+        } catch (IllegalArgumentException invalidRecord) {
             context.count(GossipCount.EXCHANGE_UNPROVEN);
         }
     }
 
     // ---- heartbeat
 
-    void beat(TopicState topic, long tick) {
-        for (Neighbour peer : List.copyOf(topic.mesh)) {
+    void heartbeat(TopicState topic, long tick) {
+        for (GossipPeer peer : List.copyOf(topic.mesh)) {
             if (peer.score() < 0) {
                 prune(topic, peer, context.config.backOff().pruneNs(), /* exchange= */ false);
             }
@@ -188,18 +188,18 @@ final class MeshKeeper {
             fill(topic, config.wanted());
         }
         if (topic.mesh.size() > config.high()) {
-            letGo(topic);
+            pruneExcess(topic);
         }
         if (topic.mesh.size() >= config.low()) {
             long outbound = topic.mesh.stream().filter(peer -> peer.outbound).count();
             context.choose(
                             topic.subscribers,
                             (int) (config.outbound() - outbound),
-                            peer -> peer.outbound && fits(topic, peer))
+                            peer -> peer.outbound && canGraft(topic, peer))
                     .forEach(peer -> graft(topic, peer));
         }
         if (tick % config.improveTicks() == 0 && topic.mesh.size() > 1) {
-            improve(topic);
+            graftOpportunistically(topic);
         }
     }
 
@@ -207,12 +207,12 @@ final class MeshKeeper {
      * Prunes an oversized mesh. It retains the best-scoring peers, enough outbound peers, and some random ones so that
      * a high score alone cannot capture the mesh.
      */
-    private void letGo(TopicState topic) {
-        List<Neighbour> ranked = new ArrayList<>(topic.mesh);
-        context.first(ranked, ranked.size());
-        ranked.sort(Comparator.comparingDouble(Neighbour::score).reversed());
-        List<Neighbour> rest = ranked.subList(config.best(), ranked.size());
-        context.first(rest, rest.size());
+    private void pruneExcess(TopicState topic) {
+        List<GossipPeer> ranked = new ArrayList<>(topic.mesh);
+        context.sample(ranked, ranked.size());
+        ranked.sort(Comparator.comparingDouble(GossipPeer::score).reversed());
+        List<GossipPeer> rest = ranked.subList(config.best(), ranked.size());
+        context.sample(rest, rest.size());
         long outbound = ranked.subList(0, config.wanted()).stream()
                 .filter(peer -> peer.outbound)
                 .count();
@@ -222,23 +222,23 @@ final class MeshKeeper {
                 while (ranked.get(to).outbound) {
                     to--;
                 }
-                Neighbour out = ranked.get(from);
+                GossipPeer out = ranked.get(from);
                 ranked.set(from, ranked.get(to));
                 ranked.set(to, out);
                 outbound++;
             }
         }
-        for (Neighbour peer : List.copyOf(ranked.subList(config.wanted(), ranked.size()))) {
+        for (GossipPeer peer : List.copyOf(ranked.subList(config.wanted(), ranked.size()))) {
             prune(topic, peer, context.config.backOff().pruneNs(), context.config.exchange());
         }
     }
 
-    private void improve(TopicState topic) {
-        List<Neighbour> byScore = new ArrayList<>(topic.mesh);
-        byScore.sort(Comparator.comparingDouble(Neighbour::score));
+    private void graftOpportunistically(TopicState topic) {
+        List<GossipPeer> byScore = new ArrayList<>(topic.mesh);
+        byScore.sort(Comparator.comparingDouble(GossipPeer::score));
         double median = byScore.get(byScore.size() / 2).score();
         if (median < context.config.scoring().thresholds().improve()) {
-            context.choose(topic.subscribers, config.improvePeers(), peer -> peer.score() > median && fits(topic, peer))
+            context.choose(topic.subscribers, config.improvePeers(), peer -> peer.score() > median && canGraft(topic, peer))
                     .forEach(peer -> graft(topic, peer));
         }
     }

@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The GossipSub state of a connected peer. It exists as long as our outbound stream to that peer is open. */
-final class Neighbour {
+final class GossipPeer {
     final PeerId id;
     final GossipVersion version;
     final boolean outbound;
     final Optional<IpAddress> ip;
-    final Standing standing;
+    final PeerScore peerScore;
     /** Whether the peer's exchange lists are accepted regardless of its score. */
     final boolean trusted;
     /** The peer's message id format. */
@@ -24,14 +24,14 @@ final class Neighbour {
     Bytes record = Bytes.EMPTY;
 
     final Set<TopicState> topics = new LinkedHashSet<>(4);
-    final Unsaid unsaid = new Unsaid();
+    final PendingControl pendingControl = new PendingControl();
 
     /** The number of meshes that contain the peer. */
     int meshes;
 
     // The next four counters are reset at each heartbeat.
     int ihaves;
-    int asked;
+    int requestedIds;
     int iwants;
     int unwantedIds;
 
@@ -39,20 +39,20 @@ final class Neighbour {
     final Map<Bytes, Long> unwanted = new LinkedHashMap<>(4);
 
     /** Whether an RPC has been received. Extensions are announced only in the first one. */
-    boolean heard;
+    boolean rpcReceived;
 
-    Neighbour(GossipInput.PeerUp up, Standing standing) {
+    GossipPeer(GossipInput.PeerUp up, PeerScore peerScore) {
         id = up.peer();
         version = up.version();
         outbound = up.outbound();
         ip = up.ip();
         trusted = up.trusted();
         form = up.form();
-        this.standing = standing;
+        this.peerScore = peerScore;
     }
 
     double score() {
-        return standing.score();
+        return peerScore.score();
     }
 
     @Override

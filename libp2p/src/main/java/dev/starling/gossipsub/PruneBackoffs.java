@@ -5,10 +5,10 @@ import dev.starling.tables.ExpiringMap;
 import org.jspecify.annotations.Nullable;
 
 /** The PRUNE backoffs: the peers that must stay out of a topic's mesh for some time. Entries outlive connections. */
-final class BackOffs {
-    private static final int MOST = 20_000;
+final class PruneBackoffs {
+    private static final int ENTRIES_MAX = 20_000;
 
-    private record Tie(String topic, PeerId peer) {}
+    private record Key(String topic, PeerId peer) {}
 
     /**
      * One backoff period.
@@ -16,27 +16,27 @@ final class BackOffs {
      * @param untilNs the end that both peers have agreed on. We wait one more heartbeat before grafting, to allow for
      *     clock differences
      */
-    record BackOff(long sinceNs, long untilNs) {}
+    record Backoff(long sinceNs, long untilNs) {}
 
-    private final ExpiringMap<Tie, BackOff> all = new ExpiringMap<>(MOST);
+    private final ExpiringMap<Key, Backoff> all = new ExpiringMap<>(ENTRIES_MAX);
     private final long slackNs;
 
-    BackOffs(long slackNs) {
+    PruneBackoffs(long slackNs) {
         this.slackNs = slackNs;
     }
 
     /** Starts or extends a backoff. It never shortens one. */
-    void begin(TopicState topic, Neighbour peer, long lifeNs, long nowNs) {
-        Tie tie = new Tie(topic.name, peer.id);
-        BackOff before = all.get(tie, nowNs);
-        long untilNs = Math.max(nowNs + lifeNs, before == null ? 0 : before.untilNs);
-        all.put(tie, new BackOff(nowNs, untilNs), untilNs + slackNs);
+    void begin(TopicState topic, GossipPeer peer, long durationNs, long nowNs) {
+        Key key = new Key(topic.name, peer.id);
+        Backoff before = all.get(key, nowNs);
+        long untilNs = Math.max(nowNs + durationNs, before == null ? 0 : before.untilNs);
+        all.put(key, new Backoff(nowNs, untilNs), untilNs + slackNs);
     }
 
     /** Returns the backoff of the peer in the topic, or null if it has no backoff. */
     @Nullable
-    BackOff of(TopicState topic, Neighbour peer, long nowNs) {
-        return all.get(new Tie(topic.name, peer.id), nowNs);
+    Backoff of(TopicState topic, GossipPeer peer, long nowNs) {
+        return all.get(new Key(topic.name, peer.id), nowNs);
     }
 
     void expire(long nowNs) {

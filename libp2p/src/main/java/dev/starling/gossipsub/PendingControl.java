@@ -9,7 +9,7 @@ import java.util.List;
  * The subscriptions and control messages that are waiting to be sent to one peer. They are collected while an input is
  * handled, and then encoded in as few frames as the size limit permits.
  */
-final class Unsaid {
+final class PendingControl {
     private static final int RPC_SUBSCRIPTION = 1;
     private static final int RPC_CONTROL = 3;
     private static final int IHAVE = 1;
@@ -23,23 +23,23 @@ final class Unsaid {
     private record Entry(int rpcField, int field, byte[] content) {}
 
     /** The entries that keep both peers' states consistent. They are never dropped, even for a slow peer. */
-    private final List<Entry> firm = new ArrayList<>(0);
+    private final List<Entry> essential = new ArrayList<>(0);
 
     private final List<Entry> gossip = new ArrayList<>(0);
 
     boolean isEmpty() {
-        return firm.isEmpty() && gossip.isEmpty();
+        return essential.isEmpty() && gossip.isEmpty();
     }
 
     void subscription(String topic, boolean joins) {
-        firm.add(new Entry(
+        essential.add(new Entry(
                 RPC_SUBSCRIPTION,
                 0,
                 new ProtoWriter().bool(1, joins).text(2, topic).toArray()));
     }
 
     void graft(String topic) {
-        firm.add(control(GRAFT, new ProtoWriter().text(1, topic)));
+        essential.add(control(GRAFT, new ProtoWriter().text(1, topic)));
     }
 
     /**
@@ -47,9 +47,9 @@ final class Unsaid {
      *
      * @param backOffSeconds the backoff, or 0 for a peer whose protocol version does not support backoffs
      */
-    void prune(String topic, List<Rpc.Exchanged> peers, long backOffSeconds) {
+    void prune(String topic, List<Rpc.PeerInfo> peers, long backOffSeconds) {
         ProtoWriter out = new ProtoWriter().text(1, topic);
-        for (Rpc.Exchanged peer : peers) {
+        for (Rpc.PeerInfo peer : peers) {
             ProtoWriter one = new ProtoWriter().bytes(1, peer.peer());
             if (!peer.record().isEmpty()) {
                 one.bytes(2, peer.record());
@@ -59,23 +59,23 @@ final class Unsaid {
         if (backOffSeconds > 0) {
             out.number(3, backOffSeconds);
         }
-        firm.add(control(PRUNE, out));
+        essential.add(control(PRUNE, out));
     }
 
     void testExtension() {
-        firm.addFirst(control(EXTENSIONS, new ProtoWriter().bool(RpcReader.TEST_EXTENSION, true)));
+        essential.addFirst(control(EXTENSIONS, new ProtoWriter().bool(RpcReader.TEST_EXTENSION, true)));
     }
 
-    void having(String topic, List<Bytes> ids, int bytesMax) {
-        cut(ids, bytesMax, part -> {
+    void ihave(String topic, List<Bytes> ids, int bytesMax) {
+        split(ids, bytesMax, part -> {
             ProtoWriter out = new ProtoWriter().text(1, topic);
             part.forEach(id -> out.bytes(2, id));
             gossip.add(control(IHAVE, out));
         });
     }
 
-    void asking(List<Bytes> ids, int bytesMax) {
-        cut(ids, bytesMax, part -> gossip.add(control(IWANT, ids(part))));
+    void iwant(List<Bytes> ids, int bytesMax) {
+        split(ids, bytesMax, part -> gossip.add(control(IWANT, ids(part))));
     }
 
     private static ProtoWriter ids(List<Bytes> ids) {
@@ -88,7 +88,7 @@ final class Unsaid {
      * Returns an IDONTWANT as a separate frame, because it is useful only if it arrives before the peer sends the
      * message.
      */
-    static Bytes unwanted(Bytes id) {
+    static Bytes idontwant(Bytes id) {
         return frame(List.of(control(IDONTWANT, ids(List.of(id)))));
     }
 
@@ -102,11 +102,11 @@ final class Unsaid {
         return new Entry(RPC_CONTROL, field, content.toArray());
     }
 
-    private interface Part {
+    private interface BatchConsumer {
         void take(List<Bytes> ids);
     }
 
-    private static void cut(List<Bytes> ids, int bytesMax, Part part) {
+    private static void split(List<Bytes> ids, int bytesMax, BatchConsumer part) {
         int from = 0;
         int bytes = 0;
         for (int i = 0; i < ids.size(); i++) {
@@ -127,11 +127,11 @@ final class Unsaid {
      * Removes the entries that must not be dropped, and returns them in frames of about {@code bytesMax} bytes. A
      * larger entry gets its own frame.
      */
-    List<Bytes> takeFirm(int bytesMax) {
-        return take(firm, bytesMax);
+    List<Bytes> takeEssential(int bytesMax) {
+        return take(essential, bytesMax);
     }
 
-    /** Removes the gossip entries, and returns them in frames like {@link #takeFirm}. */
+    /** Removes the gossip entries, and returns them in frames like {@link #takeEssential}. */
     List<Bytes> takeGossip(int bytesMax) {
         return take(gossip, bytesMax);
     }

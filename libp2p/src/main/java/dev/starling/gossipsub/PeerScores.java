@@ -1,0 +1,68 @@
+package dev.starling.gossipsub;
+
+import dev.starling.core.IpAddress;
+import dev.starling.encoding.PeerId;
+import dev.starling.tables.ExpiringMap;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Manages the {@link PeerScore} of every peer. A peer that disconnects with a negative score gets it back when it
+ * reconnects.
+ */
+final class PeerScores {
+    private final PeerScoring scoring;
+    private final ExpiringMap<PeerId, PeerScore> retained;
+    private final Map<IpAddress, PeerScore.Colocation> addresses = new HashMap<>();
+
+    PeerScores(PeerScoring scoring, int retainedMax) {
+        this.scoring = scoring;
+        retained = new ExpiringMap<>(retainedMax);
+    }
+
+    /**
+     * Returns whether the IP colocation penalty applies. Many peers in one private network are normal and do not
+     * indicate a Sybil attack.
+     */
+    private static boolean isCounted(IpAddress ip) {
+        return !ip.isLoopback() && !ip.isPrivate();
+    }
+
+    /**
+     * Returns the unit by which peers are counted. For IPv6 this is the /64 prefix, because one host controls all its
+     * addresses.
+     */
+    private static IpAddress unit(IpAddress ip) {
+        return ip.v4() ? ip : ip.prefix();
+    }
+
+    PeerScore onConnected(PeerId peer, Optional<IpAddress> ip, long nowNs) {
+        PeerScore before = retained.remove(peer, nowNs);
+        PeerScore peerScore = before == null ? new PeerScore(peer, scoring) : before;
+        ip.filter(PeerScores::isCounted).ifPresent(from -> {
+            PeerScore.Colocation same = addresses.computeIfAbsent(unit(from), one -> new PeerScore.Colocation());
+            same.peers++;
+            peerScore.address = same;
+        });
+        return peerScore;
+    }
+
+    /**
+     * Handles a disconnect. A positive score is discarded, so that an attacker cannot build one up and exploit it
+     * later.
+     */
+    void onDisconnected(PeerScore peerScore, Optional<IpAddress> ip, long nowNs) {
+        ip.filter(PeerScores::isCounted)
+                .ifPresent(
+                        from -> addresses.computeIfPresent(unit(from), (one, same) -> --same.peers > 0 ? same : null));
+        peerScore.address = null;
+        if (peerScore.score() < 0) {
+            retained.put(peerScore.peer, peerScore, nowNs + scoring.retainNs());
+        }
+    }
+
+    void expire(long nowNs) {
+        retained.expire(nowNs);
+    }
+}
