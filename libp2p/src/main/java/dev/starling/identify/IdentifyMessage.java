@@ -95,17 +95,17 @@ public record IdentifyMessage(
         void read(ProtoReader in) {
             while (in.next()) {
                 switch (in.field()) {
-                    case 1 -> key = readable(in, PublicKey::of).or(() -> key);
-                    case 2 -> KnownAddresses.add(in, listenAddresses, ADDRESSES_MAX);
+                    case 1 -> key = tryDecode(in, PublicKey::of).or(() -> key);
+                    case 2 -> AddressFieldReader.add(in, listenAddresses, ADDRESSES_MAX);
                     case 3 -> protocol(in.bytes(MESSAGE_BYTES_MAX));
                     case 4 -> {
                         List<Multiaddr> observed = new ArrayList<>();
-                        KnownAddresses.add(in, observed, 1);
+                        AddressFieldReader.add(in, observed, 1);
                         observedAddress = observed.stream().findFirst();
                     }
                     case 5 -> protocolVersion = Optional.of(text(in.bytes(MESSAGE_BYTES_MAX)));
                     case 6 -> agentVersion = Optional.of(text(in.bytes(MESSAGE_BYTES_MAX)));
-                    case 8 -> record = readable(in, SignedEnvelope::of).or(() -> record);
+                    case 8 -> record = tryDecode(in, SignedEnvelope::of).or(() -> record);
                     default -> in.skip();
                 }
             }
@@ -115,7 +115,7 @@ public record IdentifyMessage(
          * Decodes a field, or returns empty if it is invalid. As in go-libp2p and rust-libp2p, the rest of the message
          * is still used.
          */
-        private static <T> Optional<T> readable(ProtoReader in, Function<Bytes, T> read) {
+        private static <T> Optional<T> tryDecode(ProtoReader in, Function<Bytes, T> read) {
             Bytes binary = in.bytes(MESSAGE_BYTES_MAX);
             try {
                 return Optional.of(read.apply(binary));

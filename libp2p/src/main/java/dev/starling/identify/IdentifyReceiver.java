@@ -27,7 +27,7 @@ public final class IdentifyReceiver implements Machine<LayerInput, LayerOutput<I
     private @Nullable ByteArrayOutputStream part;
     private int missing;
     private long deadlineNs = Env.NEVER;
-    private boolean over;
+    private boolean finished;
 
     /** Creates the receiver for one stream. */
     public IdentifyReceiver() {}
@@ -39,12 +39,12 @@ public final class IdentifyReceiver implements Machine<LayerInput, LayerOutput<I
 
     @Override
     public void handle(LayerInput input, Env<? super LayerOutput<IdentifyMessage>> env) {
-        if (over) {
+        if (finished) {
             return;
         }
         switch (input) {
             case LayerInput.Begin() -> deadlineNs = env.nowNs() + TIMEOUT_NS;
-            case LayerInput.FromBelow(ByteBuffer data) -> take(data, env);
+            case LayerInput.FromBelow(ByteBuffer data) -> onData(data, env);
             case LayerInput.EndAbove() -> {}
             case LayerInput.FromAbove from ->
                 throw new IllegalArgumentException("an identify stream does not carry application data: " + from);
@@ -57,8 +57,8 @@ public final class IdentifyReceiver implements Machine<LayerInput, LayerOutput<I
         }
     }
 
-    private void take(ByteBuffer data, Env<? super LayerOutput<IdentifyMessage>> env) {
-        while (data.hasRemaining() && !over) {
+    private void onData(ByteBuffer data, Env<? super LayerOutput<IdentifyMessage>> env) {
+        while (data.hasRemaining() && !finished) {
             ByteArrayOutputStream open = part;
             if (open == null) {
                 lengthByte(data.get(), env);
@@ -114,14 +114,14 @@ public final class IdentifyReceiver implements Machine<LayerInput, LayerOutput<I
             fail("bad-message", String.valueOf(e.getMessage()), env);
             return;
         }
-        over = true;
+        finished = true;
         deadlineNs = Env.NEVER;
         env.out(new LayerOutput.Ready<>(message));
         env.out(new LayerOutput.End<>());
     }
 
     private void fail(String code, String reason, Env<? super LayerOutput<IdentifyMessage>> env) {
-        over = true;
+        finished = true;
         deadlineNs = Env.NEVER;
         env.out(new LayerOutput.Fail<>("identify-" + code, reason));
     }

@@ -38,7 +38,7 @@ public final class IdentifySender implements Machine<LayerInput, LayerOutput<Ide
         switch (input) {
             case LayerInput.Begin() -> {
                 deadlineNs = env.nowNs() + TIMEOUT_NS;
-                say(message.encoded(PART_BYTES_MAX), env);
+                send(message.encoded(PART_BYTES_MAX), env);
             }
             // The remote peer should send nothing on this stream, so any data is discarded.
             case LayerInput.FromBelow(ByteBuffer data) -> data.position(data.limit());
@@ -56,7 +56,7 @@ public final class IdentifySender implements Machine<LayerInput, LayerOutput<Ide
         }
     }
 
-    private static void say(List<Bytes> parts, Env<? super LayerOutput<IdentifyMessage>> env) {
+    private static void send(List<Bytes> parts, Env<? super LayerOutput<IdentifyMessage>> env) {
         for (Bytes part : parts) {
             ByteBuffer framed = ByteBuffer.allocate(Varint.BYTES_MAX + part.length());
             framed.put(Varint.encode(part.length())).put(part.shared()).flip();

@@ -76,7 +76,7 @@ public record PeerRecord(PeerId peerId, long sequence, List<Multiaddr> addresses
     private static void address(ProtoReader in, List<Multiaddr> addresses) {
         while (in.next()) {
             if (in.field() == 1) {
-                KnownAddresses.add(in, addresses, ADDRESSES_MAX);
+                AddressFieldReader.add(in, addresses, ADDRESSES_MAX);
             }
         }
     }

@@ -9,8 +9,8 @@ import java.util.List;
  * Decodes the addresses that other peers send. Unsupported addresses are skipped, because they could not be dialed
  * anyway.
  */
-final class KnownAddresses {
-    private KnownAddresses() {}
+final class AddressFieldReader {
+    private AddressFieldReader() {}
 
     /** Adds the address in the current field, unless the list is full or the address is unsupported. */
     static void add(ProtoReader in, List<Multiaddr> addresses, int countMax) {
