@@ -98,18 +98,18 @@ public final class AesGcm {
     private Cipher init(int mode, long sequence)
             throws GeneralSecurityException, InvalidKeyException, InvalidAlgorithmParameterException {
         Cipher ready = cipher;
-        SecretKeySpec same = secret;
-        if (ready == null || same == null) {
+        SecretKeySpec keySpec = secret;
+        if (ready == null || keySpec == null) {
             ready = Cipher.getInstance("AES/GCM/NoPadding");
-            same = new SecretKeySpec(key, "AES");
+            keySpec = new SecretKeySpec(key, "AES");
             cipher = ready;
-            secret = same;
+            secret = keySpec;
         }
         byte[] nonce = Arrays.copyOf(iv, IV_BYTES);
         for (int i = 0; i < Long.BYTES; i++) {
             nonce[IV_BYTES - 1 - i] ^= (byte) (sequence >>> (8 * i));
         }
-        ready.init(mode, same, new GCMParameterSpec(8 * TAG_BYTES, nonce));
+        ready.init(mode, keySpec, new GCMParameterSpec(8 * TAG_BYTES, nonce));
         return ready;
     }
 }

@@ -34,7 +34,7 @@ final class CertificateKey {
             this.keyBytes = keyBytes;
         }
 
-        boolean fits(Bytes spki) {
+        boolean matches(Bytes spki) {
             return spki.length() == prefix.length() + keyBytes
                     && spki.slice(0, prefix.length()).equals(prefix);
         }
@@ -54,7 +54,7 @@ final class CertificateKey {
     /** Returns the key, or null if its type or size is not accepted. The size is checked before any arithmetic. */
     static @Nullable CertificateKey of(Bytes spki) {
         for (Kind kind : Kind.values()) {
-            boolean fits = kind == Kind.RSA ? Rsa.accepts(spki) : kind.fits(spki);
+            boolean fits = kind == Kind.RSA ? Rsa.accepts(spki) : kind.matches(spki);
             ECPublicKeyParameters p256 = fits && kind == Kind.P256 ? Ecdsa.P256.decode(spki) : null;
             if (fits && (kind != Kind.P256 || p256 != null)) {
                 return new CertificateKey(kind, spki, p256);
@@ -73,23 +73,23 @@ final class CertificateKey {
                 kind == Kind.ED25519
                         && Ed25519.verify(
                                 spki.slice(kind.prefix.length(), spki.length()).shared(), message, signature);
-            case ECDSA_SECP384R1_SHA384 -> kind == Kind.P384 && jdk("EC", "SHA384withECDSA", null, message, signature);
-            case RSA_PSS_RSAE_SHA256 -> kind == Kind.RSA && pss("SHA-256", 32, message, signature);
-            case RSA_PSS_RSAE_SHA384 -> kind == Kind.RSA && pss("SHA-384", 48, message, signature);
-            case RSA_PSS_RSAE_SHA512 -> kind == Kind.RSA && pss("SHA-512", 64, message, signature);
-            case RSA_PKCS1_SHA256 -> kind == Kind.RSA && jdk("RSA", "SHA256withRSA", null, message, signature);
-            case RSA_PKCS1_SHA384 -> kind == Kind.RSA && jdk("RSA", "SHA384withRSA", null, message, signature);
-            case RSA_PKCS1_SHA512 -> kind == Kind.RSA && jdk("RSA", "SHA512withRSA", null, message, signature);
+            case ECDSA_SECP384R1_SHA384 -> kind == Kind.P384 && verifyWithJdk("EC", "SHA384withECDSA", null, message, signature);
+            case RSA_PSS_RSAE_SHA256 -> kind == Kind.RSA && verifyPss("SHA-256", 32, message, signature);
+            case RSA_PSS_RSAE_SHA384 -> kind == Kind.RSA && verifyPss("SHA-384", 48, message, signature);
+            case RSA_PSS_RSAE_SHA512 -> kind == Kind.RSA && verifyPss("SHA-512", 64, message, signature);
+            case RSA_PKCS1_SHA256 -> kind == Kind.RSA && verifyWithJdk("RSA", "SHA256withRSA", null, message, signature);
+            case RSA_PKCS1_SHA384 -> kind == Kind.RSA && verifyWithJdk("RSA", "SHA384withRSA", null, message, signature);
+            case RSA_PKCS1_SHA512 -> kind == Kind.RSA && verifyWithJdk("RSA", "SHA512withRSA", null, message, signature);
         };
     }
 
-    private boolean pss(String hash, int saltBytes, byte[] message, byte[] signature) {
+    private boolean verifyPss(String hash, int saltBytes, byte[] message, byte[] signature) {
         PSSParameterSpec parameters = new PSSParameterSpec(
                 hash, "MGF1", new MGF1ParameterSpec(hash), saltBytes, PSSParameterSpec.TRAILER_FIELD_BC);
-        return jdk("RSA", "RSASSA-PSS", parameters, message, signature);
+        return verifyWithJdk("RSA", "RSASSA-PSS", parameters, message, signature);
     }
 
-    private boolean jdk(
+    private boolean verifyWithJdk(
             String keys,
             String algorithm,
             @Nullable AlgorithmParameterSpec parameters,

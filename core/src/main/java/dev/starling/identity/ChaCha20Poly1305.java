@@ -58,9 +58,9 @@ public final class ChaCha20Poly1305 {
     private static final ThreadLocal<Cipher> STREAM = ThreadLocal.withInitial(() -> cipher("ChaCha20"));
 
     /** Zeros that yield ChaCha20's first block, half of which is the Poly1305 key (RFC 8439 §2.6). */
-    private static final byte[] NO_BYTES = new byte[64];
+    private static final byte[] ZERO_BLOCK = new byte[64];
 
-    private static volatile boolean multipliesVectors = true;
+    private static volatile boolean jdkMacIsFast = true;
 
     /**
      * Selects the Poly1305 implementation for the whole process. Code that can inspect the processor calls this once at
@@ -69,7 +69,7 @@ public final class ChaCha20Poly1305 {
      * @param multiplies whether the processor has the vector instructions that make the JDK's Poly1305 fast
      */
     public static void processor(boolean multiplies) {
-        multipliesVectors = multiplies;
+        jdkMacIsFast = multiplies;
     }
 
     private static Cipher cipher() {
@@ -98,8 +98,8 @@ public final class ChaCha20Poly1305 {
             throw new IndexOutOfBoundsException(
                     length + TAG_BYTES + " bytes do not fit in the output array at offset " + to);
         }
-        if (!multipliesVectors) {
-            return sealWithOurs(counter, ad, in, from, length, out, to);
+        if (!jdkMacIsFast) {
+            return sealWithOwnMac(counter, ad, in, from, length, out, to);
         }
         try {
             Cipher cipher = SEALING.get();
@@ -121,15 +121,15 @@ public final class ChaCha20Poly1305 {
         if (length < TAG_BYTES) {
             return -1;
         }
-        if (!multipliesVectors) {
-            return openWithOurs(counter, ad, in, from, length, out, to);
+        if (!jdkMacIsFast) {
+            return openWithOwnMac(counter, ad, in, from, length, out, to);
         }
         try {
             Cipher cipher = OPENING.get();
             IvParameterSpec nonce = nonce(counter);
             try {
                 init(cipher, Cipher.DECRYPT_MODE, nonce, ad);
-            } catch (InvalidKeyException asJustBefore) {
+            } catch (InvalidKeyException repeatedNonce) {
                 // The key and nonce repeat if an on-path attacker replays a message to two connections.
                 cipher.init(Cipher.DECRYPT_MODE, key, ANOTHER_NONCE);
                 init(cipher, Cipher.DECRYPT_MODE, nonce, ad);
@@ -140,7 +140,7 @@ public final class ChaCha20Poly1305 {
         }
     }
 
-    private int sealWithOurs(long counter, byte[] ad, byte[] in, int from, int length, byte[] out, int to) {
+    private int sealWithOwnMac(long counter, byte[] ad, byte[] in, int from, int length, byte[] out, int to) {
         try {
             Cipher stream = STREAM.get();
             Poly1305 mac = begin(stream, counter);
@@ -153,7 +153,7 @@ public final class ChaCha20Poly1305 {
         }
     }
 
-    private int openWithOurs(long counter, byte[] ad, byte[] in, int from, int length, byte[] out, int to) {
+    private int openWithOwnMac(long counter, byte[] ad, byte[] in, int from, int length, byte[] out, int to) {
         int plain = length - TAG_BYTES;
         if (to < 0 || out.length - to < plain) {
             throw new IndexOutOfBoundsException(plain + " bytes do not fit in the output array at offset " + to);
@@ -178,13 +178,13 @@ public final class ChaCha20Poly1305 {
         ChaCha20ParameterSpec start = new ChaCha20ParameterSpec(nonceBytes(counter), 0);
         try {
             stream.init(Cipher.ENCRYPT_MODE, key, start);
-        } catch (InvalidKeyException asJustBefore) {
+        } catch (InvalidKeyException repeatedNonce) {
             // The JDK cipher rejects the key and nonce that it used last. Encryption never repeats them, but decryption
             // may.
             stream.init(Cipher.ENCRYPT_MODE, key, new ChaCha20ParameterSpec(ANOTHER_NONCE.getIV(), 0));
             stream.init(Cipher.ENCRYPT_MODE, key, start);
         }
-        return new Poly1305(stream.update(NO_BYTES));
+        return new Poly1305(stream.update(ZERO_BLOCK));
     }
 
     private static void authenticate(Poly1305 mac, byte[] ad, byte[] sealed, int from, int length) {

@@ -22,15 +22,15 @@ public final class CurveProvider {
     /** This many operations take about as long as loading a native library. */
     private static final int BUSY_AFTER = 1_000;
 
-    private static final int AUTHORS = 1 << 10;
+    private static final int KEY_CACHE_SIZE = 1 << 10;
     private static final AtomicLong OPERATIONS = new AtomicLong();
     private static volatile @Nullable CurveProvider inUse;
     private static volatile @Nullable Runnable whenBusy;
 
-    private record Author(Bytes raw, java.security.PublicKey key) {}
+    private record CachedKey(Bytes raw, java.security.PublicKey key) {}
 
-    private static final class Raw extends EncodedKeySpec {
-        Raw(byte[] key) {
+    private static final class RawKeySpec extends EncodedKeySpec {
+        RawKeySpec(byte[] key) {
             super(key);
         }
 
@@ -43,7 +43,7 @@ public final class CurveProvider {
     private final Provider provider;
 
     /** A cache of recently validated keys, indexed by hash code. */
-    private final AtomicReferenceArray<@Nullable Author> authors = new AtomicReferenceArray<>(AUTHORS);
+    private final AtomicReferenceArray<@Nullable CachedKey> keyCache = new AtomicReferenceArray<>(KEY_CACHE_SIZE);
 
     CurveProvider(Provider provider) {
         this.provider = provider;
@@ -58,8 +58,8 @@ public final class CurveProvider {
     public static void use(Provider provider) {
         CurveProvider tried = new CurveProvider(provider);
         byte[] any = new byte[X25519.KEY_BYTES];
-        if (!tried.confirms(Ed25519.publicKey(any), any, Ed25519.sign(any, any))
-                || !tried.agrees(any, X25519.publicKey(any), new byte[X25519.KEY_BYTES])) {
+        if (!tried.tryVerify(Ed25519.publicKey(any), any, Ed25519.sign(any, any))
+                || !tried.tryAgree(any, X25519.publicKey(any), new byte[X25519.KEY_BYTES])) {
             throw new IllegalArgumentException(
                     provider.getName() + " does not support XDH and Ed25519 with raw keys; use Conscrypt");
         }
@@ -76,27 +76,27 @@ public final class CurveProvider {
      * one is worthwhile. The callback runs on the thread that performs that operation, which may be an event loop, so
      * it must not block.
      */
-    public static void whenBusy(Runnable told) {
-        whenBusy = told;
+    public static void whenBusy(Runnable callback) {
+        whenBusy = callback;
         OPERATIONS.set(0);
     }
 
     /** Counts one operation and returns the provider in use, or null if no provider has been set. */
-    static @Nullable CurveProvider take() {
+    static @Nullable CurveProvider forOperation() {
         CurveProvider present = inUse;
-        Runnable told = whenBusy;
-        if (present == null && told != null && OPERATIONS.incrementAndGet() == BUSY_AFTER) {
-            told.run();
+        Runnable callback = whenBusy;
+        if (present == null && callback != null && OPERATIONS.incrementAndGet() == BUSY_AFTER) {
+            callback.run();
         }
         return present;
     }
 
-    boolean agrees(byte[] secret, byte[] peerPublic, byte[] shared) {
+    boolean tryAgree(byte[] secret, byte[] peerPublic, byte[] shared) {
         try {
             KeyFactory keys = KeyFactory.getInstance("XDH", provider);
             KeyAgreement agreement = KeyAgreement.getInstance("XDH", provider);
-            agreement.init(keys.generatePrivate(new Raw(secret)));
-            agreement.doPhase(keys.generatePublic(new Raw(peerPublic)), true);
+            agreement.init(keys.generatePrivate(new RawKeySpec(secret)));
+            agreement.doPhase(keys.generatePublic(new RawKeySpec(peerPublic)), true);
             agreement.generateSecret(shared, 0);
             return !org.bouncycastle.util.Arrays.areAllZeroes(shared, 0, shared.length);
         } catch (GeneralSecurityException | RuntimeException refused) {
@@ -104,22 +104,22 @@ public final class CurveProvider {
         }
     }
 
-    boolean confirms(byte[] publicKey, byte[] message, byte[] signature) {
+    boolean tryVerify(byte[] publicKey, byte[] message, byte[] signature) {
         try {
-            int place = Arrays.hashCode(publicKey) & (AUTHORS - 1);
-            Author author = authors.get(place);
-            if (author == null || !Arrays.equals(author.raw.shared(), publicKey)) {
+            int slot = Arrays.hashCode(publicKey) & (KEY_CACHE_SIZE - 1);
+            CachedKey cached = keyCache.get(slot);
+            if (cached == null || !Arrays.equals(cached.raw.shared(), publicKey)) {
                 // BoringSSL accepts small-order keys, for which anyone can forge signatures.
                 if (!org.bouncycastle.math.ec.rfc8032.Ed25519.validatePublicKeyPartial(publicKey, 0)) {
                     return false;
                 }
-                author = new Author(
+                cached = new CachedKey(
                         Bytes.wrap(publicKey.clone()),
-                        KeyFactory.getInstance("Ed25519", provider).generatePublic(new Raw(publicKey)));
-                authors.set(place, author);
+                        KeyFactory.getInstance("Ed25519", provider).generatePublic(new RawKeySpec(publicKey)));
+                keyCache.set(slot, cached);
             }
             Signature check = Signature.getInstance("Ed25519", provider);
-            check.initVerify(author.key);
+            check.initVerify(cached.key);
             check.update(message);
             return check.verify(signature);
         } catch (GeneralSecurityException | RuntimeException refused) {

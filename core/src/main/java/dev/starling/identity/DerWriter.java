@@ -32,22 +32,22 @@ final class DerWriter {
     }
 
     DerWriter sequence(Consumer<DerWriter> content) {
-        return constructed(Der.SEQUENCE, content);
+        return constructed(DerReader.SEQUENCE, content);
     }
 
     DerWriter integer(BigInteger value) {
-        return element(Der.INTEGER, value.toByteArray());
+        return element(DerReader.INTEGER, value.toByteArray());
     }
 
     DerWriter octets(byte[] content) {
-        return element(Der.OCTET_STRING, content);
+        return element(DerReader.OCTET_STRING, content);
     }
 
     /** Writes a BIT STRING of whole bytes, with no unused bits. */
     DerWriter bits(byte[] content) {
         byte[] withCount = new byte[1 + content.length];
         System.arraycopy(content, 0, withCount, 1, content.length);
-        return element(Der.BIT_STRING, withCount);
+        return element(DerReader.BIT_STRING, withCount);
     }
 
     /** Writes bytes that are already DER-encoded. */

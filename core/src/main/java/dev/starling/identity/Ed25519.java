@@ -36,8 +36,8 @@ public final class Ed25519 {
         if (publicKey.length != 32 || signature.length != 64) {
             return false;
         }
-        CurveProvider fast = CurveProvider.take();
-        return (fast != null && fast.confirms(publicKey, message, signature))
+        CurveProvider fast = CurveProvider.forOperation();
+        return (fast != null && fast.tryVerify(publicKey, message, signature))
                 || org.bouncycastle.math.ec.rfc8032.Ed25519.verify(
                         signature, 0, publicKey, 0, message, 0, message.length);
     }

@@ -39,7 +39,7 @@ final class EdwardsPoint {
     }
 
     static EdwardsPoint base() {
-        return known(BASE);
+        return decodeTrusted(BASE);
     }
 
     /**
@@ -47,23 +47,23 @@ final class EdwardsPoint {
      * identity.
      */
     static @Nullable EdwardsPoint decode(byte[] encoded) {
-        return encoded.length == BYTES && Ed25519.validatePublicKeyFull(encoded, 0) ? known(encoded) : null;
+        return encoded.length == BYTES && Ed25519.validatePublicKeyFull(encoded, 0) ? decodeTrusted(encoded) : null;
     }
 
     /** Decodes a constant from a specification without validating it, which would cost as much as a multiplication. */
-    static EdwardsPoint known(byte[] encoded) {
+    static EdwardsPoint decodeTrusted(byte[] encoded) {
         EdwardsPoint point = neutral();
         X25519Field.decode255(encoded, point.y);
         // x² = (y² − 1) / (d·y² + 1)
-        int[] above = X25519Field.create();
-        int[] below = X25519Field.create();
-        X25519Field.sqr(point.y, above);
-        X25519Field.mul(above, d(), below);
-        X25519Field.subOne(above);
-        X25519Field.addOne(below);
-        X25519Field.carry(above);
-        X25519Field.carry(below);
-        X25519Field.sqrtRatioVar(above, below, point.x);
+        int[] numerator = X25519Field.create();
+        int[] denominator = X25519Field.create();
+        X25519Field.sqr(point.y, numerator);
+        X25519Field.mul(numerator, d(), denominator);
+        X25519Field.subOne(numerator);
+        X25519Field.addOne(denominator);
+        X25519Field.carry(numerator);
+        X25519Field.carry(denominator);
+        X25519Field.sqrtRatioVar(numerator, denominator, point.x);
         X25519Field.normalize(point.x);
         if ((point.x[0] & 1) != (encoded[BYTES - 1] & 0x80) >>> 7) {
             X25519Field.negate(point.x, point.x);

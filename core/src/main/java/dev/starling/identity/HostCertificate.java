@@ -122,9 +122,9 @@ public final class HostCertificate {
         byte[] text = Bytes.of(serial).hex().getBytes(US_ASCII);
         return new DerWriter()
                 .sequence(names -> names.constructed(
-                        Der.SET,
+                        DerReader.SET,
                         set -> set.sequence(
-                                pair -> pair.raw(COMMON_NAME.shared()).element(Der.UTF8_STRING, text))))
+                                pair -> pair.raw(COMMON_NAME.shared()).element(DerReader.UTF8_STRING, text))))
                 .toArray();
     }
 
@@ -141,7 +141,7 @@ public final class HostCertificate {
                 + twoDigits(time.getMinute())
                 + twoDigits(time.getSecond())
                 + "Z";
-        return out.element(utc ? Der.UTC_TIME : Der.GENERALIZED_TIME, text.getBytes(US_ASCII));
+        return out.element(utc ? DerReader.UTC_TIME : DerReader.GENERALIZED_TIME, text.getBytes(US_ASCII));
     }
 
     private static String twoDigits(int value) {
@@ -163,7 +163,7 @@ public final class HostCertificate {
         return new DerWriter()
                 .sequence(extension -> extension
                         .raw(EXTENSION_OID.shared())
-                        .element(Der.BOOLEAN, TRUE)
+                        .element(DerReader.BOOLEAN, TRUE)
                         .octets(signedKey))
                 .toArray();
     }

@@ -45,7 +45,7 @@ public enum KeyFormat {
         @Override
         public byte[] encode(Identity identity) {
             String text = Base64.getEncoder()
-                    .encodeToString(LibP2pKey.encode(identity).shared());
+                    .encodeToString(PrivateKeyProtobuf.encode(identity).shared());
             return (text + "\n").getBytes(StandardCharsets.US_ASCII);
         }
     },
@@ -57,7 +57,7 @@ public enum KeyFormat {
     PROTOBUF_RAW {
         @Override
         public byte[] encode(Identity identity) {
-            return LibP2pKey.encode(identity).toArray();
+            return PrivateKeyProtobuf.encode(identity).toArray();
         }
     };
 
@@ -75,9 +75,9 @@ public enum KeyFormat {
             return Pkcs8.decode(Bytes.of(content));
         }
         // The protobuf tag is the backspace character, with which no text starts.
-        return content.length > 0 && content[0] == LibP2pKey.TYPE_TAG
-                ? LibP2pKey.decode(Bytes.of(content))
-                : KeyText.decode(text(content));
+        return content.length > 0 && content[0] == PrivateKeyProtobuf.TYPE_TAG
+                ? PrivateKeyProtobuf.decode(Bytes.of(content))
+                : KeyTextParser.decode(text(content));
     }
 
     /** Decodes the file leniently. The key itself is ASCII, so the surrounding text does not need to be readable. */

@@ -66,7 +66,7 @@ final class Pkcs8 {
             if (bits.length() != 33 || bits.at(0) != 0) {
                 throw malformed();
             }
-            LibP2pKey.requireFits(identity, bits.slice(1, 33));
+            PrivateKeyProtobuf.requireMatchingPublicKey(identity, bits.slice(1, 33));
         }
         fields.requireEnd();
         return identity;

@@ -70,9 +70,9 @@ final class Poly1305 {
             long low0 = (a0 * r0 & LIMB) + (a1 * s2 & LIMB) + (a2 * s1 & LIMB);
             long low1 = (a0 * r1 & LIMB) + (a1 * r0 & LIMB) + (a2 * s2 & LIMB);
             long low2 = (a0 * r2 & LIMB) + (a1 * r1 & LIMB) + (a2 * r0 & LIMB);
-            long high0 = above(a0, r0) + above(a1, s2) + above(a2, s1);
-            long high1 = above(a0, r1) + above(a1, r0) + above(a2, s2);
-            long high2 = above(a0, r2) + above(a1, r1) + above(a2, r0);
+            long high0 = highProduct(a0, r0) + highProduct(a1, s2) + highProduct(a2, s1);
+            long high1 = highProduct(a0, r1) + highProduct(a1, r0) + highProduct(a2, s2);
+            long high2 = highProduct(a0, r2) + highProduct(a1, r1) + highProduct(a2, r0);
             a0 = low0 & LIMB;
             low1 += high0 + (low0 >>> 44);
             a1 = low1 & LIMB;
@@ -91,7 +91,7 @@ final class Poly1305 {
      * Returns the product shifted right by 44 bits. The limb has at most 45 bits and the factor 49, so neither shift
      * overflows.
      */
-    private static long above(long limb, long factor) {
+    private static long highProduct(long limb, long factor) {
         return Math.multiplyHigh(limb << 18, factor << 2);
     }
 

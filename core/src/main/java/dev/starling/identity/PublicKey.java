@@ -96,7 +96,7 @@ public record PublicKey(KeyType type, Bytes data) {
      * @param what a description of the data that was verified, such as "the static key"
      */
     public String unsigned(String what) {
-        String refusal = type == KeyType.RSA ? Rsa.refusal(data) : "";
+        String refusal = type == KeyType.RSA ? Rsa.rejectionReason(data) : "";
         return refusal.isEmpty()
                 ? what + " is not signed by " + peerId()
                 : "the RSA key of " + peerId() + " is not accepted: " + refusal;

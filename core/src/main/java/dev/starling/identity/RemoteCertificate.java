@@ -97,33 +97,33 @@ public final class RemoteCertificate {
     }
 
     private static Parts parse(Bytes der) throws CertificateRefused {
-        Der whole = Der.of(der.shared());
-        Der certificate = whole.enter(Der.SEQUENCE);
+        DerReader whole = DerReader.of(der.shared());
+        DerReader certificate = whole.enter(DerReader.SEQUENCE);
         whole.finish();
-        Bytes tbs = certificate.element(Der.SEQUENCE);
-        Bytes algorithm = certificate.element(Der.SEQUENCE);
+        Bytes tbs = certificate.element(DerReader.SEQUENCE);
+        Bytes algorithm = certificate.element(DerReader.SEQUENCE);
         byte[] signature = certificate.bits();
         certificate.finish();
 
-        Der outer = Der.of(tbs.shared());
-        Der fields = outer.enter(Der.SEQUENCE);
-        Der version = fields.enter(VERSION_TAG);
-        if (!version.element(Der.INTEGER).equals(VERSION_3)) {
+        DerReader outer = DerReader.of(tbs.shared());
+        DerReader fields = outer.enter(DerReader.SEQUENCE);
+        DerReader version = fields.enter(VERSION_TAG);
+        if (!version.element(DerReader.INTEGER).equals(VERSION_3)) {
             throw new IllegalArgumentException("not a certificate of version 3");
         }
         version.finish();
-        if (fields.element(Der.INTEGER).length() > 2 + SERIAL_BYTES_MAX) {
+        if (fields.element(DerReader.INTEGER).length() > 2 + SERIAL_BYTES_MAX) {
             throw new IllegalArgumentException("the certificate's serial number is too long");
         }
-        if (!fields.element(Der.SEQUENCE).equals(algorithm)) {
+        if (!fields.element(DerReader.SEQUENCE).equals(algorithm)) {
             throw new IllegalArgumentException("the certificate names two different signature algorithms");
         }
-        fields.enter(Der.SEQUENCE); // issuer
-        Der validity = fields.enter(Der.SEQUENCE);
+        fields.enter(DerReader.SEQUENCE); // issuer
+        DerReader validity = fields.enter(DerReader.SEQUENCE);
         Validity valid = new Validity(time(validity), time(validity));
         validity.finish();
-        fields.enter(Der.SEQUENCE); // subject
-        Bytes spki = fields.element(Der.SEQUENCE);
+        fields.enter(DerReader.SEQUENCE); // subject
+        Bytes spki = fields.element(DerReader.SEQUENCE);
         Bytes signedKey = extensions(fields);
         fields.finish();
         return new Parts(tbs, scheme(algorithm, signature), signature, valid, spki, signedKey);
@@ -138,9 +138,9 @@ public final class RemoteCertificate {
         return scheme;
     }
 
-    private static LocalDateTime time(Der in) {
-        boolean utc = in.isNext(Der.UTC_TIME);
-        byte[] text = in.content(utc ? Der.UTC_TIME : Der.GENERALIZED_TIME);
+    private static LocalDateTime time(DerReader in) {
+        boolean utc = in.isNext(DerReader.UTC_TIME);
+        byte[] text = in.content(utc ? DerReader.UTC_TIME : DerReader.GENERALIZED_TIME);
         int digits = utc ? UTC_DIGITS : GENERALIZED_DIGITS;
         if (text.length != digits + 1 || text[digits] != 'Z') {
             throw new IllegalArgumentException(
@@ -172,21 +172,21 @@ public final class RemoteCertificate {
     }
 
     /** Checks all extensions and returns the content of the libp2p extension. */
-    private static Bytes extensions(Der fields) throws CertificateRefused {
+    private static Bytes extensions(DerReader fields) throws CertificateRefused {
         Bytes signedKey = null;
         if (fields.hasMore() && !fields.isNext(EXTENSIONS_TAG)) {
             throw new IllegalArgumentException("the certificate has unique ids, which libp2p forbids");
         }
         if (fields.hasMore()) {
-            Der tagged = fields.enter(EXTENSIONS_TAG);
-            Der list = tagged.enter(Der.SEQUENCE);
+            DerReader tagged = fields.enter(EXTENSIONS_TAG);
+            DerReader list = tagged.enter(DerReader.SEQUENCE);
             tagged.finish();
             for (int i = 0; list.hasMore(); i++) {
                 if (i == EXTENSIONS_MAX) {
                     throw new IllegalArgumentException(
                             "the certificate has more than " + EXTENSIONS_MAX + " extensions");
                 }
-                Bytes found = extension(list.enter(Der.SEQUENCE));
+                Bytes found = extension(list.enter(DerReader.SEQUENCE));
                 if (found != null && signedKey != null) {
                     throw new IllegalArgumentException("the certificate has two libp2p extensions");
                 }
@@ -199,19 +199,19 @@ public final class RemoteCertificate {
         return signedKey;
     }
 
-    private static @Nullable Bytes extension(Der in) throws CertificateRefused {
-        Bytes oid = in.element(Der.OBJECT_IDENTIFIER);
+    private static @Nullable Bytes extension(DerReader in) throws CertificateRefused {
+        Bytes oid = in.element(DerReader.OBJECT_IDENTIFIER);
         boolean critical = false;
-        if (in.isNext(Der.BOOLEAN)) {
-            byte[] value = in.content(Der.BOOLEAN);
+        if (in.isNext(DerReader.BOOLEAN)) {
+            byte[] value = in.content(DerReader.BOOLEAN);
             critical = value.length != 1 || value[0] != 0;
         }
-        byte[] value = in.content(Der.OCTET_STRING);
+        byte[] value = in.content(DerReader.OCTET_STRING);
         in.finish();
         if (oid.equals(HostCertificate.EXTENSION_OID)) {
             return Bytes.wrap(value);
         }
-        if (critical && !oid.equals(BASIC_CONSTRAINTS) && !(oid.equals(KEY_USAGE) && signs(value))) {
+        if (critical && !oid.equals(BASIC_CONSTRAINTS) && !(oid.equals(KEY_USAGE) && permitsSigning(value))) {
             throw new CertificateRefused(
                     "critical-extension", "the certificate has an unknown critical extension: " + oid);
         }
@@ -219,9 +219,9 @@ public final class RemoteCertificate {
     }
 
     /** Returns whether a key usage extension permits signing handshakes. */
-    private static boolean signs(byte[] keyUsage) {
-        Der in = Der.of(keyUsage);
-        byte[] bits = in.content(Der.BIT_STRING);
+    private static boolean permitsSigning(byte[] keyUsage) {
+        DerReader in = DerReader.of(keyUsage);
+        byte[] bits = in.content(DerReader.BIT_STRING);
         in.finish();
         return bits.length >= 2 && (bits[1] & DIGITAL_SIGNATURE) != 0;
     }
@@ -230,11 +230,11 @@ public final class RemoteCertificate {
         PublicKey hostKey;
         byte[] signature;
         try {
-            Der outer = Der.of(parts.signedKey().shared());
-            Der pair = outer.enter(Der.SEQUENCE);
+            DerReader outer = DerReader.of(parts.signedKey().shared());
+            DerReader pair = outer.enter(DerReader.SEQUENCE);
             outer.finish();
-            hostKey = PublicKey.of(Bytes.wrap(pair.content(Der.OCTET_STRING)));
-            signature = pair.content(Der.OCTET_STRING);
+            hostKey = PublicKey.of(Bytes.wrap(pair.content(DerReader.OCTET_STRING)));
+            signature = pair.content(DerReader.OCTET_STRING);
             pair.finish();
         } catch (IllegalArgumentException malformed) {
             throw new CertificateRefused("bad-extension", String.valueOf(malformed.getMessage()));

@@ -66,7 +66,7 @@ final class Rsa {
     }
 
     /** Returns the reason why {@code key} is rejected, or an empty string if it is accepted. */
-    static String refusal(Bytes key) {
+    static String rejectionReason(Bytes key) {
         try {
             new Rsa(key.shared()).spec();
             return "";

@@ -29,7 +29,7 @@ public record SignedEnvelope(PublicKey key, Bytes payloadType, Bytes payload, By
      * topics and rendezvous points, and the application may verify it again. The array needs no synchronisation,
      * because {@link Bytes} is immutable and a miss does not change any result.
      */
-    private static final @Nullable Bytes[] HELD = new Bytes[1024];
+    private static final @Nullable Bytes[] VERIFIED = new Bytes[1024];
 
     /** Signs a payload for the given domain, such as {@code libp2p-peer-record}. */
     public static SignedEnvelope seal(Identity identity, String domain, Bytes payloadType, Bytes payload) {
@@ -66,17 +66,17 @@ public record SignedEnvelope(PublicKey key, Bytes payloadType, Bytes payload, By
     /** Returns whether the signature is valid for the given domain. */
     public boolean verify(String domain) {
         byte[] signed = signed(domain, payloadType, payload);
-        Bytes claim = Bytes.wrap(Hashes.sha256(
+        Bytes fingerprint = Bytes.wrap(Hashes.sha256(
                 prefixed(key.encoded()).shared(), prefixed(signature).shared(), signed));
-        int place = Math.floorMod(claim.hashCode(), HELD.length);
-        if (claim.equals(HELD[place])) {
+        int slot = Math.floorMod(fingerprint.hashCode(), VERIFIED.length);
+        if (fingerprint.equals(VERIFIED[slot])) {
             return true;
         }
-        boolean holds = key.verify(signed, signature.shared());
-        if (holds) {
-            HELD[place] = claim;
+        boolean valid = key.verify(signed, signature.shared());
+        if (valid) {
+            VERIFIED[slot] = fingerprint;
         }
-        return holds;
+        return valid;
     }
 
     private static byte[] signed(String domain, Bytes payloadType, Bytes payload) {

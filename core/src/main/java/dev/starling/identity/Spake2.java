@@ -19,7 +19,7 @@ public final class Spake2 {
     /** The number of random bytes that each side needs. */
     public static final int RANDOM_BYTES = 64;
 
-    private static final byte LETTER = 'S';
+    private static final byte SYMMETRIC_SIDE = 'S';
     private static final int PASSWORD_SCALAR_BYTES = 48;
     private static final byte[] PASSWORD_INFO = {'S', 'P', 'A', 'K', 'E', '2', ' ', 'p', 'w'};
     private static final byte[] BLINDING =
@@ -27,7 +27,7 @@ public final class Spake2 {
 
     private final byte[] password;
     private final byte[] identity;
-    private final BigInteger own;
+    private final BigInteger secretScalar;
     private final EdwardsPoint blinding;
     private final byte[] message;
 
@@ -44,12 +44,12 @@ public final class Spake2 {
         }
         this.password = password.clone();
         this.identity = identity.clone();
-        own = new BigInteger(1, random).mod(EdwardsPoint.ORDER);
+        secretScalar = new BigInteger(1, random).mod(EdwardsPoint.ORDER);
         byte[] scalar = Hashes.hkdfSha256(password, PASSWORD_INFO, PASSWORD_SCALAR_BYTES);
-        blinding = EdwardsPoint.known(BLINDING).times(new BigInteger(1, scalar).mod(EdwardsPoint.ORDER));
-        byte[] point = EdwardsPoint.base().times(own).plus(blinding).encode();
+        blinding = EdwardsPoint.decodeTrusted(BLINDING).times(new BigInteger(1, scalar).mod(EdwardsPoint.ORDER));
+        byte[] point = EdwardsPoint.base().times(secretScalar).plus(blinding).encode();
         message = new byte[MESSAGE_BYTES];
-        message[0] = LETTER;
+        message[0] = SYMMETRIC_SIDE;
         System.arraycopy(point, 0, message, 1, point.length);
     }
 
@@ -65,7 +65,7 @@ public final class Spake2 {
      * @return the key, or null if {@code theirs} is malformed or is a reflection of this side's message
      */
     public byte @Nullable [] key(byte[] theirs) {
-        if (theirs.length != MESSAGE_BYTES || theirs[0] != LETTER || Arrays.equals(theirs, message)) {
+        if (theirs.length != MESSAGE_BYTES || theirs[0] != SYMMETRIC_SIDE || Arrays.equals(theirs, message)) {
             return null;
         }
         byte[] other = Arrays.copyOfRange(theirs, 1, MESSAGE_BYTES);
@@ -74,7 +74,7 @@ public final class Spake2 {
             return null;
         }
         byte[] mine = Arrays.copyOfRange(message, 1, MESSAGE_BYTES);
-        byte[] shared = point.plus(blinding.negated()).times(own).encode();
+        byte[] shared = point.plus(blinding.negated()).times(secretScalar).encode();
         boolean first = Arrays.compareUnsigned(mine, other) < 0;
         return Hashes.sha256(
                 Hashes.sha256(password), Hashes.sha256(identity), first ? mine : other, first ? other : mine, shared);

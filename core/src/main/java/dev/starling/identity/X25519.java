@@ -38,8 +38,8 @@ public final class X25519 {
         if (peerPublic.length != KEY_BYTES) {
             return false;
         }
-        CurveProvider fast = CurveProvider.take();
-        return (fast != null && fast.agrees(secret, peerPublic, out32))
+        CurveProvider fast = CurveProvider.forOperation();
+        return (fast != null && fast.tryAgree(secret, peerPublic, out32))
                 || org.bouncycastle.math.ec.rfc7748.X25519.calculateAgreement(secret, 0, peerPublic, 0, out32, 0);
     }
 

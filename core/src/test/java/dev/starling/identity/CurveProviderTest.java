@@ -34,10 +34,10 @@ class CurveProviderTest {
             byte[] expected = new byte[32];
             byte[] shared = new byte[32];
             assertThat(X25519.agree(secret, other, expected)).isTrue();
-            assertThat(fast.agrees(secret, other, shared)).isTrue();
+            assertThat(fast.tryAgree(secret, other, shared)).isTrue();
             assertThat(shared).isEqualTo(expected);
         }
-        assertThat(fast.agrees(drawn(32), new byte[32], new byte[32])).isFalse();
+        assertThat(fast.tryAgree(drawn(32), new byte[32], new byte[32])).isFalse();
     }
 
     @Test
@@ -47,16 +47,16 @@ class CurveProviderTest {
             byte[] seed = drawn(32);
             byte[] message = drawn(1 + i);
             byte[][] parts = {Ed25519.publicKey(seed), message, Ed25519.sign(seed, message)};
-            assertThat(fast.confirms(parts[0], parts[1], parts[2])).isTrue();
+            assertThat(fast.tryVerify(parts[0], parts[1], parts[2])).isTrue();
             parts[i % 3][random.nextInt(parts[i % 3].length)] ^= (byte) (1 << random.nextInt(8));
-            assertThat(fast.confirms(parts[0], parts[1], parts[2])).isFalse();
+            assertThat(fast.tryVerify(parts[0], parts[1], parts[2])).isFalse();
         }
     }
 
     @Test
     void the_neutral_point_is_no_key_though_the_equation_holds_for_every_message() {
         byte[] neutral = Arrays.copyOf(new byte[] {1}, 32);
-        assertThat(conscrypt().confirms(neutral, drawn(10), Arrays.copyOf(neutral, 64)))
+        assertThat(conscrypt().tryVerify(neutral, drawn(10), Arrays.copyOf(neutral, 64)))
                 .isFalse();
     }
 

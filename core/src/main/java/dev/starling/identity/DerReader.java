@@ -7,7 +7,7 @@ import java.util.Arrays;
  * A reader for untrusted ASN.1 in DER (X.690 §10). It accepts only definite lengths in their shortest form, never reads
  * past the end, and checks each length before copying. Malformed input causes an {@link IllegalArgumentException}.
  */
-final class Der {
+final class DerReader {
     static final int BOOLEAN = 0x01;
     static final int INTEGER = 0x02;
     static final int BIT_STRING = 0x03;
@@ -23,15 +23,15 @@ final class Der {
     private final int end;
     private int at;
 
-    private Der(byte[] in, int from, int end) {
+    private DerReader(byte[] in, int from, int end) {
         this.in = in;
         at = from;
         this.end = end;
     }
 
     /** Returns a reader for all of {@code der}, which must not be modified while it is read. */
-    static Der of(byte[] der) {
-        return new Der(der, 0, der.length);
+    static DerReader of(byte[] der) {
+        return new DerReader(der, 0, der.length);
     }
 
     boolean hasMore() {
@@ -44,7 +44,7 @@ final class Der {
     }
 
     /** Consumes the next element, which must have the given tag, and returns a reader for its content. */
-    Der enter(int tag) {
+    DerReader enter(int tag) {
         if (!isNext(tag)) {
             throw new IllegalArgumentException("expected DER tag 0x" + Integer.toHexString(tag) + " at offset " + at);
         }
@@ -54,14 +54,14 @@ final class Der {
             throw new IllegalArgumentException(
                     "a DER element of " + length + " bytes at offset " + at + " exceeds its container");
         }
-        Der content = new Der(in, at, at + length);
+        DerReader content = new DerReader(in, at, at + length);
         at += length;
         return content;
     }
 
     /** Reads the content of the next element, which must have the given tag. */
     byte[] content(int tag) {
-        Der content = enter(tag);
+        DerReader content = enter(tag);
         return Arrays.copyOfRange(in, content.at, content.end);
     }
 
@@ -74,7 +74,7 @@ final class Der {
 
     /** Reads the content of the next element, which must be a BIT STRING of whole bytes. */
     byte[] bits() {
-        Der content = enter(BIT_STRING);
+        DerReader content = enter(BIT_STRING);
         if (content.at == content.end || in[content.at] != 0) {
             throw new IllegalArgumentException("expected a BIT STRING of whole bytes");
         }

@@ -8,13 +8,13 @@ import java.util.Locale;
  * The codec for libp2p's {@code PrivateKey {1: type, 2: data}} message with an Ed25519 key. The data is the seed
  * followed by the public key (peer-ids, "Ed25519").
  */
-final class LibP2pKey {
+final class PrivateKeyProtobuf {
     static final int TYPE_TAG = 0x08; // field 1, varint
     private static final int DATA_TAG = 0x12; // field 2, length-delimited
     private static final int KEY_BYTES = 32;
     private static final KeyType[] TYPES = KeyType.values();
 
-    private LibP2pKey() {}
+    private PrivateKeyProtobuf() {}
 
     static Bytes encode(Identity identity) {
         return Bytes.concat(
@@ -43,7 +43,7 @@ final class LibP2pKey {
         }
         Identity identity = Identity.ofSeed(message.slice(at, at + KEY_BYTES));
         for (int i = at + KEY_BYTES; i < in.length; i += KEY_BYTES) {
-            requireFits(identity, message.slice(i, i + KEY_BYTES));
+            requireMatchingPublicKey(identity, message.slice(i, i + KEY_BYTES));
         }
         return identity;
     }
@@ -52,7 +52,7 @@ final class LibP2pKey {
      * Checks that a public key stored with the secret key belongs to it. A mismatch means corruption, or an attempt to
      * give one key two ids.
      */
-    static void requireFits(Identity identity, Bytes publicKey) {
+    static void requireMatchingPublicKey(Identity identity, Bytes publicKey) {
         if (!identity.publicKey().equals(publicKey)) {
             throw new IllegalArgumentException("it is damaged: its public key does not match its secret key");
         }

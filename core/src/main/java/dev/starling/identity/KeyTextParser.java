@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Parses the text formats of secret keys. */
-final class KeyText {
+final class KeyTextParser {
     /** Matches a PEM block, including the RFC 1421 headers of OpenSSL's older formats. */
     private static final Pattern PEM = Pattern.compile(
             "-----BEGIN ([A-Z0-9 ]+)-----\\s((?:[A-Za-z0-9-]+: [^\\r\\n]*\\R)*)([A-Za-z0-9+/=\\s]*)-----END \\1-----");
@@ -21,7 +21,7 @@ final class KeyText {
 
     private static final Pattern SPACE = Pattern.compile("\\s+");
 
-    private KeyText() {}
+    private KeyTextParser() {}
 
     static Identity decode(String text) {
         if (text.isBlank()) {
@@ -39,10 +39,10 @@ final class KeyText {
         }
         String packed = QUOTES.matcher(SPACE.matcher(text).replaceAll("")).replaceAll("$2");
         if (HEX_OF_MESSAGE.matcher(packed).matches()) {
-            return LibP2pKey.decode(Bytes.fromHex(packed));
+            return PrivateKeyProtobuf.decode(Bytes.fromHex(packed));
         }
         if (BASE64.matcher(packed).matches()) {
-            return LibP2pKey.decode(base64(packed));
+            return PrivateKeyProtobuf.decode(base64(packed));
         }
         throw new IllegalArgumentException("not a secret key in any known format");
     }
@@ -56,7 +56,7 @@ final class KeyText {
         if (secrets.find()) {
             throw new IllegalArgumentException("it is JSON with several fields \"PrivKey\"; use a file with only one");
         }
-        return LibP2pKey.decode(base64(secret));
+        return PrivateKeyProtobuf.decode(base64(secret));
     }
 
     private static Identity identity(String text) {
@@ -78,7 +78,7 @@ final class KeyText {
             // The cause is dropped because its message might quote the secret.
             throw new IllegalArgumentException("a line \"secret\" or \"public\" does not hold 64 hexadecimal digits");
         }
-        LibP2pKey.requireFits(identity, expected);
+        PrivateKeyProtobuf.requireMatchingPublicKey(identity, expected);
         return identity;
     }
 
