@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * responds to every request that it is given; the driver decides whether to advertise server mode.
  */
 public final class KadMachine implements Machine<KadInput, KadOutput> {
-    private enum Due {
+    private enum Timer {
         REFRESH,
         REPUBLISH,
         MEET_AGAIN
@@ -51,26 +51,26 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     /** The delay between the first responses and the bootstrap lookup, which gives more peers time to respond. */
     private static final long JOIN_NS = SECOND / 5;
     /** The initial delay before lost peers are contacted again. It doubles with each attempt. */
-    private static final long MEET_AGAIN_NS = 10 * SECOND;
+    private static final long RECONNECT_NS = 10 * SECOND;
 
     /** A record of this node, with the time at which it is due to be republished. */
-    private record Published(KadWish wish, long atNs) {}
+    private record Published(KadWish command, long atNs) {}
 
     private final PeerId self;
     private final KadConfig config;
     private final Validators validators;
     private final Predicate<Multiaddr> mayBeDialed;
     private final RoutingTable table;
-    private final Values values;
-    private final Providers providers;
-    private final Serving serving;
-    private final NetworkSize size;
-    private final Asks asks;
-    private final Around around = new Around();
-    private final Map<Long, Quest> quests = new LinkedHashMap<>();
+    private final ValueStore values;
+    private final ProviderStore providers;
+    private final RequestHandler requestHandler;
+    private final NetworkSizeEstimator size;
+    private final PendingRequests requests;
+    private final NodeContext context = new NodeContext();
+    private final Map<Long, Query> queries = new LinkedHashMap<>();
     private final Map<Bytes, Published> published = new LinkedHashMap<>();
     /** The queued maintenance queries, which run one at a time. */
-    private final Deque<Runnable> chores = new ArrayDeque<>();
+    private final Deque<Runnable> maintenanceQueue = new ArrayDeque<>();
 
     /**
      * The peers that were evicted while the table was nearly empty. The cause may have been an outage of our own
@@ -83,9 +83,9 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
      */
     private long joinedNs = Env.NEVER;
 
-    private long meetAgainNs = MEET_AGAIN_NS;
-    private @Nullable Quest chore;
-    private final Deadlines<Due> due = new Deadlines<>(Due.class);
+    private long reconnectBackoffNs = RECONNECT_NS;
+    private @Nullable Query maintenanceQuery;
+    private final Deadlines<Timer> timers = new Deadlines<>(Timer.class);
     private List<Multiaddr> addresses = List.of();
     private @Nullable Env<? super KadOutput> env;
 
@@ -105,23 +105,23 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         this.config = config;
         this.validators = validators;
         this.mayBeDialed = mayBeDialed;
-        KadKey place = KadKey.of(self.bytes());
-        table = new RoutingTable(place, config, counted);
-        values = new Values(place, config.store());
-        providers = new Providers(place, config.store(), config.table().networkInAll());
-        serving = new Serving(table, values, providers, validators, config.closest(), this::reachable, counted);
-        size = new NetworkSize(config.closest());
-        asks = new Asks(config.search().patienceNs());
+        KadKey selfKey = KadKey.of(self.bytes());
+        table = new RoutingTable(selfKey, config, counted);
+        values = new ValueStore(selfKey, config.store());
+        providers = new ProviderStore(selfKey, config.store(), config.table().networkInAll());
+        requestHandler = new RequestHandler(table, values, providers, validators, config.closest(), this::reachable, counted);
+        size = new NetworkSizeEstimator(config.closest());
+        requests = new PendingRequests(config.search().patienceNs());
     }
 
     @Override
     public long deadlineNs() {
-        long next = Math.min(due.nextNs(), asks.deadlineNs());
-        for (Quest quest : quests.values()) {
-            next = Math.min(next, quest.deadlineNs());
+        long next = Math.min(timers.nextNs(), requests.deadlineNs());
+        for (Query query : queries.values()) {
+            next = Math.min(next, query.deadlineNs());
         }
-        Quest own = chore;
-        return own == null ? next : Math.min(next, own.deadlineNs());
+        Query maintenance = maintenanceQuery;
+        return maintenance == null ? next : Math.min(next, maintenance.deadlineNs());
     }
 
     @Override
@@ -129,7 +129,7 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         env = given;
         try {
             handle(input);
-            goOn();
+            advance();
         } finally {
             env = null;
         }
@@ -138,25 +138,25 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     private void handle(KadInput input) {
         switch (input) {
             case KadInput.Reached(List<Multiaddr> now) -> addresses = List.copyOf(now);
-            case KadInput.Known(List<KadPeer> peers) -> known(around.usable(peers));
+            case KadInput.Known(List<KadPeer> peers) -> known(context.usable(peers));
             case KadInput.Kept(List<Left> left) ->
-                left.forEach(one -> serving.restore(one, config.store().lifeNs(), env().nowNs(), env().epochMs()));
-            case KadInput.Serves(KadPeer peer, Optional<IpAddress> seenAt) -> serves(peer, seenAt);
+                left.forEach(one -> requestHandler.restore(one, config.store().lifeNs(), env().nowNs(), env().epochMs()));
+            case KadInput.Serves(KadPeer peer, Optional<IpAddress> seenAt) -> onServerAnnounced(peer, seenAt);
             case KadInput.ServesNoMore(KadPeer peer) -> table.remove(peer);
-            case KadInput.Asked asked -> asked(asked);
+            case KadInput.Asked asked -> onRequest(asked);
             case KadInput.Answered(long ask, Optional<IpAddress> seenAt, Optional<KadMessage> answer) ->
-                answered(ask, seenAt, answer);
-            case KadInput.Unanswered(long ask) -> unanswered(ask);
-            case KadInput.Begin(long quest, KadWish wish) -> begin(quest, wish);
-            case KadInput.GiveUp(long quest) -> {
-                Quest given = quests.remove(quest);
+                onResponse(ask, seenAt, answer);
+            case KadInput.Unanswered(long ask) -> onRequestFailed(ask);
+            case KadInput.Begin(long queryId, KadWish command) -> begin(queryId, command);
+            case KadInput.GiveUp(long queryId) -> {
+                Query given = queries.remove(queryId);
                 if (given != null) {
-                    given.giveUp();
+                    given.cancel();
                 }
             }
-            case KadInput.Withdraw(KadWish wish) -> {
-                published.remove(nameOf(wish));
-                providers.remove(KadKey.of(nameOf(wish)), self);
+            case KadInput.Withdraw(KadWish command) -> {
+                published.remove(keyOf(command));
+                providers.remove(KadKey.of(keyOf(command)), self);
             }
             case KadInput.Tick() -> tick();
         }
@@ -170,14 +170,14 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         return present;
     }
 
-    private void goOn() {
-        quests.values().removeIf(Quest::isOver);
-        while ((chore == null || chore.isOver()) && !chores.isEmpty()) {
-            chore = null;
-            chores.remove().run();
+    private void advance() {
+        queries.values().removeIf(Query::isFinished);
+        while ((maintenanceQuery == null || maintenanceQuery.isFinished()) && !maintenanceQueue.isEmpty()) {
+            maintenanceQuery = null;
+            maintenanceQueue.remove().run();
         }
-        if (chore != null && chore.isOver()) {
-            chore = null;
+        if (maintenanceQuery != null && maintenanceQuery.isFinished()) {
+            maintenanceQuery = null;
         }
     }
 
@@ -194,76 +194,76 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     }
 
     /** Probes a peer that advertises server mode. Only peers that respond enter the routing table. */
-    private void serves(KadPeer peer, Optional<IpAddress> seenAt) {
+    private void onServerAnnounced(KadPeer peer, Optional<IpAddress> seenAt) {
         KadPeer usable = reachable(peer);
         if (usable.addresses().isEmpty() || peer.id().equals(self)) {
             return;
         }
-        table.moved(usable);
-        if (table.hasPlaceFor(usable, seenAt)) {
+        table.updateAddresses(usable);
+        if (table.wouldAdmit(usable, seenAt)) {
             // A lookup may insert the peer in the meantime with second-hand addresses, so they are updated afterwards.
-            greet(List.of(usable), () -> table.moved(usable));
+            probe(List.of(usable), () -> table.updateAddresses(usable));
         }
     }
 
     /** Probes the given peers. If none responds, the local network may not be up yet, so they are retried later. */
     private void known(List<KadPeer> peers) {
-        greet(peers, () -> {
+        probe(peers, () -> {
             if (table.size() == 0) {
-                peers.forEach(this::lost);
+                peers.forEach(this::markLost);
             }
         });
     }
 
-    private void greet(List<KadPeer> peers) {
-        greet(peers, () -> {});
+    private void probe(List<KadPeer> peers) {
+        probe(peers, () -> {});
     }
 
-    private void greet(List<KadPeer> peers, Runnable then) {
-        KadMessage question = KadMessage.about(KadMessage.Type.FIND_NODE, self.bytes());
-        new Round(around, peers, peer -> Optional.of(question), (from, answer, depth) -> false, then).begin();
+    private void probe(List<KadPeer> peers, Runnable then) {
+        KadMessage request = KadMessage.about(KadMessage.Type.FIND_NODE, self.bytes());
+        new RequestBatch(context, peers, peer -> Optional.of(request), (from, answer, depth) -> false, then).begin();
     }
 
-    private void answered(long number, Optional<IpAddress> seenAt, Optional<KadMessage> answer) {
-        Asks.Ask ask = asks.take(number);
+    private void onResponse(long number, Optional<IpAddress> seenAt, Optional<KadMessage> answer) {
+        PendingRequests.Request ask = requests.take(number);
         if (ask == null) {
             return;
         }
         lost.remove(ask.peer());
-        if (table.heard(ask.peer(), seenAt, env().nowNs()) && table.size() <= config.closest()) {
-            due.setNoLaterThan(Due.REFRESH, env().nowNs() + JOIN_NS);
+        if (table.onSeen(ask.peer(), seenAt, env().nowNs()) && table.size() <= config.closest()) {
+            timers.setNoLaterThan(Timer.REFRESH, env().nowNs() + JOIN_NS);
         }
-        ask.asker().answered(ask.peer(), answer);
+        ask.callback().onResponse(ask.peer(), answer);
     }
 
-    private void unanswered(long number) {
-        Asks.Ask ask = asks.take(number);
+    private void onRequestFailed(long number) {
+        PendingRequests.Request ask = requests.take(number);
         if (ask != null) {
             // A missing response is how a peer rejects PUT_VALUE. That peer has just responded to the lookup, so it is
             // not evicted.
             if (ask.type() != KadMessage.Type.PUT_VALUE
-                    && table.failed(ask.peer())
+                    && table.onFailure(ask.peer())
                     && table.size() < config.closest()) {
-                lost(ask.peer());
+                markLost(ask.peer());
             }
-            ask.asker().failed(ask.peer());
+            ask.callback().onFailure(ask.peer());
         }
     }
 
-    private void lost(KadPeer peer) {
+    private void markLost(KadPeer peer) {
         lost.add(peer);
         if (lost.size() > config.closest()) {
             lost.remove(lost.iterator().next());
         }
-        meetAgainNs = MEET_AGAIN_NS;
-        due.setNoLaterThan(Due.MEET_AGAIN, env().nowNs() + meetAgainNs);
+        reconnectBackoffNs = RECONNECT_NS;
+        timers.setNoLaterThan(Timer.MEET_AGAIN, env().nowNs() + reconnectBackoffNs);
     }
 
-    private void meetAgain(long nowNs) {
+    private void reconnect(long nowNs) {
         if (!lost.isEmpty() && table.size() < config.closest()) {
-            greet(List.copyOf(lost));
-            meetAgainNs = Math.min(2 * meetAgainNs, config.refreshNs());
-            due.set(Due.MEET_AGAIN, nowNs + meetAgainNs);
+            probe(List.copyOf(lost));
+            reconnectBackoffNs = Math.min(2 * reconnectBackoffNs, config.refreshNs());
+            timers.set(Timer.MEET_AGAIN, nowNs + reconnectBackoffNs);
         } else {
             lost.clear();
         }
@@ -271,68 +271,68 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
 
     // ---- inbound requests
 
-    private void asked(KadInput.Asked asked) {
+    private void onRequest(KadInput.Asked asked) {
         try {
-            Optional<KadMessage> answer = serving.answer(
-                    asked, me(), env().nowNs(), env().epochMs(), left -> env().out(new KadOutput.Keep(left)));
+            Optional<KadMessage> answer = requestHandler.handle(
+                    asked, selfPeer(), env().nowNs(), env().epochMs(), left -> env().out(new KadOutput.Keep(left)));
             env().out(
                             answer.isPresent()
                                     ? new KadOutput.Answer(asked.token(), answer.get())
                                     : new KadOutput.NoAnswer(asked.token(), /* refused= */ false));
-        } catch (Serving.Refused refused) {
+        } catch (RequestHandler.RejectedRequestException refused) {
             env().out(new KadOutput.Count("kad-refused-" + refused.getMessage()));
             env().out(new KadOutput.NoAnswer(asked.token(), /* refused= */ true));
         }
     }
 
-    private KadPeer me() {
+    private KadPeer selfPeer() {
         return new KadPeer(self, addresses);
     }
 
     // ---- queries
 
-    private void begin(long number, KadWish wish) {
-        Consumer<KadNews> teller = news -> env().out(new KadOutput.Tell(number, news));
-        size.known(table.size());
+    private void begin(long number, KadWish command) {
+        Consumer<KadNews> events = event -> env().out(new KadOutput.Tell(number, event));
+        size.discardOutdated(table.size());
         try {
-            Quest quest = new Quest(around, aim(wish), teller);
-            quests.put(number, quest);
-            quest.begin(me(), List.of());
+            Query query = new Query(context, targetOf(command), events);
+            queries.put(number, query);
+            query.begin(selfPeer(), List.of());
         } catch (IllegalArgumentException invalid) {
-            teller.accept(new KadNews.Failed(KadNews.Reason.INVALID, String.valueOf(invalid.getMessage())));
+            events.accept(new KadNews.Failed(KadNews.Reason.INVALID, String.valueOf(invalid.getMessage())));
         }
     }
 
-    private Aim aim(KadWish wish) {
-        return switch (wish) {
-            case KadWish.FindPeer(PeerId peer) -> new PeerAim(peer, around::usable);
+    private QueryTarget targetOf(KadWish command) {
+        return switch (command) {
+            case KadWish.FindPeer(PeerId peer) -> new FindPeerTarget(peer, context::usable);
             case KadWish.Provide(Bytes multihash) -> {
-                checkKey(multihash, Serving.MULTIHASH_BYTES_MAX);
-                publish(wish);
-                providers.add(multihash, me(), Optional.empty(), env().nowNs());
-                yield new PlaceAim(multihash, Optional.of(KadMessage.provide(multihash, me())));
+                checkKey(multihash, RequestHandler.MULTIHASH_BYTES_MAX);
+                publish(command);
+                providers.add(multihash, selfPeer(), Optional.empty(), env().nowNs());
+                yield new ClosestPeersTarget(multihash, Optional.of(KadMessage.provide(multihash, selfPeer())));
             }
             case KadWish.FindProviders(Bytes multihash, int enough) -> {
-                checkKey(multihash, Serving.MULTIHASH_BYTES_MAX);
+                checkKey(multihash, RequestHandler.MULTIHASH_BYTES_MAX);
                 yield enough == KadWish.FindProviders.ALL
-                        ? new ProvidersAim(multihash, self, this::reachable)
-                        : new SomeProvidersAim(multihash, enough, self, this::reachable);
+                        ? new AllProvidersTarget(multihash, self, this::reachable)
+                        : new LimitedProvidersTarget(multihash, enough, self, this::reachable);
             }
             case KadWish.Put(Bytes key, Bytes value) -> {
                 checkKey(key, KadCodec.KEY_BYTES_MAX);
                 validators.check(key, value, env().epochMs());
-                publish(wish);
+                publish(command);
                 String now = Instant.ofEpochMilli(env().epochMs()).toString();
-                if (serving.held(key, env().nowNs(), env().epochMs())
+                if (requestHandler.validValue(key, env().nowNs(), env().epochMs())
                         .filter(held -> validators.isBetter(key, held, value))
                         .isEmpty()) {
                     values.put(new KadRecord(key, value, now), self, env().nowNs());
                 }
-                yield new PlaceAim(key, Optional.of(KadMessage.put(key, value)));
+                yield new ClosestPeersTarget(key, Optional.of(KadMessage.put(key, value)));
             }
             case KadWish.Get(Bytes key, int enough) ->
-                new ValueAim(checkKey(key, KadCodec.KEY_BYTES_MAX), enough, validators, env().epochMs());
-            case KadWish.Closest(Bytes key) -> new PlaceAim(checkKey(key, KadCodec.KEY_BYTES_MAX), Optional.empty());
+                new GetValueTarget(checkKey(key, KadCodec.KEY_BYTES_MAX), enough, validators, env().epochMs());
+            case KadWish.Closest(Bytes key) -> new ClosestPeersTarget(checkKey(key, KadCodec.KEY_BYTES_MAX), Optional.empty());
         };
     }
 
@@ -345,8 +345,8 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         return key;
     }
 
-    private static Bytes nameOf(KadWish wish) {
-        return switch (wish) {
+    private static Bytes keyOf(KadWish command) {
+        return switch (command) {
             case KadWish.Provide(Bytes multihash) -> multihash;
             case KadWish.Put(Bytes key, Bytes value) -> key;
             case KadWish.FindPeer unused -> Bytes.EMPTY;
@@ -357,51 +357,51 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
     }
 
     /** Schedules a record for republishing, because the nodes that store it may leave and closer ones may join. */
-    private void publish(KadWish wish) {
-        publish(wish, env().nowNs() + config.republishNs());
+    private void publish(KadWish command) {
+        publish(command, env().nowNs() + config.republishNs());
     }
 
-    private void publish(KadWish wish, long atNs) {
-        published.put(nameOf(wish), new Published(wish, atNs));
-        due.setNoLaterThan(Due.REPUBLISH, atNs);
+    private void publish(KadWish command, long atNs) {
+        published.put(keyOf(command), new Published(command, atNs));
+        timers.setNoLaterThan(Timer.REPUBLISH, atNs);
     }
 
     // ---- maintenance
 
     private void tick() {
         long nowNs = env().nowNs();
-        asks.tick(nowNs);
-        List.copyOf(quests.values()).stream()
-                .filter(quest -> quest.deadlineNs() <= nowNs)
-                .forEach(Quest::expire);
-        Quest own = chore;
-        if (own != null && own.deadlineNs() <= nowNs) {
-            own.expire();
+        requests.tick(nowNs);
+        List.copyOf(queries.values()).stream()
+                .filter(query -> query.deadlineNs() <= nowNs)
+                .forEach(Query::expire);
+        Query maintenance = maintenanceQuery;
+        if (maintenance != null && maintenance.deadlineNs() <= nowNs) {
+            maintenance.expire();
         }
-        if (due.due(Due.REFRESH, nowNs)) {
+        if (timers.due(Timer.REFRESH, nowNs)) {
             refresh(nowNs);
         }
-        if (due.due(Due.REPUBLISH, nowNs)) {
+        if (timers.due(Timer.REPUBLISH, nowNs)) {
             republish(nowNs);
         }
-        if (due.due(Due.MEET_AGAIN, nowNs)) {
-            meetAgain(nowNs);
+        if (timers.due(Timer.MEET_AGAIN, nowNs)) {
+            reconnect(nowNs);
         }
     }
 
     private void refresh(long nowNs) {
-        due.set(Due.REFRESH, nowNs + config.refreshNs());
+        timers.set(Timer.REFRESH, nowNs + config.refreshNs());
         values.sweep(nowNs);
         providers.sweep(nowNs);
         long sinceNs = nowNs - config.refreshNs();
         joinedNs = Math.min(joinedNs, nowNs);
-        greet(table.silent(sinceNs));
-        if (chores.isEmpty()) {
-            chores.add(() -> look(self.bytes(), closest -> table.lookedAround(closest, env().nowNs())));
+        probe(table.notSeenSince(sinceNs));
+        if (maintenanceQueue.isEmpty()) {
+            maintenanceQueue.add(() -> lookUp(self.bytes(), closest -> table.onSelfLookup(closest, env().nowNs())));
             if (joinedNs <= sinceNs) {
-                chores.add(() -> table.stale(sinceNs, nowNs).stream()
+                maintenanceQueue.add(() -> table.takeStaleBuckets(sinceNs, nowNs).stream()
                         .limit(REFRESHED_BUCKETS_MAX)
-                        .forEach(bucket -> chores.add(() -> lookInto(bucket))));
+                        .forEach(bucket -> maintenanceQueue.add(() -> refreshBucket(bucket))));
             }
         }
     }
@@ -410,59 +410,59 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
      * Refreshes a bucket by looking up an unpredictable key. Generating such a key for a deep bucket takes too long, so
      * the id of one of its peers is used instead.
      */
-    private void lookInto(int bucket) {
-        Optional<KadPeer> somebody =
-                bucket < MEASURED_BUCKETS ? Optional.empty() : table.somebody(bucket, env().random());
-        if (somebody.isPresent()) {
-            look(somebody.get().id().bytes(), closest -> {});
+    private void refreshBucket(int bucket) {
+        Optional<KadPeer> randomPeer =
+                bucket < MEASURED_BUCKETS ? Optional.empty() : table.randomPeer(bucket, env().random());
+        if (randomPeer.isPresent()) {
+            lookUp(randomPeer.get().id().bytes(), closest -> {});
         } else {
-            Bytes key = NetworkSize.idNear(KadKey.of(self.bytes()), bucket, env().random());
-            look(key, closest -> size.seen(KadKey.of(key), closest));
+            Bytes key = NetworkSizeEstimator.idNear(KadKey.of(self.bytes()), bucket, env().random());
+            lookUp(key, closest -> size.addSample(KadKey.of(key), closest));
         }
     }
 
-    private void look(Bytes key, Consumer<List<KadPeer>> then) {
-        Quest quest = new Quest(around, new PlaceAim(key, Optional.empty()), news -> {
-            if (news instanceof KadNews.Done(List<KadPeer> closest, int asked)) {
+    private void lookUp(Bytes key, Consumer<List<KadPeer>> then) {
+        Query query = new Query(context, new ClosestPeersTarget(key, Optional.empty()), event -> {
+            if (event instanceof KadNews.Done(List<KadPeer> closest, int asked)) {
                 then.accept(closest);
             }
         });
-        chore = quest;
-        quest.begin(me(), List.of());
+        maintenanceQuery = query;
+        query.begin(selfPeer(), List.of());
     }
 
     private void republish(long nowNs) {
         for (Published one : new ArrayList<>(published.values())) {
             if (one.atNs <= nowNs) {
                 // The record is queued only once, however many other records become due in the meantime.
-                published.put(nameOf(one.wish), new Published(one.wish, Env.NEVER));
-                chores.add(() -> leaveAnew(one.wish));
+                published.put(keyOf(one.command), new Published(one.command, Env.NEVER));
+                maintenanceQueue.add(() -> republishRecord(one.command));
             } else {
-                due.setNoLaterThan(Due.REPUBLISH, one.atNs);
+                timers.setNoLaterThan(Timer.REPUBLISH, one.atNs);
             }
         }
     }
 
-    private boolean isPublished(KadWish wish) {
-        Published present = published.get(nameOf(wish));
-        return present != null && present.wish.equals(wish);
+    private boolean isPublished(KadWish command) {
+        Published present = published.get(keyOf(command));
+        return present != null && present.command.equals(command);
     }
 
-    private void leaveAnew(KadWish wish) {
-        if (!isPublished(wish)) {
+    private void republishRecord(KadWish command) {
+        if (!isPublished(command)) {
             return;
         }
         try {
-            chore = new Quest(around, aim(wish), news -> {
-                if (news instanceof KadNews.Failed && isPublished(wish)) {
+            maintenanceQuery = new Query(context, targetOf(command), event -> {
+                if (event instanceof KadNews.Failed && isPublished(command)) {
                     env().out(new KadOutput.Count("kad-not-republished"));
-                    publish(wish, env().nowNs() + Math.min(config.refreshNs(), config.republishNs()));
+                    publish(command, env().nowNs() + Math.min(config.refreshNs(), config.republishNs()));
                 }
             });
-            chore.begin(me(), List.of());
+            maintenanceQuery.begin(selfPeer(), List.of());
         } catch (IllegalArgumentException expired) {
             env().out(new KadOutput.Count("kad-own-value-expired"));
-            published.remove(nameOf(wish));
+            published.remove(keyOf(command));
         }
     }
 
@@ -485,11 +485,11 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
 
     /** Returns the estimated number of nodes in the network, or 0 if there is no estimate yet. */
     public long networkSize() {
-        return Math.round(size.peers().orElse(0));
+        return Math.round(size.estimate().orElse(0));
     }
 
     /** The view of this node that queries use. */
-    private final class Around implements Member {
+    private final class NodeContext implements QueryContext {
         @Override
         public KadConfig config() {
             return config;
@@ -502,14 +502,14 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
 
         @Override
         public List<KadPeer> closest(KadKey to) {
-            table.lookedAt(to, env().nowNs());
+            table.markRefreshed(to, env().nowNs());
             return table.closest(to, config.closest());
         }
 
         @Override
-        public List<KadPeer> usable(List<KadPeer> told) {
-            List<KadPeer> usable = new ArrayList<>(told.size());
-            for (KadPeer peer : told) {
+        public List<KadPeer> usable(List<KadPeer> listed) {
+            List<KadPeer> usable = new ArrayList<>(listed.size());
+            for (KadPeer peer : listed) {
                 KadPeer reached = reachable(peer);
                 if (!reached.addresses().isEmpty() && !peer.is(self)) {
                     usable.add(reached);
@@ -519,18 +519,18 @@ public final class KadMachine implements Machine<KadInput, KadOutput> {
         }
 
         @Override
-        public KadMessage answer(KadMessage question) {
-            return serving.found(
-                    new KadInput.Asked(0, self, Optional.empty(), question, Optional.empty()), me(), env().nowNs());
+        public KadMessage localResponse(KadMessage request) {
+            return requestHandler.readResponse(
+                    new KadInput.Asked(0, self, Optional.empty(), request, Optional.empty()), selfPeer(), env().nowNs());
         }
 
         @Override
-        public void ask(KadPeer peer, KadMessage question, Asks.Asker asker) {
-            asks.ask(peer, question, asker, env());
+        public void send(KadPeer peer, KadMessage request, PendingRequests.Callback asker) {
+            requests.send(peer, request, asker, env());
         }
 
         @Override
-        public NetworkSize size() {
+        public NetworkSizeEstimator networkSize() {
             return size;
         }
     }

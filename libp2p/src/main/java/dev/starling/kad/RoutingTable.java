@@ -31,7 +31,7 @@ final class RoutingTable {
      */
     private final Predicate<IpAddress> counted;
 
-    private final List<Bucket> buckets = new ArrayList<>();
+    private final List<KBucket> buckets = new ArrayList<>();
     private final Map<IpAddress, Integer> networks = new HashMap<>();
     private int size;
 
@@ -51,10 +51,10 @@ final class RoutingTable {
         return buckets.size();
     }
 
-    private Bucket bucket(KadKey key) {
+    private KBucket bucket(KadKey key) {
         int common = Math.min(self.commonBits(key), KadKey.BITS - 1);
         while (buckets.size() <= common) {
-            buckets.add(new Bucket());
+            buckets.add(new KBucket());
         }
         return buckets.get(common);
     }
@@ -62,73 +62,73 @@ final class RoutingTable {
     /**
      * Records that a peer has responded, and inserts it if its bucket has room.
      *
-     * @param seenAt the peer's observed IP address, or empty if it is unknown
+     * @param observedIp the peer's observed IP address, or empty if it is unknown
      * @return whether the peer was newly inserted
      */
-    boolean heard(KadPeer peer, Optional<IpAddress> seenAt, long nowNs) {
+    boolean onSeen(KadPeer peer, Optional<IpAddress> observedIp, long nowNs) {
         if (peer.key().equals(self)) {
             return false;
         }
-        Bucket bucket = bucket(peer.key());
-        int known = bucket.find(peer.id());
-        if (known >= 0) {
-            bucket.heard(known, nowNs);
+        KBucket bucket = bucket(peer.key());
+        int index = bucket.find(peer.id());
+        if (index >= 0) {
+            bucket.markSeen(index, nowNs);
             return false;
         }
-        IpAddress network = network(seenAt);
+        IpAddress network = network(observedIp);
         if (bucket.size() < closest) {
             return add(bucket, peer, network, nowNs);
         }
-        int doubtful = bucket.doubtful();
-        if (doubtful >= 0) {
-            remove(bucket, doubtful);
+        int failing = bucket.firstFailing();
+        if (failing >= 0) {
+            remove(bucket, failing);
             return add(bucket, peer, network, nowNs);
         }
-        bucket.waits(peer, network, nowNs, config.spares());
+        bucket.addReplacement(peer, network, nowNs, config.spares());
         return false;
     }
 
     /** Updates a peer's addresses from the peer's own report. Reports by other nodes never change an existing entry. */
-    void moved(KadPeer peer) {
-        Bucket bucket = bucket(peer.key());
-        int known = bucket.find(peer.id());
-        if (known >= 0) {
-            bucket.moved(known, peer);
+    void updateAddresses(KadPeer peer) {
+        KBucket bucket = bucket(peer.key());
+        int index = bucket.find(peer.id());
+        if (index >= 0) {
+            bucket.updateAddresses(index, peer);
         }
     }
 
     /** Returns the peer's network prefix, or null if the diversity limits do not apply to it. */
-    private @Nullable IpAddress network(Optional<IpAddress> seenAt) {
-        return seenAt.filter(counted).map(IpAddress::prefix).orElse(null);
+    private @Nullable IpAddress network(Optional<IpAddress> observedIp) {
+        return observedIp.filter(counted).map(IpAddress::prefix).orElse(null);
     }
 
     /** Returns whether the peer is not in the table yet and would be inserted if it responded. */
-    boolean hasPlaceFor(KadPeer peer, Optional<IpAddress> seenAt) {
-        Bucket bucket = bucket(peer.key());
-        return (bucket.size() < closest || bucket.doubtful() >= 0)
+    boolean wouldAdmit(KadPeer peer, Optional<IpAddress> observedIp) {
+        KBucket bucket = bucket(peer.key());
+        return (bucket.size() < closest || bucket.firstFailing() >= 0)
                 && bucket.find(peer.id()) < 0
-                && isNotTooMany(bucket, network(seenAt));
+                && isWithinDiversityLimits(bucket, network(observedIp));
     }
 
-    private boolean isNotTooMany(Bucket bucket, @Nullable IpAddress network) {
+    private boolean isWithinDiversityLimits(KBucket bucket, @Nullable IpAddress network) {
         return network == null
-                || (bucket.in(network) < config.networkInBucket()
+                || (bucket.countInNetwork(network) < config.networkInBucket()
                         && networks.getOrDefault(network, 0) < config.networkInAll());
     }
 
-    private boolean add(Bucket bucket, KadPeer peer, @Nullable IpAddress network, long heardNs) {
-        if (!isNotTooMany(bucket, network)) {
+    private boolean add(KBucket bucket, KadPeer peer, @Nullable IpAddress network, long lastSeenNs) {
+        if (!isWithinDiversityLimits(bucket, network)) {
             return false;
         }
         if (network != null) {
             networks.merge(network, 1, Integer::sum);
         }
-        bucket.add(peer, network, heardNs);
+        bucket.add(peer, network, lastSeenNs);
         size++;
         return true;
     }
 
-    private void remove(Bucket bucket, int at) {
+    private void remove(KBucket bucket, int at) {
         IpAddress network = bucket.network(at);
         bucket.remove(at);
         size--;
@@ -143,36 +143,36 @@ final class RoutingTable {
      *
      * @return whether the peer was evicted
      */
-    boolean failed(KadPeer peer) {
-        Bucket bucket = bucket(peer.key());
-        bucket.waitsNoMore(peer);
-        int known = bucket.find(peer.id());
+    boolean onFailure(KadPeer peer) {
+        KBucket bucket = bucket(peer.key());
+        bucket.removeReplacement(peer);
+        int index = bucket.find(peer.id());
         // A failure at addresses from another node does not show that the addresses in the table are stale.
-        if (known < 0 || !peer.addresses().containsAll(bucket.peer(known).addresses())) {
+        if (index < 0 || !peer.addresses().containsAll(bucket.peer(index).addresses())) {
             return false;
         }
-        boolean gone = bucket.failed(known) >= config.failures();
-        if (gone) {
-            remove(bucket, known);
+        boolean evicted = bucket.countFailure(index) >= config.failures();
+        if (evicted) {
+            remove(bucket, index);
         }
-        boolean[] left = {gone};
-        bucket.fill((next, network, heardNs) -> {
+        boolean[] left = {evicted};
+        bucket.promoteReplacement((next, network, lastSeenNs) -> {
             if (!left[0]) {
-                remove(bucket, known);
+                remove(bucket, index);
                 left[0] = true;
             }
-            return add(bucket, next, network, heardNs);
+            return add(bucket, next, network, lastSeenNs);
         });
         return left[0];
     }
 
     /** Removes a peer that is no longer a DHT server. */
     void remove(KadPeer peer) {
-        Bucket bucket = bucket(peer.key());
-        bucket.waitsNoMore(peer);
-        int known = bucket.find(peer.id());
-        if (known >= 0) {
-            remove(bucket, known);
+        KBucket bucket = bucket(peer.key());
+        bucket.removeReplacement(peer);
+        int index = bucket.find(peer.id());
+        if (index >= 0) {
+            remove(bucket, index);
         }
     }
 
@@ -189,15 +189,15 @@ final class RoutingTable {
      * Collects the closest peers in order of distance. The key's own bucket comes first. All deeper buckets follow
      * together, because their peers differ from the key at the same bit, and then the shallower buckets one by one.
      */
-    private List<KadPeer> closest(KadKey to, int count, boolean doubtful) {
+    private List<KadPeer> closest(KadKey to, int count, boolean includeFailing) {
         List<KadPeer> found = new ArrayList<>(count);
         int common = Math.min(self.commonBits(to), KadKey.BITS - 1);
         if (common < buckets.size()) {
-            collect(buckets.subList(common, common + 1), to, count, doubtful, found);
-            collect(buckets.subList(common + 1, buckets.size()), to, count, doubtful, found);
+            collect(buckets.subList(common, common + 1), to, count, includeFailing, found);
+            collect(buckets.subList(common + 1, buckets.size()), to, count, includeFailing, found);
         }
         for (int i = Math.min(common, buckets.size()) - 1; i >= 0 && found.size() < count; i--) {
-            collect(buckets.subList(i, i + 1), to, count, doubtful, found);
+            collect(buckets.subList(i, i + 1), to, count, includeFailing, found);
         }
         return found;
     }
@@ -206,7 +206,7 @@ final class RoutingTable {
      * Appends the nearest peers of the given buckets. It uses insertion sort, because there are few peers and a
      * comparator would dereference three objects per comparison.
      */
-    private static void collect(List<Bucket> from, KadKey to, int count, boolean doubtful, List<KadPeer> into) {
+    private static void collect(List<KBucket> from, KadKey to, int count, boolean includeFailing, List<KadPeer> into) {
         int wanted = count - into.size();
         if (wanted <= 0) {
             return;
@@ -214,12 +214,12 @@ final class RoutingTable {
         KadPeer[] nearest = new KadPeer[wanted];
         long[] distances = new long[wanted];
         int found = 0;
-        for (Bucket bucket : from) {
+        for (KBucket bucket : from) {
             for (int i = 0; i < bucket.size(); i++) {
-                if (!doubtful && bucket.isDoubtful(i)) {
+                if (!includeFailing && bucket.isFailing(i)) {
                     continue;
                 }
-                long distance = to.first() ^ bucket.place(i);
+                long distance = to.first() ^ bucket.keyPrefix(i);
                 int at = found;
                 while (at > 0 && isNearer(to, distance, bucket.peer(i), distances[at - 1], nearest[at - 1])) {
                     at--;
@@ -243,21 +243,21 @@ final class RoutingTable {
 
     /** Returns all peers, farthest bucket first. */
     List<KadPeer> peers() {
-        return silent(Long.MAX_VALUE);
+        return notSeenSince(Long.MAX_VALUE);
     }
 
     /** Returns a random peer from a bucket, or empty if the bucket is empty. */
-    Optional<KadPeer> somebody(int bucket, RandomGenerator random) {
-        Bucket from = buckets.get(bucket);
+    Optional<KadPeer> randomPeer(int bucket, RandomGenerator random) {
+        KBucket from = buckets.get(bucket);
         return from.size() == 0 ? Optional.empty() : Optional.of(from.peer(random.nextInt(from.size())));
     }
 
     /** Returns the peers that have not responded since the given time, farthest bucket first. */
-    List<KadPeer> silent(long sinceNs) {
+    List<KadPeer> notSeenSince(long sinceNs) {
         List<KadPeer> silent = new ArrayList<>();
-        for (Bucket bucket : buckets) {
+        for (KBucket bucket : buckets) {
             for (int i = 0; i < bucket.size(); i++) {
-                if (bucket.heardNs(i) <= sinceNs) {
+                if (bucket.lastSeenNs(i) <= sinceNs) {
                     silent.add(bucket.peer(i));
                 }
             }
@@ -266,12 +266,12 @@ final class RoutingTable {
     }
 
     /** Returns the non-empty buckets without a lookup since the given time, and marks them as refreshed. */
-    List<Integer> stale(long sinceNs, long nowNs) {
+    List<Integer> takeStaleBuckets(long sinceNs, long nowNs) {
         List<Integer> stale = new ArrayList<>();
         for (int i = 0; i < buckets.size(); i++) {
-            Bucket bucket = buckets.get(i);
-            if (bucket.size() > 0 && bucket.lookedAtNs <= sinceNs) {
-                bucket.lookedAtNs = nowNs;
+            KBucket bucket = buckets.get(i);
+            if (bucket.size() > 0 && bucket.refreshedNs <= sinceNs) {
+                bucket.refreshedNs = nowNs;
                 stale.add(i);
             }
         }
@@ -282,20 +282,20 @@ final class RoutingTable {
      * Handles the result of a self-lookup, nearest first. The buckets deeper than that of the farthest result count as
      * refreshed, because the lookup has met all their peers.
      */
-    void lookedAround(List<KadPeer> found, long nowNs) {
+    void onSelfLookup(List<KadPeer> found, long nowNs) {
         if (found.size() >= closest) {
             int whole = self.commonBits(found.getLast().key()) + 1;
             for (int i = whole; i < buckets.size(); i++) {
-                buckets.get(i).lookedAtNs = nowNs;
+                buckets.get(i).refreshedNs = nowNs;
             }
         }
     }
 
     /** Marks the bucket of a key as refreshed by a lookup. */
-    void lookedAt(KadKey key, long nowNs) {
+    void markRefreshed(KadKey key, long nowNs) {
         int common = self.commonBits(key);
         if (common < buckets.size()) {
-            buckets.get(common).lookedAtNs = nowNs;
+            buckets.get(common).refreshedNs = nowNs;
         }
     }
 }

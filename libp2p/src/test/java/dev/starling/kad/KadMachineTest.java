@@ -336,7 +336,7 @@ final class KadMachineTest {
         SplittableRandom random = new SplittableRandom(10);
         List<KadPeer> others = new ArrayList<>();
         for (int i = 1; i <= 30; i++) {
-            Bytes id = NetworkSize.idNear(one.peer.key(), i <= 25 ? 10 : 9, random);
+            Bytes id = NetworkSizeEstimator.idNear(one.peer.key(), i <= 25 ? 10 : 9, random);
             others.add(small.settle(PeerId.of(id), IpAddress.ofIpv4(0x0c000001 + (i << 8))).peer);
         }
         one.give(new KadInput.Known(others));
@@ -352,11 +352,11 @@ final class KadMachineTest {
 
     @Test
     void an_estimate_of_the_network_that_it_has_outgrown_is_given_up() {
-        NetworkSize size = new NetworkSize(20);
-        size.seen(KadKey.of(CONTENT), closest(CONTENT).subList(0, 10));
-        size.known(19);
-        assertThat(size.peers()).hasValue(10);
-        size.known(21);
-        assertThat(size.peers()).isEmpty();
+        NetworkSizeEstimator size = new NetworkSizeEstimator(20);
+        size.addSample(KadKey.of(CONTENT), closest(CONTENT).subList(0, 10));
+        size.discardOutdated(19);
+        assertThat(size.estimate()).hasValue(10);
+        size.discardOutdated(21);
+        assertThat(size.estimate()).isEmpty();
     }
 }

@@ -31,7 +31,7 @@ final class KeptForOthersTest {
 
     @Test
     void a_sender_has_its_share_of_the_values() {
-        Values values = new Values(SELF, limits(1 << 20, 5, 0, 0, 1));
+        ValueStore values = new ValueStore(SELF, limits(1 << 20, 5, 0, 0, 1));
         IntStream.range(0, 100).forEach(i -> values.put(record(i), Town.id(1), 0));
         assertThat(values.size()).isEqualTo(5);
         assertThat(values.put(record(1000), Town.id(2), 0)).isTrue();
@@ -41,7 +41,7 @@ final class KeptForOthersTest {
 
     @Test
     void where_there_is_no_room_what_is_closest_stays() {
-        Values values = new Values(SELF, limits(2000, 1000, 0, 0, 1));
+        ValueStore values = new ValueStore(SELF, limits(2000, 1000, 0, 0, 1));
         IntStream.range(0, 500).forEach(i -> values.put(record(i), Town.id(i), 0));
         assertThat(values.size()).isBetween(15, 20);
         List<Integer> closest = IntStream.range(0, 500)
@@ -55,7 +55,7 @@ final class KeptForOthersTest {
 
     @Test
     void values_go_after_two_days() {
-        Values values = new Values(SELF, limits(2000, 10, 0, 0, 1));
+        ValueStore values = new ValueStore(SELF, limits(2000, 10, 0, 0, 1));
         values.put(record(1), Town.id(1), 0);
         assertThat(values.get(record(1).key(), 48 * 60 * MINUTE - 1)).isPresent();
         assertThat(values.get(record(1).key(), 48 * 60 * MINUTE)).isEmpty();
@@ -65,7 +65,7 @@ final class KeptForOthersTest {
 
     @Test
     void a_provider_s_addresses_are_told_for_half_an_hour() {
-        Providers providers = new Providers(SELF, limits(0, 0, 10, 10, 10), 10);
+        ProviderStore providers = new ProviderStore(SELF, limits(0, 0, 10, 10, 10), 10);
         Bytes key = Bytes.utf8("key");
         providers.add(key, PROVIDER, Optional.empty(), 0);
         assertThat(providers.of(key, 29 * MINUTE).getFirst().addresses()).hasSize(1);
@@ -77,7 +77,7 @@ final class KeptForOthersTest {
 
     @Test
     void providers_have_limits_by_sender_by_key_by_network_and_in_all() {
-        Providers providers = new Providers(SELF, limits(0, 0, 60, 20, 10), 3);
+        ProviderStore providers = new ProviderStore(SELF, limits(0, 0, 60, 20, 10), 3);
         IntStream.range(0, 100).forEach(i -> providers.add(Bytes.utf8("k" + i), PROVIDER, Optional.empty(), 0));
         assertThat(providers.size()).isEqualTo(20);
         Bytes key = Bytes.utf8("popular");
@@ -95,7 +95,7 @@ final class KeptForOthersTest {
 
     @Test
     void the_latest_provider_of_a_network_takes_the_place_of_its_first_and_is_named_first() {
-        Providers providers = new Providers(SELF, limits(0, 0, 60, 20, 10), 3);
+        ProviderStore providers = new ProviderStore(SELF, limits(0, 0, 60, 20, 10), 3);
         Bytes key = Bytes.utf8("popular");
         Optional<IpAddress> network = Optional.of(IpAddress.ofIpv4(0x0b000000));
         IntStream.range(0, 5).forEach(i -> providers.add(key, new KadPeer(Town.id(i), List.of()), network, i));
@@ -104,7 +104,7 @@ final class KeptForOthersTest {
 
     @Test
     void a_provider_has_a_kibibyte_for_its_addresses() {
-        Providers providers = new Providers(SELF, limits(0, 0, 10, 10, 10), 10);
+        ProviderStore providers = new ProviderStore(SELF, limits(0, 0, 10, 10, 10), 10);
         Bytes key = Bytes.utf8("key");
         List<Multiaddr> addresses = IntStream.range(1, 17)
                 .mapToObj(i -> Multiaddr.parse("/dns4/" + "long.".repeat(45) + "example/tcp/" + i))

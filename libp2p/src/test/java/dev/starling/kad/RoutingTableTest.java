@@ -40,7 +40,7 @@ final class RoutingTableTest {
     void a_full_bucket_keeps_those_who_answer() {
         List<KadPeer> far = far(25);
         for (int i = 0; i < far.size(); i++) {
-            table.heard(far.get(i), from(i), i);
+            table.onSeen(far.get(i), from(i), i);
         }
         assertThat(table.size()).isEqualTo(20);
         assertThat(table.closest(SELF, 100)).containsExactlyInAnyOrderElementsOf(far.subList(0, 20));
@@ -50,9 +50,9 @@ final class RoutingTableTest {
     void whoever_fails_makes_room_for_the_latest_who_waits() {
         List<KadPeer> far = far(25);
         for (int i = 0; i < far.size(); i++) {
-            table.heard(far.get(i), from(i), i);
+            table.onSeen(far.get(i), from(i), i);
         }
-        table.failed(far.get(3));
+        table.onFailure(far.get(3));
         assertThat(table.size()).isEqualTo(20);
         assertThat(table.closest(SELF, 100)).doesNotContain(far.get(3)).contains(far.get(24));
     }
@@ -60,36 +60,36 @@ final class RoutingTableTest {
     @Test
     void where_nobody_waits_a_silent_peer_stays_for_a_while_but_others_are_not_told_of_it() {
         List<KadPeer> far = far(3);
-        far.forEach(peer -> table.heard(peer, from(far.indexOf(peer)), 0));
-        table.failed(far.get(0));
+        far.forEach(peer -> table.onSeen(peer, from(far.indexOf(peer)), 0));
+        table.onFailure(far.get(0));
         assertThat(table.size()).isEqualTo(3);
         assertThat(table.closest(SELF, 100)).hasSize(2).doesNotContain(far.get(0));
-        table.heard(far.get(0), from(0), 1);
+        table.onSeen(far.get(0), from(0), 1);
         assertThat(table.closest(SELF, 100)).hasSize(3);
-        far.forEach(table::failed);
+        far.forEach(table::onFailure);
         // It may be us whom nobody answers.
         assertThat(table.closest(SELF, 100)).hasSize(3);
-        far.forEach(table::failed);
-        far.forEach(table::failed);
+        far.forEach(table::onFailure);
+        far.forEach(table::onFailure);
         assertThat(table.size()).isZero();
     }
 
     @Test
     void five_hundred_peers_of_one_network_get_two_places_in_a_bucket_and_ten_in_all() {
-        IntStream.range(0, 500).forEach(i -> table.heard(peer(i), from(7), i));
+        IntStream.range(0, 500).forEach(i -> table.onSeen(peer(i), from(7), i));
         assertThat(table.size()).isLessThanOrEqualTo(10);
         assertThat(table.closest(SELF, 100).stream().filter(peer -> peer.key().commonBits(SELF) == 0))
                 .hasSize(2);
         // Places that are given up are free again.
         List<KadPeer> first = table.closest(SELF, 100);
         first.forEach(table::remove);
-        IntStream.range(500, 1000).forEach(i -> table.heard(peer(i), from(7), i));
+        IntStream.range(500, 1000).forEach(i -> table.onSeen(peer(i), from(7), i));
         assertThat(table.size()).isGreaterThan(2);
     }
 
     @Test
     void tells_of_the_closest_that_it_knows() {
-        IntStream.range(0, 3000).forEach(i -> table.heard(peer(i), from(i), i));
+        IntStream.range(0, 3000).forEach(i -> table.onSeen(peer(i), from(i), i));
         List<KadPeer> known = table.peers();
         for (int i = 5000; i < 5050; i++) {
             KadKey target = peer(i).key();
@@ -103,20 +103,20 @@ final class RoutingTableTest {
 
     @Test
     void knows_no_self() {
-        assertThat(table.heard(new KadPeer(Town.id(-1), ADDRESS), from(1), 0)).isFalse();
+        assertThat(table.onSeen(new KadPeer(Town.id(-1), ADDRESS), from(1), 0)).isFalse();
         assertThat(table.size()).isZero();
     }
 
     @Test
     void a_search_for_oneself_covers_the_buckets_beyond_the_farthest_that_it_has_found() {
-        IntStream.range(0, 3000).forEach(i -> table.heard(peer(i), from(i), i));
+        IntStream.range(0, 3000).forEach(i -> table.onSeen(peer(i), from(i), i));
         List<KadPeer> nearest = table.closest(SELF, 20);
-        table.lookedAround(nearest, 50);
+        table.onSelfLookup(nearest, 50);
         int whole = SELF.commonBits(nearest.getLast().key());
-        assertThat(table.stale(10, 60))
+        assertThat(table.takeStaleBuckets(10, 60))
                 .isEqualTo(IntStream.rangeClosed(0, whole).boxed().toList());
         // Fewer than are wanted may be all that have answered.
-        table.lookedAround(nearest.subList(0, 5), 100);
-        assertThat(table.stale(80, 120)).hasSizeGreaterThan(whole + 1);
+        table.onSelfLookup(nearest.subList(0, 5), 100);
+        assertThat(table.takeStaleBuckets(80, 120)).hasSizeGreaterThan(whole + 1);
     }
 }

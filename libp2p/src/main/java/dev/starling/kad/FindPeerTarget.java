@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
  * reported addresses. Agreement among other nodes is not sufficient, because many of them may report the same stale
  * address.
  */
-final class PeerAim implements Aim {
+final class FindPeerTarget implements QueryTarget {
 
     private final PeerId wanted;
     private final UnaryOperator<List<KadPeer>> usable;
@@ -27,40 +27,40 @@ final class PeerAim implements Aim {
      *
      * @param usable removes the peers and addresses that may not be dialed
      */
-    PeerAim(PeerId wanted, UnaryOperator<List<KadPeer>> usable) {
+    FindPeerTarget(PeerId wanted, UnaryOperator<List<KadPeer>> usable) {
         this.wanted = wanted;
         this.usable = usable;
     }
 
     @Override
-    public KadMessage question() {
+    public KadMessage request() {
         return KadMessage.about(KadMessage.Type.FIND_NODE, wanted.bytes());
     }
 
     @Override
-    public boolean heard(KadPeer from, KadMessage answer, Consumer<KadNews> tell) {
+    public boolean onResponse(KadPeer from, KadMessage response, Consumer<KadNews> events) {
         if (from.id().equals(wanted)) {
-            learn(from, tell);
+            learn(from, events);
             return true;
         }
-        Optional<KadPeer> told = usable.apply(answer.closer()).stream()
+        Optional<KadPeer> listed = usable.apply(response.closer()).stream()
                 .filter(peer -> peer.id().equals(wanted))
                 .findFirst();
-        told.ifPresent(peer -> learn(peer, tell));
+        listed.ifPresent(peer -> learn(peer, events));
         return false;
     }
 
-    private void learn(KadPeer peer, Consumer<KadNews> tell) {
+    private void learn(KadPeer peer, Consumer<KadNews> events) {
         if (addresses.addAll(peer.addresses())) {
-            tell.accept(new KadNews.Found(new KadPeer(wanted, List.copyOf(addresses))));
+            events.accept(new KadNews.Found(new KadPeer(wanted, List.copyOf(addresses))));
         }
     }
 
     @Override
-    public KadNews outcome(List<KadPeer> closest, List<KadPeer> taken, int asked) {
+    public KadNews outcome(List<KadPeer> closest, List<KadPeer> storedOn, int queried) {
         return addresses.isEmpty()
                 ? new KadNews.Failed(
-                        KadNews.Reason.NOT_FOUND, "none of the " + asked + " queried peers knows " + wanted)
-                : new KadNews.Done(List.of(new KadPeer(wanted, List.copyOf(addresses))), asked);
+                        KadNews.Reason.NOT_FOUND, "none of the " + queried + " queried peers knows " + wanted)
+                : new KadNews.Done(List.of(new KadPeer(wanted, List.copyOf(addresses))), queried);
     }
 }

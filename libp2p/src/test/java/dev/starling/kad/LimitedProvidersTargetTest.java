@@ -12,7 +12,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** A search for a limited number of providers, with one lying node that answers first. */
-final class SomeProvidersAimTest {
+final class LimitedProvidersTargetTest {
     private static final Bytes KEY = Bytes.utf8("content");
 
     private final List<KadNews> news = new ArrayList<>();
@@ -21,20 +21,20 @@ final class SomeProvidersAimTest {
         return new KadPeer(Town.id(number), List.of());
     }
 
-    private static Aim aim(int wanted) {
-        return new SomeProvidersAim(KEY, wanted, Town.id(0), peer -> peer);
+    private static QueryTarget aim(int wanted) {
+        return new LimitedProvidersTarget(KEY, wanted, Town.id(0), peer -> peer);
     }
 
-    private boolean answers(Aim aim, long node, long... providers) {
+    private boolean answers(QueryTarget aim, long node, long... providers) {
         List<KadPeer> named =
-                LongStream.of(providers).mapToObj(SomeProvidersAimTest::peer).toList();
+                LongStream.of(providers).mapToObj(LimitedProvidersTargetTest::peer).toList();
         KadMessage answer = new KadMessage(KadMessage.Type.GET_PROVIDERS, KEY, Optional.empty(), List.of(), named);
-        return aim.heard(peer(node), answer, news::add);
+        return aim.onResponse(peer(node), answer, news::add);
     }
 
     @Test
     void a_provider_that_two_nodes_name_ends_the_search_and_a_liar_that_repeats_itself_does_not() {
-        Aim aim = aim(1);
+        QueryTarget aim = aim(1);
         assertThat(answers(aim, 1, 100, 100, 101)).isFalse();
         assertThat(answers(aim, 1, 100)).isFalse();
         assertThat(answers(aim, 2, 7)).isFalse();
@@ -51,7 +51,7 @@ final class SomeProvidersAimTest {
 
     @Test
     void nodes_fill_the_remaining_places_in_turns() {
-        Aim aim = aim(3);
+        QueryTarget aim = aim(3);
         answers(aim, 1, 100, 101, 102, 103);
         answers(aim, 2, 7);
         aim.flush(news::add);

@@ -10,62 +10,62 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Sends one request to each peer in a list, with limited concurrency, and waits for the responses. */
-final class Round implements Stage, Asks.Asker {
-    private final Member member;
+final class RequestBatch implements QueryStage, PendingRequests.Callback {
+    private final QueryContext context;
     private final Function<KadPeer, Optional<KadMessage>> message;
-    private final Search.Hearer hearer;
+    private final LookupStage.ResponseHandler handler;
     private final Runnable ended;
-    private final Deque<KadPeer> left;
-    private final List<KadPeer> taken = new ArrayList<>();
-    private int underWay;
-    private boolean over;
+    private final Deque<KadPeer> remaining;
+    private final List<KadPeer> responded = new ArrayList<>();
+    private int inFlight;
+    private boolean finished;
 
     /**
      * Creates a batch that has not started yet.
      *
      * @param message returns the request for a peer, or empty to skip that peer
      */
-    Round(
-            Member member,
+    RequestBatch(
+            QueryContext context,
             List<KadPeer> peers,
             Function<KadPeer, Optional<KadMessage>> message,
-            Search.Hearer hearer,
+            LookupStage.ResponseHandler handler,
             Runnable ended) {
-        this.member = member;
+        this.context = context;
         this.message = message;
-        this.hearer = hearer;
+        this.handler = handler;
         this.ended = ended;
-        left = new ArrayDeque<>(peers);
+        remaining = new ArrayDeque<>(peers);
     }
 
     void begin() {
-        while (!left.isEmpty() && underWay < member.config().search().atOnce()) {
-            KadPeer peer = left.remove();
-            message.apply(peer).ifPresent(question -> {
-                underWay++;
-                member.ask(peer, question, this);
+        while (!remaining.isEmpty() && inFlight < context.config().search().atOnce()) {
+            KadPeer peer = remaining.remove();
+            message.apply(peer).ifPresent(request -> {
+                inFlight++;
+                context.send(peer, request, this);
             });
         }
-        if (underWay == 0 && left.isEmpty()) {
+        if (inFlight == 0 && remaining.isEmpty()) {
             end();
         }
     }
 
     private void end() {
-        if (!over) {
-            over = true;
+        if (!finished) {
+            finished = true;
             ended.run();
         }
     }
 
     @Override
-    public void answered(KadPeer peer, Optional<KadMessage> answer) {
-        if (over) {
+    public void onResponse(KadPeer peer, Optional<KadMessage> response) {
+        if (finished) {
             return;
         }
-        taken.add(peer);
-        underWay--;
-        if (answer.isPresent() && hearer.heard(peer, answer.get(), 0)) {
+        responded.add(peer);
+        inFlight--;
+        if (response.isPresent() && handler.handle(peer, response.get(), 0)) {
             end();
         } else {
             begin();
@@ -74,12 +74,12 @@ final class Round implements Stage, Asks.Asker {
 
     /** Does nothing. The batch waits for slow peers too, because a skipped peer would not get the record. */
     @Override
-    public void slow(KadPeer peer) {}
+    public void onSlow(KadPeer peer) {}
 
     @Override
-    public void failed(KadPeer peer) {
-        if (!over) {
-            underWay--;
+    public void onFailure(KadPeer peer) {
+        if (!finished) {
+            inFlight--;
             begin();
         }
     }
@@ -90,7 +90,7 @@ final class Round implements Stage, Asks.Asker {
     }
 
     /** Returns the peers that have responded, in the order of their responses. */
-    List<KadPeer> taken() {
-        return taken;
+    List<KadPeer> responded() {
+        return responded;
     }
 }

@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
  * have named it, which happens quickly because a record is stored on 20 nodes. If the search ends with too few
  * providers, the rest are taken from the nodes' responses in round-robin order.
  */
-final class SomeProvidersAim implements Aim {
+final class LimitedProvidersTarget implements QueryTarget {
     private final Bytes multihash;
     private final int wanted;
     private final PeerId self;
@@ -33,7 +33,7 @@ final class SomeProvidersAim implements Aim {
      *
      * @param reachable removes the addresses that may not be dialed
      */
-    SomeProvidersAim(Bytes multihash, int wanted, PeerId self, UnaryOperator<KadPeer> reachable) {
+    LimitedProvidersTarget(Bytes multihash, int wanted, PeerId self, UnaryOperator<KadPeer> reachable) {
         this.multihash = multihash;
         this.wanted = wanted;
         this.self = self;
@@ -41,23 +41,23 @@ final class SomeProvidersAim implements Aim {
     }
 
     @Override
-    public KadMessage question() {
+    public KadMessage request() {
         return KadMessage.about(KadMessage.Type.GET_PROVIDERS, multihash);
     }
 
     @Override
-    public boolean heard(KadPeer from, KadMessage answer, Consumer<KadNews> tell) {
-        for (KadPeer named : answer.providers()) {
+    public boolean onResponse(KadPeer from, KadMessage response, Consumer<KadNews> events) {
+        for (KadPeer named : response.providers()) {
             if (!named.is(self) && !found.containsKey(named.id())) {
                 KadPeer provider = reachable.apply(named);
                 if (from.is(self)) {
                     // This node's own records need no confirmation, because each provider sent its record itself.
-                    accept(provider, tell);
+                    accept(provider, events);
                     continue;
                 }
                 takeFromAnotherNode(from.id(), provider.id())
                         .ifPresentOrElse(
-                                earlier -> accept(ProvidersAim.atBoth(earlier, provider), tell),
+                                earlier -> accept(AllProvidersTarget.mergeAddresses(earlier, provider), events),
                                 () -> unconfirmed
                                         .computeIfAbsent(from.id(), unused -> new LinkedHashMap<>())
                                         .put(provider.id(), provider));
@@ -75,21 +75,21 @@ final class SomeProvidersAim implements Aim {
         return Optional.empty();
     }
 
-    private void accept(KadPeer provider, Consumer<KadNews> tell) {
+    private void accept(KadPeer provider, Consumer<KadNews> events) {
         if (found.size() < wanted) {
             found.put(provider.id(), provider);
-            tell.accept(new KadNews.Provider(provider));
+            events.accept(new KadNews.Provider(provider));
         }
     }
 
     @Override
-    public void flush(Consumer<KadNews> tell) {
+    public void flush(Consumer<KadNews> events) {
         Deque<Iterator<KadPeer>> turns = new ArrayDeque<>();
         unconfirmed.values().forEach(named -> turns.add(named.values().iterator()));
         while (found.size() < wanted && !turns.isEmpty()) {
             Iterator<KadPeer> named = turns.remove();
             if (named.hasNext()) {
-                accept(named.next(), tell);
+                accept(named.next(), events);
                 turns.add(named);
             }
         }
@@ -97,7 +97,7 @@ final class SomeProvidersAim implements Aim {
     }
 
     @Override
-    public KadNews outcome(List<KadPeer> closest, List<KadPeer> taken, int asked) {
-        return ProvidersAim.outcome(found.values(), asked);
+    public KadNews outcome(List<KadPeer> closest, List<KadPeer> storedOn, int queried) {
+        return AllProvidersTarget.outcome(found.values(), queried);
     }
 }

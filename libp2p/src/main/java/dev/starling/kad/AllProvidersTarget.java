@@ -14,9 +14,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Finds all providers of a multihash by querying every node around its key. */
-final class ProvidersAim implements Aim {
+final class AllProvidersTarget implements QueryTarget {
     /** The maximum number of new providers accepted from one node's response. */
-    private static final int OF_ONE_MEMBER = 20;
+    private static final int PROVIDERS_PER_NODE_MAX = 20;
 
     private final Bytes multihash;
     private final PeerId self;
@@ -28,49 +28,49 @@ final class ProvidersAim implements Aim {
      *
      * @param reachable removes the addresses that may not be dialed
      */
-    ProvidersAim(Bytes multihash, PeerId self, UnaryOperator<KadPeer> reachable) {
+    AllProvidersTarget(Bytes multihash, PeerId self, UnaryOperator<KadPeer> reachable) {
         this.multihash = multihash;
         this.self = self;
         this.reachable = reachable;
     }
 
     @Override
-    public KadMessage question() {
+    public KadMessage request() {
         return KadMessage.about(KadMessage.Type.GET_PROVIDERS, multihash);
     }
 
     @Override
-    public boolean heard(KadPeer from, KadMessage answer, Consumer<KadNews> tell) {
-        int share = OF_ONE_MEMBER;
-        for (KadPeer told : answer.providers()) {
-            KadPeer provider = reachable.apply(told);
+    public boolean onResponse(KadPeer from, KadMessage response, Consumer<KadNews> events) {
+        int remaining = PROVIDERS_PER_NODE_MAX;
+        for (KadPeer listed : response.providers()) {
+            KadPeer provider = reachable.apply(listed);
             KadPeer known = found.get(provider.id());
             // A provider is reported again if its addresses differ, because the first node may have given false ones.
-            boolean news = known == null
+            boolean isNew = known == null
                     || (!provider.addresses().isEmpty()
                             && Collections.disjoint(known.addresses(), provider.addresses()));
-            if (news && share > 0 && !provider.id().equals(self)) {
-                share--;
-                found.merge(provider.id(), provider, ProvidersAim::atBoth);
-                tell.accept(new KadNews.Provider(provider));
+            if (isNew && remaining > 0 && !provider.id().equals(self)) {
+                remaining--;
+                found.merge(provider.id(), provider, AllProvidersTarget::mergeAddresses);
+                events.accept(new KadNews.Provider(provider));
             }
         }
         return false;
     }
 
     @Override
-    public KadNews outcome(List<KadPeer> closest, List<KadPeer> taken, int asked) {
-        return outcome(found.values(), asked);
+    public KadNews outcome(List<KadPeer> closest, List<KadPeer> storedOn, int queried) {
+        return outcome(found.values(), queried);
     }
 
-    static KadNews outcome(Collection<KadPeer> found, int asked) {
+    static KadNews outcome(Collection<KadPeer> found, int queried) {
         return found.isEmpty()
                 ? new KadNews.Failed(
-                        KadNews.Reason.NOT_FOUND, "none of the " + asked + " queried peers knows a provider")
-                : new KadNews.Done(List.copyOf(found), asked);
+                        KadNews.Reason.NOT_FOUND, "none of the " + queried + " queried peers knows a provider")
+                : new KadNews.Done(List.copyOf(found), queried);
     }
 
-    static KadPeer atBoth(KadPeer earlier, KadPeer later) {
+    static KadPeer mergeAddresses(KadPeer earlier, KadPeer later) {
         return new KadPeer(
                 later.id(),
                 Stream.concat(later.addresses().stream(), earlier.addresses().stream())

@@ -13,56 +13,56 @@ import org.jspecify.annotations.Nullable;
  * request reads are stored in parallel arrays, because following pointers to hundreds of peer objects would dominate
  * the cost.
  */
-final class Bucket {
+final class KBucket {
     /** An entry of the replacement cache. */
-    private record Spare(KadPeer peer, @Nullable IpAddress network, long heardNs) {}
+    private record Replacement(KadPeer peer, @Nullable IpAddress network, long lastSeenNs) {}
 
-    private static final int FIRST = 4;
+    private static final int INITIAL_CAPACITY = 4;
 
     private int size;
-    private @Nullable KadPeer[] peers = new KadPeer[FIRST];
+    private @Nullable KadPeer[] peers = new KadPeer[INITIAL_CAPACITY];
     /** The 64 most significant bits of each peer's key. */
-    private long[] places = new long[FIRST];
+    private long[] keyPrefixes = new long[INITIAL_CAPACITY];
     /** The hash code of each peer's id. */
-    private int[] ids = new int[FIRST];
+    private int[] ids = new int[INITIAL_CAPACITY];
 
-    private int[] failures = new int[FIRST];
-    private long[] heardNs = new long[FIRST];
+    private int[] failures = new int[INITIAL_CAPACITY];
+    private long[] lastSeenNs = new long[INITIAL_CAPACITY];
     /** Each peer's network prefix, if it counts towards the diversity limits. The array is null until one does. */
     private @Nullable IpAddress @Nullable [] networks;
 
     /** The replacement cache, with the most recent entry last. */
-    private final List<Spare> spares = new ArrayList<>(0);
+    private final List<Replacement> replacements = new ArrayList<>(0);
 
-    long lookedAtNs;
+    long refreshedNs;
 
     int size() {
         return size;
     }
 
-    KadPeer peer(int at) {
-        KadPeer peer = peers[at];
+    KadPeer peer(int index) {
+        KadPeer peer = peers[index];
         if (peer == null) {
-            throw new IndexOutOfBoundsException(at);
+            throw new IndexOutOfBoundsException(index);
         }
         return peer;
     }
 
-    long place(int at) {
-        return places[at];
+    long keyPrefix(int index) {
+        return keyPrefixes[index];
     }
 
-    boolean isDoubtful(int at) {
-        return failures[at] > 0;
+    boolean isFailing(int index) {
+        return failures[index] > 0;
     }
 
-    long heardNs(int at) {
-        return heardNs[at];
+    long lastSeenNs(int index) {
+        return lastSeenNs[index];
     }
 
     @Nullable
-    IpAddress network(int at) {
-        return networks == null ? null : networks[at];
+    IpAddress network(int index) {
+        return networks == null ? null : networks[index];
     }
 
     /** Returns the index of a peer, or −1 if it is not in the bucket. */
@@ -77,7 +77,7 @@ final class Bucket {
     }
 
     /** Returns the index of the first peer whose last request failed, or −1 if there is no such peer. */
-    int doubtful() {
+    int firstFailing() {
         for (int i = 0; i < size; i++) {
             if (failures[i] > 0) {
                 return i;
@@ -87,7 +87,7 @@ final class Bucket {
     }
 
     /** Returns the number of peers in the given network. */
-    int in(IpAddress network) {
+    int countInNetwork(IpAddress network) {
         int count = 0;
         for (int i = 0; i < size; i++) {
             count += network.equals(network(i)) ? 1 : 0;
@@ -99,10 +99,10 @@ final class Bucket {
         if (size == peers.length) {
             int more = size + size / 2 + 2;
             peers = Arrays.copyOf(peers, more);
-            places = Arrays.copyOf(places, more);
+            keyPrefixes = Arrays.copyOf(keyPrefixes, more);
             ids = Arrays.copyOf(ids, more);
             failures = Arrays.copyOf(failures, more);
-            heardNs = Arrays.copyOf(heardNs, more);
+            lastSeenNs = Arrays.copyOf(lastSeenNs, more);
             networks = networks == null ? null : Arrays.copyOf(networks, more);
         }
         if (network != null && networks == null) {
@@ -112,57 +112,57 @@ final class Bucket {
             networks[size] = network;
         }
         peers[size] = peer;
-        places[size] = peer.key().first();
+        keyPrefixes[size] = peer.key().first();
         ids[size] = peer.id().hashCode();
         failures[size] = 0;
-        heardNs[size] = nowNs;
+        lastSeenNs[size] = nowNs;
         size++;
     }
 
-    void remove(int at) {
-        int behind = --size - at;
-        System.arraycopy(peers, at + 1, peers, at, behind);
-        System.arraycopy(places, at + 1, places, at, behind);
-        System.arraycopy(ids, at + 1, ids, at, behind);
-        System.arraycopy(failures, at + 1, failures, at, behind);
-        System.arraycopy(heardNs, at + 1, heardNs, at, behind);
+    void remove(int index) {
+        int behind = --size - index;
+        System.arraycopy(peers, index + 1, peers, index, behind);
+        System.arraycopy(keyPrefixes, index + 1, keyPrefixes, index, behind);
+        System.arraycopy(ids, index + 1, ids, index, behind);
+        System.arraycopy(failures, index + 1, failures, index, behind);
+        System.arraycopy(lastSeenNs, index + 1, lastSeenNs, index, behind);
         if (networks != null) {
-            System.arraycopy(networks, at + 1, networks, at, behind);
+            System.arraycopy(networks, index + 1, networks, index, behind);
             networks[size] = null;
         }
         peers[size] = null;
     }
 
     /** Records a response from the peer at the given index. */
-    void heard(int at, long nowNs) {
-        heardNs[at] = nowNs;
-        failures[at] = 0;
+    void markSeen(int index, long nowNs) {
+        lastSeenNs[index] = nowNs;
+        failures[index] = 0;
     }
 
     /** Updates the addresses of the peer at the given index. */
-    void moved(int at, KadPeer peer) {
-        peers[at] = peer;
+    void updateAddresses(int index, KadPeer peer) {
+        peers[index] = peer;
     }
 
     /** Records a failed request, and returns the peer's number of consecutive failures. */
-    int failed(int at) {
-        return ++failures[at];
+    int countFailure(int index) {
+        return ++failures[index];
     }
 
     // ---- replacement cache
 
-    void waits(KadPeer peer, @Nullable IpAddress network, long nowNs, int max) {
-        waitsNoMore(peer);
-        spares.add(new Spare(peer, network, nowNs));
-        if (spares.size() > max) {
-            spares.removeFirst();
+    void addReplacement(KadPeer peer, @Nullable IpAddress network, long nowNs, int max) {
+        removeReplacement(peer);
+        replacements.add(new Replacement(peer, network, nowNs));
+        if (replacements.size() > max) {
+            replacements.removeFirst();
         }
     }
 
-    void waitsNoMore(KadPeer peer) {
-        for (int i = 0; i < spares.size(); i++) {
-            if (spares.get(i).peer.equals(peer)) {
-                spares.remove(i);
+    void removeReplacement(KadPeer peer) {
+        for (int i = 0; i < replacements.size(); i++) {
+            if (replacements.get(i).peer.equals(peer)) {
+                replacements.remove(i);
                 return;
             }
         }
@@ -170,19 +170,19 @@ final class Bucket {
 
     /** Inserts a replacement into the routing table. */
     @FunctionalInterface
-    interface Taker {
+    interface Inserter {
         /** Returns whether the peer was inserted. */
-        boolean take(KadPeer peer, @Nullable IpAddress network, long heardNs);
+        boolean insert(KadPeer peer, @Nullable IpAddress network, long lastSeenNs);
     }
 
     /**
      * Offers the replacements to {@code taker}, most recent first, and returns whether it accepted one. Rejected
      * replacements are discarded.
      */
-    boolean fill(Taker taker) {
-        while (!spares.isEmpty()) {
-            Spare next = spares.removeLast();
-            if (taker.take(next.peer, next.network, next.heardNs)) {
+    boolean promoteReplacement(Inserter inserter) {
+        while (!replacements.isEmpty()) {
+            Replacement next = replacements.removeLast();
+            if (inserter.insert(next.peer, next.network, next.lastSeenNs)) {
                 return true;
             }
         }

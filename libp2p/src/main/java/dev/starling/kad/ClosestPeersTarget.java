@@ -8,43 +8,43 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Finds the nodes closest to a key, and optionally stores a record on them. */
-final class PlaceAim implements Aim {
+final class ClosestPeersTarget implements QueryTarget {
     private final Bytes key;
-    private final Optional<KadMessage> keep;
+    private final Optional<KadMessage> store;
 
-    PlaceAim(Bytes key, Optional<KadMessage> keep) {
+    ClosestPeersTarget(Bytes key, Optional<KadMessage> store) {
         this.key = key;
-        this.keep = keep;
+        this.store = store;
     }
 
     @Override
-    public KadMessage question() {
+    public KadMessage request() {
         return KadMessage.about(KadMessage.Type.FIND_NODE, key);
     }
 
     @Override
-    public boolean heard(KadPeer from, KadMessage answer, Consumer<KadNews> tell) {
+    public boolean onResponse(KadPeer from, KadMessage response, Consumer<KadNews> events) {
         return false;
     }
 
     @Override
-    public boolean listens() {
+    public boolean needsResponses() {
         return false;
     }
 
     @Override
-    public Optional<KadMessage> leaves(KadPeer with) {
-        return keep;
+    public Optional<KadMessage> storeRequest(KadPeer peer) {
+        return store;
     }
 
     @Override
-    public KadNews outcome(List<KadPeer> closest, List<KadPeer> taken, int asked) {
-        if (keep.isEmpty()) {
-            return new KadNews.Done(closest, asked);
+    public KadNews outcome(List<KadPeer> closest, List<KadPeer> storedOn, int queried) {
+        if (store.isEmpty()) {
+            return new KadNews.Done(closest, queried);
         }
-        return taken.isEmpty()
+        return storedOn.isEmpty()
                 ? new KadNews.Failed(
                         KadNews.Reason.REFUSED, "none of the " + closest.size() + " closest peers accepted the record")
-                : new KadNews.Done(taken, asked);
+                : new KadNews.Done(storedOn, queried);
     }
 }

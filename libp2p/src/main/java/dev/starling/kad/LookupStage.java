@@ -13,30 +13,30 @@ import java.util.Optional;
  * The lookup stage of a query. It drives a {@link Lookup}, sends the same request to each peer and passes the responses
  * to a handler.
  */
-final class Search implements Stage, Asks.Asker {
+final class LookupStage implements QueryStage, PendingRequests.Callback {
     /** The callback for the responses of a stage. */
     @FunctionalInterface
-    interface Hearer {
+    interface ResponseHandler {
         /** Handles a response, and returns true if the stage can stop. */
-        boolean heard(KadPeer from, KadMessage answer, int depth);
+        boolean handle(KadPeer from, KadMessage response, int depth);
     }
 
-    private final Member member;
-    private final KadMessage question;
-    private final Hearer hearer;
+    private final QueryContext context;
+    private final KadMessage request;
+    private final ResponseHandler handler;
     private final Runnable ended;
     private final Lookup<KadPeer> lookup;
-    private boolean over;
+    private boolean finished;
 
-    Search(Member member, KadMessage question, Hearer hearer, Runnable ended) {
-        this.member = member;
-        this.question = question;
-        this.hearer = hearer;
+    LookupStage(QueryContext context, KadMessage request, ResponseHandler handler, Runnable ended) {
+        this.context = context;
+        this.request = request;
+        this.handler = handler;
         this.ended = ended;
-        KadConfig.Search config = member.config().search();
+        KadConfig.Search config = context.config().search();
         lookup = new Lookup<>(
-                KadKey.of(question.key()),
-                member.config().closest(),
+                KadKey.of(request.key()),
+                context.config().closest(),
                 config.atOnce(),
                 config.paths(),
                 config.asksMax(),
@@ -45,55 +45,55 @@ final class Search implements Stage, Asks.Asker {
     }
 
     /** Creates a FIND_NODE lookup that only finds the peers closest to a key. */
-    static Search of(Member member, Bytes key, Runnable ended) {
-        return new Search(
-                member, KadMessage.about(KadMessage.Type.FIND_NODE, key), (from, answer, depth) -> false, ended);
+    static LookupStage of(QueryContext context, Bytes key, Runnable ended) {
+        return new LookupStage(
+                context, KadMessage.about(KadMessage.Type.FIND_NODE, key), (from, response, depth) -> false, ended);
     }
 
     void begin(List<KadPeer> known) {
         lookup.begin(known);
-        goOn();
+        advance();
     }
 
-    private void goOn() {
+    private void advance() {
         for (KadPeer peer : lookup.next()) {
-            member.ask(peer, question, this);
+            context.send(peer, request, this);
         }
-        if (lookup.isOver() && !over) {
-            over = true;
+        if (lookup.isOver() && !finished) {
+            finished = true;
             ended.run();
         }
     }
 
     @Override
-    public void answered(KadPeer peer, Optional<KadMessage> answer) {
-        if (over) {
+    public void onResponse(KadPeer peer, Optional<KadMessage> response) {
+        if (finished) {
             return;
         }
-        List<KadPeer> closer = answer.map(KadMessage::closer).orElse(List.of());
-        lookup.answered(peer, member.usable(closer));
-        if (answer.isPresent() && hearer.heard(peer, answer.get(), lookup.depth(peer))) {
+        List<KadPeer> closer = response.map(KadMessage::closer).orElse(List.of());
+        lookup.answered(peer, context.usable(closer));
+        if (response.isPresent() && handler.handle(peer, response.get(), lookup.depth(peer))) {
             lookup.stop();
         }
-        goOn();
+        advance();
     }
 
     @Override
-    public void slow(KadPeer peer) {
+    public void onSlow(KadPeer peer) {
         lookup.slow(peer);
-        goOn();
+        advance();
     }
 
     @Override
-    public void failed(KadPeer peer) {
+    public void onFailure(KadPeer peer) {
         lookup.failed(peer);
-        goOn();
+        advance();
     }
 
     @Override
     public void stop() {
         lookup.stop();
-        goOn();
+        advance();
     }
 
     KadKey target() {
@@ -105,7 +105,7 @@ final class Search implements Stage, Asks.Asker {
         return lookup.closest();
     }
 
-    int asked() {
+    int queried() {
         return lookup.asked();
     }
 }

@@ -13,8 +13,8 @@ import java.util.TreeMap;
  * Stores DHT values. When the store is full, it evicts the value whose key is farthest from this node, because closer
  * nodes also hold that value.
  */
-final class Values {
-    private record Held(KadRecord record, PeerId sender, long untilNs) {
+final class ValueStore {
+    private record StoredValue(KadRecord record, PeerId sender, long untilNs) {
         int bytes() {
             return record.key().length() + record.value().length();
         }
@@ -22,28 +22,28 @@ final class Values {
 
     private final KadConfig.Store config;
     /** The values by Kademlia key, nearest first. */
-    private final TreeMap<KadKey, Held> held;
+    private final TreeMap<KadKey, StoredValue> values;
 
-    private final Map<PeerId, Integer> ofSender = new HashMap<>();
+    private final Map<PeerId, Integer> countBySender = new HashMap<>();
     private int bytes;
 
-    Values(KadKey self, KadConfig.Store config) {
+    ValueStore(KadKey self, KadConfig.Store config) {
         this.config = config;
-        held = new TreeMap<>(self::compareDistance);
+        values = new TreeMap<>(self::compareDistance);
     }
 
     int size() {
-        return held.size();
+        return values.size();
     }
 
     Optional<KadRecord> get(Bytes key, long nowNs) {
-        Held found = held.get(KadKey.of(key));
+        StoredValue found = values.get(KadKey.of(key));
         return found == null || found.untilNs <= nowNs ? Optional.empty() : Optional.of(found.record);
     }
 
     /** Returns whether the value of the key was stored after the given time. */
-    boolean isSince(Bytes key, long sinceNs) {
-        Held found = held.get(KadKey.of(key));
+    boolean isStoredAfter(Bytes key, long sinceNs) {
+        StoredValue found = values.get(KadKey.of(key));
         return found != null && found.untilNs - config.lifeNs() > sinceNs;
     }
 
@@ -52,37 +52,37 @@ final class Values {
      * replace the existing one.
      */
     boolean put(KadRecord record, PeerId sender, long nowNs) {
-        KadKey place = KadKey.of(record.key());
-        Held fresh = new Held(record, sender, nowNs + config.lifeNs());
-        Held before = held.get(place);
+        KadKey kadKey = KadKey.of(record.key());
+        StoredValue fresh = new StoredValue(record, sender, nowNs + config.lifeNs());
+        StoredValue before = values.get(kadKey);
         boolean another = before == null || !before.sender.equals(sender);
-        if (another && ofSender.getOrDefault(sender, 0) >= config.valuesOfSender()) {
+        if (another && countBySender.getOrDefault(sender, 0) >= config.valuesOfSender()) {
             return false;
         }
-        remove(place);
+        remove(kadKey);
         while (bytes + fresh.bytes() > config.valueBytesMax()) {
-            if (held.isEmpty() || held.comparator().compare(place, held.lastKey()) > 0) {
+            if (values.isEmpty() || values.comparator().compare(kadKey, values.lastKey()) > 0) {
                 return false;
             }
-            remove(held.lastKey());
+            remove(values.lastKey());
         }
-        held.put(place, fresh);
+        values.put(kadKey, fresh);
         bytes += fresh.bytes();
-        ofSender.merge(sender, 1, Integer::sum);
+        countBySender.merge(sender, 1, Integer::sum);
         return true;
     }
 
-    private void remove(KadKey place) {
-        Held gone = held.remove(place);
-        if (gone != null) {
-            bytes -= gone.bytes();
-            ofSender.computeIfPresent(gone.sender, (sender, count) -> count == 1 ? null : count - 1);
+    private void remove(KadKey kadKey) {
+        StoredValue removed = values.remove(kadKey);
+        if (removed != null) {
+            bytes -= removed.bytes();
+            countBySender.computeIfPresent(removed.sender, (sender, count) -> count == 1 ? null : count - 1);
         }
     }
 
     /** Removes the expired values. */
     void sweep(long nowNs) {
-        held.entrySet().stream()
+        values.entrySet().stream()
                 .filter(one -> one.getValue().untilNs <= nowNs)
                 .map(Map.Entry::getKey)
                 .toList()

@@ -7,38 +7,38 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The goal of a DHT query. It defines the request, evaluates the responses and produces the result. */
-interface Aim {
+interface QueryTarget {
     /** Returns the request that is sent to each peer during the lookup. */
-    KadMessage question();
+    KadMessage request();
 
     /**
      * Handles a peer's response.
      *
-     * @param tell receives the results that can be reported immediately
+     * @param events receives the results that can be reported immediately
      * @return true if the query has enough results and can stop
      */
-    boolean heard(KadPeer from, KadMessage answer, Consumer<KadNews> tell);
+    boolean onResponse(KadPeer from, KadMessage response, Consumer<KadNews> events);
 
     /** The search has ended: reports the results that were held back. Called once, before {@link #outcome}. */
-    default void flush(Consumer<KadNews> tell) {}
+    default void flush(Consumer<KadNews> events) {}
 
     /**
      * Returns whether each further peer around the key should receive the request. If not, knowing those peers is
      * sufficient.
      */
-    default boolean listens() {
+    default boolean needsResponses() {
         return true;
     }
 
     /**
      * Returns the request that stores a record on one of the closest peers after the lookup, or empty to send nothing.
      */
-    default Optional<KadMessage> leaves(KadPeer with) {
+    default Optional<KadMessage> storeRequest(KadPeer peer) {
         return Optional.empty();
     }
 
     /** Returns whether the result is independent of the store phase, so that it can be reported before that phase. */
-    default boolean isKnownBefore() {
+    default boolean completesBeforeStore() {
         return false;
     }
 
@@ -46,8 +46,8 @@ interface Aim {
      * Returns the final event of the query.
      *
      * @param closest the peers closest to the key
-     * @param taken the peers that accepted the record
-     * @param asked the number of peers queried
+     * @param storedOn the peers that accepted the record
+     * @param queried the number of peers queried
      */
-    KadNews outcome(List<KadPeer> closest, List<KadPeer> taken, int asked);
+    KadNews outcome(List<KadPeer> closest, List<KadPeer> storedOn, int queried);
 }

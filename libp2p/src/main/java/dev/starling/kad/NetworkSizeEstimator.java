@@ -14,8 +14,8 @@ import java.util.random.RandomGenerator;
  * Estimates the number of DHT nodes from the distances of the closest peers to random keys. It also detects keys that
  * have implausibly many close peers, which indicates a Sybil attack on that key.
  */
-final class NetworkSize {
-    private static final int REMEMBERED = 16;
+final class NetworkSizeEstimator {
+    private static final int ESTIMATES_MAX = 16;
     /**
      * The threshold for a crowded key, as a fraction of the expected distance of the k closest peers. The probability
      * of a smaller distance in an honest network is below 1 in 1,000.
@@ -35,12 +35,12 @@ final class NetworkSize {
     /** The median of the estimates. */
     private OptionalDouble peers = OptionalDouble.empty();
 
-    NetworkSize(int closest) {
+    NetworkSizeEstimator(int closest) {
         this.closest = closest;
     }
 
     /** Adds an estimate from the peers that were found closest to an unpredictable key. */
-    void seen(KadKey target, List<KadPeer> found) {
+    void addSample(KadKey target, List<KadPeer> found) {
         if (found.size() < closest) {
             add(found.size());
             return;
@@ -58,25 +58,25 @@ final class NetworkSize {
 
     private void add(double estimate) {
         estimates.addLast(estimate);
-        if (estimates.size() > REMEMBERED) {
+        if (estimates.size() > ESTIMATES_MAX) {
             estimates.removeFirst();
         }
-        peers = middle();
+        peers = median();
     }
 
     /** Discards the estimates that are below half the number of peers now known, because they are outdated. */
-    void known(int members) {
-        if (estimates.removeIf(estimate -> estimate * 2 < members)) {
-            peers = middle();
+    void discardOutdated(int knownPeers) {
+        if (estimates.removeIf(estimate -> estimate * 2 < knownPeers)) {
+            peers = median();
         }
     }
 
     /** Returns the median of the recent estimates, or empty if there is no estimate yet. */
-    OptionalDouble peers() {
+    OptionalDouble estimate() {
         return peers;
     }
 
-    private OptionalDouble middle() {
+    private OptionalDouble median() {
         return estimates.stream()
                 .mapToDouble(Double::doubleValue)
                 .sorted()
@@ -86,7 +86,7 @@ final class NetworkSize {
 
     /** Returns whether the peers found are closer to the key than is plausible for the estimated network size. */
     boolean isCrowded(KadKey target, List<KadPeer> found) {
-        OptionalDouble peers = peers();
+        OptionalDouble peers = estimate();
         return found.size() >= closest
                 && peers.isPresent()
                 && peers.getAsDouble() > 2 * closest
@@ -95,7 +95,7 @@ final class NetworkSize {
 
     /** Returns the prefix length of the region around a key that is expected to contain k honest peers. */
     int regionBits() {
-        double share = peers().orElse(0) / closest;
+        double share = estimate().orElse(0) / closest;
         return share < 2 ? 0 : Math.min(BITS_MAX - 2, Math.getExponent(share));
     }
 

@@ -17,71 +17,71 @@ import org.jspecify.annotations.Nullable;
  * Finds the best value of a key. Afterwards, the closest peers that returned no value or an older one are sent the best
  * value.
  */
-final class ValueAim implements Aim {
+final class GetValueTarget implements QueryTarget {
     private final Bytes key;
-    private final int enough;
+    private final int quorum;
     private final Validators validators;
     private final long epochMs;
-    private final Map<KadPeer, Bytes> has = new LinkedHashMap<>();
+    private final Map<KadPeer, Bytes> valuesByPeer = new LinkedHashMap<>();
     private @Nullable Bytes best;
     private int agreeing;
 
-    ValueAim(Bytes key, int enough, Validators validators, long epochMs) {
+    GetValueTarget(Bytes key, int quorum, Validators validators, long epochMs) {
         this.key = key;
-        this.enough = enough;
+        this.quorum = quorum;
         this.validators = validators;
         this.epochMs = epochMs;
     }
 
     @Override
-    public KadMessage question() {
+    public KadMessage request() {
         return KadMessage.about(KadMessage.Type.GET_VALUE, key);
     }
 
     @Override
-    public boolean heard(KadPeer from, KadMessage answer, Consumer<KadNews> tell) {
-        Bytes value = answer.record().map(KadRecord::value).orElse(Bytes.EMPTY);
+    public boolean onResponse(KadPeer from, KadMessage response, Consumer<KadNews> events) {
+        Bytes value = response.record().map(KadRecord::value).orElse(Bytes.EMPTY);
         if (Objects.equals(best, value)) {
-            has.put(from, value);
+            valuesByPeer.put(from, value);
             agreeing++;
         } else if (!value.isEmpty() && isValid(value)) {
-            has.put(from, value);
+            valuesByPeer.put(from, value);
             if (best == null || validators.isBetter(key, value, best)) {
                 best = value;
                 agreeing = 1;
-                tell.accept(new KadNews.Value(value));
+                events.accept(new KadNews.Value(value));
             }
         }
-        return agreeing >= enough;
+        return agreeing >= quorum;
     }
 
     private boolean isValid(Bytes value) {
         try {
             validators.check(key, value, epochMs);
             return true;
-        } catch (IllegalArgumentException made) {
+        } catch (IllegalArgumentException invalid) {
             return false;
         }
     }
 
     @Override
-    public Optional<KadMessage> leaves(KadPeer with) {
+    public Optional<KadMessage> storeRequest(KadPeer peer) {
         Bytes value = best;
-        return value == null || Objects.equals(has.get(with), value)
+        return value == null || Objects.equals(valuesByPeer.get(peer), value)
                 ? Optional.empty()
                 : Optional.of(KadMessage.put(key, value));
     }
 
     @Override
-    public boolean isKnownBefore() {
+    public boolean completesBeforeStore() {
         return true;
     }
 
     @Override
-    public KadNews outcome(List<KadPeer> closest, List<KadPeer> taken, int asked) {
+    public KadNews outcome(List<KadPeer> closest, List<KadPeer> storedOn, int queried) {
         return best == null
                 ? new KadNews.Failed(
-                        KadNews.Reason.NOT_FOUND, "none of the " + asked + " queried peers has a value for the key")
-                : new KadNews.Done(List.copyOf(has.keySet()), asked);
+                        KadNews.Reason.NOT_FOUND, "none of the " + queried + " queried peers has a value for the key")
+                : new KadNews.Done(List.copyOf(valuesByPeer.keySet()), queried);
     }
 }

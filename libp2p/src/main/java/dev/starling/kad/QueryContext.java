@@ -7,7 +7,7 @@ import dev.starling.kad.wire.KadPeer;
 import java.util.List;
 
 /** The services that a DHT node provides to its queries. */
-interface Member {
+interface QueryContext {
     KadConfig config();
 
     /** Returns the environment of the input that is being handled. */
@@ -20,12 +20,12 @@ interface Member {
      * Filters the peers in a response. It removes this node, addresses that may not be dialed, and peers that have no
      * address left.
      */
-    List<KadPeer> usable(List<KadPeer> told);
+    List<KadPeer> usable(List<KadPeer> listed);
 
     /** Returns the response that this node would give to the request. */
-    KadMessage answer(KadMessage question);
+    KadMessage localResponse(KadMessage request);
 
-    void ask(KadPeer peer, KadMessage question, Asks.Asker asker);
+    void send(KadPeer peer, KadMessage request, PendingRequests.Callback callback);
 
-    NetworkSize size();
+    NetworkSizeEstimator networkSize();
 }
