@@ -59,7 +59,7 @@ final class LookupStage implements QueryStage, PendingRequests.Callback {
         for (KadPeer peer : lookup.next()) {
             context.send(peer, request, this);
         }
-        if (lookup.isOver() && !finished) {
+        if (lookup.isFinished() && !finished) {
             finished = true;
             ended.run();
         }
@@ -71,7 +71,7 @@ final class LookupStage implements QueryStage, PendingRequests.Callback {
             return;
         }
         List<KadPeer> closer = response.map(KadMessage::closer).orElse(List.of());
-        lookup.answered(peer, context.usable(closer));
+        lookup.onResponse(peer, context.usable(closer));
         if (response.isPresent() && handler.handle(peer, response.get(), lookup.depth(peer))) {
             lookup.stop();
         }
@@ -80,13 +80,13 @@ final class LookupStage implements QueryStage, PendingRequests.Callback {
 
     @Override
     public void onSlow(KadPeer peer) {
-        lookup.slow(peer);
+        lookup.onSlow(peer);
         advance();
     }
 
     @Override
     public void onFailure(KadPeer peer) {
-        lookup.failed(peer);
+        lookup.onFailure(peer);
         advance();
     }
 
@@ -106,6 +106,6 @@ final class LookupStage implements QueryStage, PendingRequests.Callback {
     }
 
     int queried() {
-        return lookup.asked();
+        return lookup.queried();
     }
 }

@@ -52,7 +52,7 @@ public final class Seeker
                     case Frame.Answer(List<Integer> closer) -> {
                         Lookup<Integer> present = lookup;
                         if (present != null) {
-                            present.answered(from, closer);
+                            present.onResponse(from, closer);
                             goOn(present, env);
                         }
                     }
@@ -68,7 +68,7 @@ public final class Seeker
         for (int peer : present.next()) {
             env.out(new OverlayOutput.Send<>(peer, new Frame.Question(present.target())));
         }
-        if (present.isOver()) {
+        if (present.isFinished()) {
             lookup = null;
             env.out(new OverlayOutput.Notify<>(present));
         }

@@ -68,7 +68,7 @@ public record KademliaHopsExperiment(int peers, int atOnce, int paths, int looku
             // The peers in the local routing table count as the first hop.
             hops[i] = over.depth(closest.getFirst()) + 1;
             rounds[i] = (double) (crowd.tick() - begun) / ROUND_TICKS;
-            asked[i] = over.asked();
+            asked[i] = over.queried();
             found += over.closest().equals(closest) ? 1 : 0;
         }
         return new Outcome(seed)

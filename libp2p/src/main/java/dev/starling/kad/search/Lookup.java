@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * a malicious peer can mislead only one of them (S/Kademlia, 4.4). A path ends when the closest peers that it knows
  * have responded.
  *
- * <p>Call {@link #begin} first, and then {@link #next} after every change, until {@link #isOver}. For each peer that
- * {@link #next} returns, call {@link #answered}, {@link #slow} or {@link #failed}.
+ * <p>Call {@link #begin} first, and then {@link #next} after every change, until {@link #isFinished}. For each peer that
+ * {@link #next} returns, call {@link #onResponse}, {@link #onSlow} or {@link #onFailure}.
  *
  * @param <P> the peer type, which must have value equality
  */
@@ -33,9 +33,9 @@ public final class Lookup<P> {
         P peer;
         /** The same peer with different addresses, as reported by another node. */
         @Nullable
-        P second;
+        P alternative;
 
-        boolean askedAgain;
+        boolean retried;
         final KadKey key;
         State state = State.HEARD;
         /** The path that has queried this peer. */
@@ -55,59 +55,59 @@ public final class Lookup<P> {
         /** The candidates of this path, nearest first. */
         final List<Candidate<P>> known = new ArrayList<>();
 
-        final int atOnce;
-        int underWay;
+        final int concurrency;
+        int inFlight;
         /** The number of consecutive responses that contained no closer peer. */
-        int inVain;
+        int staleResponses;
 
-        Path(int atOnce) {
-            this.atOnce = atOnce;
+        Path(int concurrency) {
+            this.concurrency = concurrency;
         }
     }
 
     private final KadKey target;
     private final int closest;
-    private final int asksMax;
+    private final int requestsMax;
     private final Function<? super P, KadKey> keyOf;
-    private final BiPredicate<? super P, ? super P> elsewhere;
+    private final BiPredicate<? super P, ? super P> addressesDiffer;
     private final List<Path<P>> paths = new ArrayList<>();
     private final Map<P, Candidate<P>> all = new HashMap<>();
-    private int asked;
+    private int queried;
     private boolean stopped;
 
     /**
      * Creates a lookup for peers without addresses.
      *
      * @param closest the number of peers to find
-     * @param atOnce the number of concurrent requests over all paths
+     * @param concurrency the number of concurrent requests over all paths
      * @param paths the number of disjoint paths, at least 1
-     * @param asksMax the maximum number of requests
+     * @param requestsMax the maximum number of requests
      */
-    public Lookup(KadKey target, int closest, int atOnce, int paths, int asksMax, Function<? super P, KadKey> keyOf) {
-        this(target, closest, atOnce, paths, asksMax, keyOf, (one, other) -> false);
+    public Lookup(KadKey target, int closest, int concurrency, int paths, int requestsMax, Function<? super P, KadKey> keyOf) {
+        this(target, closest, concurrency, paths, requestsMax, keyOf, (one, other) -> false);
     }
 
     /**
      * Creates a lookup for peers that are reported with addresses. A peer that fails at its first addresses is retried
      * once at different ones, because one false address could otherwise hide it from all paths.
      *
-     * @param elsewhere tests whether two reports of the same peer have different addresses
+     * @param addressesDiffer tests whether two reports of the same peer have different addresses
      */
     public Lookup(
             KadKey target,
             int closest,
-            int atOnce,
+            int concurrency,
             int paths,
-            int asksMax,
+            int requestsMax,
             Function<? super P, KadKey> keyOf,
-            BiPredicate<? super P, ? super P> elsewhere) {
-        this.elsewhere = elsewhere;
+            BiPredicate<? super P, ? super P> addressesDiffer) {
+        this.addressesDiffer = addressesDiffer;
         this.target = target;
         this.closest = closest;
-        this.asksMax = asksMax;
+        this.requestsMax = requestsMax;
         this.keyOf = keyOf;
         for (int i = 0; i < paths; i++) {
-            this.paths.add(new Path<>(Math.max(1, atOnce / paths + (i < atOnce % paths ? 1 : 0))));
+            this.paths.add(new Path<>(Math.max(1, concurrency / paths + (i < concurrency % paths ? 1 : 0))));
         }
     }
 
@@ -130,10 +130,10 @@ public final class Lookup<P> {
             candidate = new Candidate<>(peer, keyOf.apply(peer), depth);
             all.put(peer, candidate);
         } else if (candidate.state != State.ANSWERED
-                && candidate.second == null
-                && elsewhere.test(candidate.peer, peer)) {
-            candidate.second = peer;
-            tryElsewhere(candidate);
+                && candidate.alternative == null
+                && addressesDiffer.test(candidate.peer, peer)) {
+            candidate.alternative = peer;
+            retryWithAlternative(candidate);
         }
         int from = 0;
         int to = path.known.size();
@@ -153,11 +153,11 @@ public final class Lookup<P> {
         return from == 0;
     }
 
-    private void tryElsewhere(Candidate<P> candidate) {
-        P second = candidate.second;
-        if (second != null && candidate.state == State.FAILED && !candidate.askedAgain) {
-            candidate.askedAgain = true;
-            candidate.peer = second;
+    private void retryWithAlternative(Candidate<P> candidate) {
+        P alternative = candidate.alternative;
+        if (alternative != null && candidate.state == State.FAILED && !candidate.retried) {
+            candidate.retried = true;
+            candidate.peer = alternative;
             candidate.state = State.HEARD;
         }
     }
@@ -168,14 +168,14 @@ public final class Lookup<P> {
         for (Path<P> path : paths) {
             // The path has stopped making progress, so query all remaining close peers at once (Maymounkov and
             // Mazières, 2.3).
-            int atOnce = path.inVain >= path.atOnce ? closest : path.atOnce;
-            for (Candidate<P> candidate = atOnce > path.underWay ? open(path) : null;
-                    candidate != null && asked < asksMax && !stopped;
-                    candidate = atOnce > path.underWay ? open(path) : null) {
+            int concurrency = path.staleResponses >= path.concurrency ? closest : path.concurrency;
+            for (Candidate<P> candidate = concurrency > path.inFlight ? nextCandidate(path) : null;
+                    candidate != null && queried < requestsMax && !stopped;
+                    candidate = concurrency > path.inFlight ? nextCandidate(path) : null) {
                 candidate.state = State.ASKED;
                 candidate.path = path;
-                path.underWay++;
-                asked++;
+                path.inFlight++;
+                queried++;
                 now.add(candidate.peer);
             }
         }
@@ -183,7 +183,7 @@ public final class Lookup<P> {
     }
 
     /** Returns the nearest candidate among the path's closest that has not been queried, or null. */
-    private @Nullable Candidate<P> open(Path<P> path) {
+    private @Nullable Candidate<P> nextCandidate(Path<P> path) {
         int alive = 0;
         for (Candidate<P> candidate : path.known) {
             if (candidate.state == State.HEARD) {
@@ -197,33 +197,33 @@ public final class Lookup<P> {
     }
 
     /** Handles a response that lists closer peers. At most twice the wanted number of them are considered. */
-    public void answered(P from, List<P> closer) {
-        Candidate<P> teller = all.get(from);
-        if (teller == null || teller.path == null || teller.state == State.ANSWERED) {
+    public void onResponse(P from, List<P> closer) {
+        Candidate<P> responder = all.get(from);
+        if (responder == null || responder.path == null || responder.state == State.ANSWERED) {
             return;
         }
-        Path<P> path = teller.path;
-        if (teller.state == State.ASKED) {
-            path.underWay--;
+        Path<P> path = responder.path;
+        if (responder.state == State.ASKED) {
+            path.inFlight--;
         }
-        teller.state = State.ANSWERED;
+        responder.state = State.ANSWERED;
         boolean nearer = false;
         for (P peer : closer.subList(0, Math.min(closer.size(), 2 * closest))) {
-            nearer |= add(path, peer, teller.depth + 1);
+            nearer |= add(path, peer, responder.depth + 1);
         }
-        path.inVain = nearer ? 0 : path.inVain + 1;
+        path.staleResponses = nearer ? 0 : path.staleResponses + 1;
     }
 
     /**
      * Marks a peer as slow. It may still respond, but the lookup waits for it only if half of the closest peers are
      * slow.
      */
-    public void slow(P peer) {
+    public void onSlow(P peer) {
         done(peer, State.SLOW);
     }
 
     /** Marks a peer as failed. */
-    public void failed(P peer) {
+    public void onFailure(P peer) {
         done(peer, State.FAILED);
     }
 
@@ -231,10 +231,10 @@ public final class Lookup<P> {
         Candidate<P> candidate = all.get(peer);
         if (candidate != null && candidate.path != null && candidate.state != State.ANSWERED) {
             if (candidate.state == State.ASKED) {
-                candidate.path.underWay--;
+                candidate.path.inFlight--;
             }
             candidate.state = state;
-            tryElsewhere(candidate);
+            retryWithAlternative(candidate);
         }
     }
 
@@ -244,7 +244,7 @@ public final class Lookup<P> {
     }
 
     /** Returns whether there are no more peers to query or wait for. */
-    public boolean isOver() {
+    public boolean isFinished() {
         if (stopped) {
             return true;
         }
@@ -276,7 +276,7 @@ public final class Lookup<P> {
                     return true;
                 }
                 case HEARD -> {
-                    if (asked < asksMax) {
+                    if (queried < requestsMax) {
                         return true;
                     }
                 }
@@ -301,8 +301,8 @@ public final class Lookup<P> {
     }
 
     /** Returns the number of requests made. */
-    public int asked() {
-        return asked;
+    public int queried() {
+        return queried;
     }
 
     /** Returns the number of hops that led to a peer, or −1 if the peer is unknown. */

@@ -70,11 +70,11 @@ final class LookupTest {
     void finds_the_closest_of_all_by_asking_few() {
         for (int paths : new int[] {1, 3, 5}) {
             Lookup<Integer> lookup = lookup(paths);
-            for (List<Integer> asked = lookup.next(); !lookup.isOver(); asked = lookup.next()) {
-                asked.forEach(peer -> lookup.answered(peer, answer(peer)));
+            for (List<Integer> asked = lookup.next(); !lookup.isFinished(); asked = lookup.next()) {
+                asked.forEach(peer -> lookup.onResponse(peer, answer(peer)));
             }
             assertThat(lookup.closest()).isEqualTo(closest(Set.of()));
-            assertThat(lookup.asked()).isBetween(K, 70);
+            assertThat(lookup.queried()).isBetween(K, 70);
         }
     }
 
@@ -83,14 +83,14 @@ final class LookupTest {
         Set<Integer> dead = new HashSet<>(closest(Set.of()).subList(0, 7));
         Lookup<Integer> lookup = lookup(3);
         int turns = 0;
-        for (List<Integer> asked = lookup.next(); !lookup.isOver(); asked = lookup.next()) {
+        for (List<Integer> asked = lookup.next(); !lookup.isFinished(); asked = lookup.next()) {
             for (int peer : asked) {
                 if (!dead.contains(peer)) {
-                    lookup.answered(peer, answer(peer));
+                    lookup.onResponse(peer, answer(peer));
                 } else if (turns++ % 2 == 0) {
-                    lookup.slow(peer);
+                    lookup.onSlow(peer);
                 } else {
-                    lookup.failed(peer);
+                    lookup.onFailure(peer);
                 }
             }
         }
@@ -102,8 +102,8 @@ final class LookupTest {
     void an_answer_that_comes_late_still_counts() {
         Lookup<Integer> lookup = lookup(1);
         int first = lookup.next().getFirst();
-        lookup.slow(first);
-        lookup.answered(first, answer(first));
+        lookup.onSlow(first);
+        lookup.onResponse(first, answer(first));
         assertThat(lookup.closest()).containsExactly(first);
     }
 
@@ -111,20 +111,20 @@ final class LookupTest {
     void somebody_who_tells_of_ever_closer_peers_ends_somewhere() {
         Lookup<Long> lookup = new Lookup<>(new KadKey(0, 0, 0, 0), K, 10, 3, 100, peer -> new KadKey(peer, 0, 0, 0));
         lookup.begin(List.of(Long.MAX_VALUE, Long.MAX_VALUE - 1, Long.MAX_VALUE - 2));
-        for (List<Long> asked = lookup.next(); !lookup.isOver(); asked = lookup.next()) {
-            asked.forEach(peer -> lookup.answered(peer, List.of(peer - 1000, peer - 2000)));
+        for (List<Long> asked = lookup.next(); !lookup.isFinished(); asked = lookup.next()) {
+            asked.forEach(peer -> lookup.onResponse(peer, List.of(peer - 1000, peer - 2000)));
         }
-        assertThat(lookup.asked()).isEqualTo(100);
+        assertThat(lookup.queried()).isEqualTo(100);
     }
 
     @Test
     void no_peer_is_asked_twice_whoever_tells_of_it() {
         Set<Integer> asked = new HashSet<>();
         Lookup<Integer> lookup = lookup(5);
-        for (List<Integer> next = lookup.next(); !lookup.isOver(); next = lookup.next()) {
+        for (List<Integer> next = lookup.next(); !lookup.isFinished(); next = lookup.next()) {
             next.forEach(peer -> {
                 assertThat(asked.add(peer)).isTrue();
-                lookup.answered(peer, answer(peer));
+                lookup.onResponse(peer, answer(peer));
             });
         }
     }
@@ -160,10 +160,10 @@ final class LookupTest {
                 (one, other) -> !one.addresses().equals(other.addresses()));
         lookup.begin(List.of(wrong, teller));
         assertThat(lookup.next()).hasSize(2);
-        lookup.failed(wrong);
-        lookup.answered(teller, List.of(right));
+        lookup.onFailure(wrong);
+        lookup.onResponse(teller, List.of(right));
         assertThat(lookup.next()).singleElement().isSameAs(right);
-        lookup.failed(right);
-        assertThat(lookup.isOver()).isTrue();
+        lookup.onFailure(right);
+        assertThat(lookup.isFinished()).isTrue();
     }
 }
