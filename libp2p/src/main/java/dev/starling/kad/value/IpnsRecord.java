@@ -31,7 +31,7 @@ public record IpnsRecord(String value, long sequence, Instant until, long ttlNs)
      */
     public static final int VALUE_BYTES_MAX = 4096;
 
-    private static final byte[] SIGNED_FOR = "ipns-signature:".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] SIGNATURE_PREFIX = "ipns-signature:".getBytes(StandardCharsets.UTF_8);
     private static final DateTimeFormatter NANOSECONDS = DateTimeFormatter.ofPattern(
                     "yyyy-MM-dd'T'HH:mm:ss.SSSSSSSSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
@@ -57,7 +57,7 @@ public record IpnsRecord(String value, long sequence, Instant until, long ttlNs)
     }
 
     private static byte[] signed(Bytes data) {
-        return Bytes.concat(Bytes.wrap(SIGNED_FOR), data).shared();
+        return Bytes.concat(Bytes.wrap(SIGNATURE_PREFIX), data).shared();
     }
 
     /**
@@ -76,7 +76,7 @@ public record IpnsRecord(String value, long sequence, Instant until, long ttlNs)
             throw new IllegalArgumentException("the IPNS record of " + name + " has a missing or invalid signature");
         }
         DagCbor.Fields fields = DagCbor.read(entry.data);
-        if (!agrees(encoded, fields)) {
+        if (!v1FieldsMatch(encoded, fields)) {
             throw new IllegalArgumentException(
                     "the IPNS record of " + name + " has version 1 fields that differ from its signed data");
         }
@@ -87,7 +87,7 @@ public record IpnsRecord(String value, long sequence, Instant until, long ttlNs)
      * Returns whether the version 1 fields match the signed data. Other implementations reject a record in which they
      * were altered, and storing it here would block the genuine record.
      */
-    private static boolean agrees(Bytes encoded, DagCbor.Fields signed) {
+    private static boolean v1FieldsMatch(Bytes encoded, DagCbor.Fields signed) {
         Bytes value = Bytes.EMPTY;
         Bytes signature = Bytes.EMPTY;
         Bytes validity = Bytes.EMPTY;
@@ -115,7 +115,7 @@ public record IpnsRecord(String value, long sequence, Instant until, long ttlNs)
     }
 
     /** Decodes a record that has already been verified. */
-    static IpnsRecord checked(Bytes encoded) {
+    static IpnsRecord decodeVerified(Bytes encoded) {
         return of(DagCbor.read(Entry.read(encoded).data));
     }
 

@@ -22,6 +22,6 @@ final class IpnsValidator implements Validator {
 
     @Override
     public boolean isBetter(Bytes value, Bytes than) {
-        return IpnsRecord.checked(value).isNewerThan(IpnsRecord.checked(than));
+        return IpnsRecord.decodeVerified(value).isNewerThan(IpnsRecord.decodeVerified(than));
     }
 }

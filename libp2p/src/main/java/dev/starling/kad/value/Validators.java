@@ -19,7 +19,7 @@ public final class Validators {
      * public key.
      */
     public static final Validators DEFAULT =
-            new Validators(Map.of("pk", new PublicKeys(), "ipns", new IpnsValidator()));
+            new Validators(Map.of("pk", new PublicKeyValidator(), "ipns", new IpnsValidator()));
 
     private final Map<String, Validator> byNamespace;
 
@@ -75,7 +75,7 @@ public final class Validators {
     }
 
     /** Validates public keys that are stored under their own multihash. */
-    private static final class PublicKeys implements Validator {
+    private static final class PublicKeyValidator implements Validator {
         private static final int PREFIX_BYTES = "/pk/".length();
 
         @Override
