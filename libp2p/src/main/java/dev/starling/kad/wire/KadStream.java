@@ -18,18 +18,18 @@ import java.util.Optional;
  */
 public final class KadStream implements Machine<LayerInput, LayerOutput<Optional<KadMessage>>> {
     private static final long SECOND = 1_000_000_000L;
-    private static final long ANSWER_NS = 10 * SECOND;
+    private static final long RESPONSE_TIMEOUT_NS = 10 * SECOND;
     private static final long IDLE_NS = 60 * SECOND;
 
-    private record Question(KadMessage.Type type, ByteBuffer framed, AnswerReader answer) {}
+    private record Request(KadMessage.Type type, ByteBuffer framed, ResponseReader response) {}
 
-    private final Optional<Question> question;
+    private final Optional<Request> request;
     private final LengthPrefixed messages = new LengthPrefixed(KadCodec.SENT_BYTES_MAX);
-    private boolean over;
+    private boolean finished;
     private long deadlineNs = Env.NEVER;
 
-    private KadStream(Optional<Question> question) {
-        this.question = question;
+    private KadStream(Optional<Request> request) {
+        this.request = request;
     }
 
     /**
@@ -38,7 +38,7 @@ public final class KadStream implements Machine<LayerInput, LayerOutput<Optional
      * @param framed the request, as encoded by {@link #framed}
      */
     public static KadStream asking(KadMessage.Type type, ByteBuffer framed) {
-        return new KadStream(Optional.of(new Question(type, framed, new AnswerReader())));
+        return new KadStream(Optional.of(new Request(type, framed, new ResponseReader())));
     }
 
     /** Creates the server side, which waits for requests. */
@@ -60,22 +60,22 @@ public final class KadStream implements Machine<LayerInput, LayerOutput<Optional
     public void handle(LayerInput input, Env<? super LayerOutput<Optional<KadMessage>>> env) {
         switch (input) {
             case LayerInput.Begin() -> {
-                deadlineNs = env.nowNs() + (question.isPresent() ? ANSWER_NS : IDLE_NS);
-                question.ifPresentOrElse(
-                        asked -> {
-                            env.out(new LayerOutput.Down<>(asked.framed));
+                deadlineNs = env.nowNs() + (request.isPresent() ? RESPONSE_TIMEOUT_NS : IDLE_NS);
+                request.ifPresentOrElse(
+                        outbound -> {
+                            env.out(new LayerOutput.Down<>(outbound.framed));
                             env.out(new LayerOutput.End<>());
                         },
                         () -> env.out(new LayerOutput.Ready<>(Optional.empty())));
             }
-            case LayerInput.FromBelow(ByteBuffer data) -> below(data, env);
+            case LayerInput.FromBelow(ByteBuffer data) -> onData(data, env);
             case LayerInput.FromAbove(ByteBuffer data) -> env.out(new LayerOutput.Down<>(data));
             case LayerInput.EndAbove() -> env.out(new LayerOutput.End<>());
-            case LayerInput.EndBelow() -> ended(env);
+            case LayerInput.EndBelow() -> onEnd(env);
             case LayerInput.Tick() -> {
                 if (env.nowNs() >= deadlineNs) {
                     fail(
-                            question.isPresent() ? "timeout" : "idle",
+                            request.isPresent() ? "timeout" : "idle",
                             "the remote peer did not send a DHT message in time",
                             env);
                 }
@@ -83,17 +83,17 @@ public final class KadStream implements Machine<LayerInput, LayerOutput<Optional
         }
     }
 
-    private void below(ByteBuffer data, Env<? super LayerOutput<Optional<KadMessage>>> env) {
+    private void onData(ByteBuffer data, Env<? super LayerOutput<Optional<KadMessage>>> env) {
         try {
-            if (!over && question.isPresent()) {
-                KadMessage answer = question.get().answer.read(data);
-                if (answer != null) {
-                    answered(answer, env);
+            if (!finished && request.isPresent()) {
+                KadMessage response = request.get().response.read(data);
+                if (response != null) {
+                    onResponse(response, env);
                 }
             } else {
-                for (Bytes next = over ? null : messages.read(data);
+                for (Bytes next = finished ? null : messages.read(data);
                         next != null;
-                        next = over ? null : messages.read(data)) {
+                        next = finished ? null : messages.read(data)) {
                     deadlineNs = env.nowNs() + IDLE_NS;
                     env.out(new LayerOutput.Up<>(ByteBuffer.wrap(next.shared())));
                 }
@@ -104,18 +104,18 @@ public final class KadStream implements Machine<LayerInput, LayerOutput<Optional
         data.position(data.limit());
     }
 
-    private void answered(KadMessage answer, Env<? super LayerOutput<Optional<KadMessage>>> env) {
-        over = true;
+    private void onResponse(KadMessage response, Env<? super LayerOutput<Optional<KadMessage>>> env) {
+        finished = true;
         deadlineNs = Env.NEVER;
-        env.out(new LayerOutput.Ready<>(Optional.of(answer)));
+        env.out(new LayerOutput.Ready<>(Optional.of(response)));
     }
 
-    private void ended(Env<? super LayerOutput<Optional<KadMessage>>> env) {
-        if (question.isEmpty() || over) {
+    private void onEnd(Env<? super LayerOutput<Optional<KadMessage>>> env) {
+        if (request.isEmpty() || finished) {
             return;
         }
-        if (question.get().type == KadMessage.Type.ADD_PROVIDER) {
-            over = true;
+        if (request.get().type == KadMessage.Type.ADD_PROVIDER) {
+            finished = true;
             deadlineNs = Env.NEVER;
             env.out(new LayerOutput.Ready<>(Optional.empty()));
         } else {
@@ -124,7 +124,7 @@ public final class KadStream implements Machine<LayerInput, LayerOutput<Optional
     }
 
     private void fail(String code, String reason, Env<? super LayerOutput<Optional<KadMessage>>> env) {
-        over = true;
+        finished = true;
         deadlineNs = Env.NEVER;
         env.out(new LayerOutput.Fail<>("kad-" + code, reason));
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Reads one length-prefixed response field by field as it arrives. go-libp2p lists every provider of a key in up to 4
  * MiB, so the reader retains only the first peers of each kind and skips the others without storing them.
  */
-final class AnswerReader {
+final class ResponseReader {
     /** The maximum size of a response, which is go-libp2p's {@code network.MessageSizeMax}. */
     static final int WIRE_BYTES_MAX = 4 << 20;
 
@@ -40,7 +40,7 @@ final class AnswerReader {
         }
     }
 
-    private final ProtoWriter kept = new ProtoWriter();
+    private final ProtoWriter retained = new ProtoWriter();
     private final Budget closerPeers = new Budget();
     private final Budget providers = new Budget();
     private final Budget others = new Budget();
@@ -74,7 +74,7 @@ final class AnswerReader {
         if (state != State.TAG || varintBits > 0) {
             throw new IllegalArgumentException("the response ends inside a field");
         }
-        return KadCodec.decode(kept.toBytes());
+        return KadCodec.decode(retained.toBytes());
     }
 
     private void readVarint(byte next) {
@@ -98,7 +98,7 @@ final class AnswerReader {
             case LENGTH -> beginMessage(value);
             case TAG -> beginField(value);
             case NUMBER -> endNumber(value);
-            case SIZE -> beginBody(value, isKept(value));
+            case SIZE -> beginBody(value, isRetained(value));
             case BODY -> throw new IllegalStateException("a body is not a varint");
         }
     }
@@ -129,12 +129,12 @@ final class AnswerReader {
 
     private void endNumber(long value) {
         if (others.take(Long.BYTES)) {
-            kept.number(field, value);
+            retained.number(field, value);
         }
         state = State.TAG;
     }
 
-    private boolean isKept(long size) {
+    private boolean isRetained(long size) {
         return switch (field) {
             case CLOSER_PEERS -> closerPeers.take(size);
             case PROVIDERS -> providers.take(size);
@@ -142,12 +142,12 @@ final class AnswerReader {
         };
     }
 
-    private void beginBody(long size, boolean keep) {
+    private void beginBody(long size, boolean retain) {
         if (size < 0 || size > messageBytesLeft) {
             throw new IllegalArgumentException("field " + field + " is longer than the rest of the response");
         }
         bodyBytesLeft = (int) size;
-        body = keep ? new byte[bodyBytesLeft] : null;
+        body = retain ? new byte[bodyBytesLeft] : null;
         state = State.BODY;
         endBodyIfComplete();
     }
@@ -167,7 +167,7 @@ final class AnswerReader {
     private void endBodyIfComplete() {
         if (bodyBytesLeft == 0) {
             if (body != null) {
-                kept.bytes(field, body);
+                retained.bytes(field, body);
             }
             state = State.TAG;
         }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Answers as long as go-libp2p sends them. */
-final class AnswerReaderTest {
+final class ResponseReaderTest {
     private static PeerId id(int number) {
         return Identity.generate(new SplittableRandom(number)).peerId();
     }
@@ -44,9 +44,9 @@ final class AnswerReaderTest {
         byte[] wire = LengthPrefixed.framed(
                         message.message(8, peer(id(2))).fixed64(20, 1).toBytes())
                 .array();
-        assertThat(wire.length).isBetween(3_000_000, AnswerReader.WIRE_BYTES_MAX);
+        assertThat(wire.length).isBetween(3_000_000, ResponseReader.WIRE_BYTES_MAX);
 
-        AnswerReader reader = new AnswerReader();
+        ResponseReader reader = new ResponseReader();
         List<KadMessage> answers = new ArrayList<>();
         for (int at = 0; at < wire.length; at += chunk) {
             KadMessage answer = reader.read(ByteBuffer.wrap(wire, at, Math.min(chunk, wire.length - at)));
@@ -65,6 +65,6 @@ final class AnswerReaderTest {
     @ValueSource(strings = {"81808002", "0108", "020880", "024a05", "010b", "0100", "0109"})
     void an_answer_that_is_too_long_or_truncated_is_refused(String hex) {
         ByteBuffer wire = ByteBuffer.wrap(Bytes.fromHex(hex).shared());
-        assertThatThrownBy(() -> new AnswerReader().read(wire)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> new ResponseReader().read(wire)).isInstanceOf(IllegalArgumentException.class);
     }
 }
