@@ -7,7 +7,7 @@ import dev.starling.epidemic.Publish;
 import dev.starling.epidemic.gossip.GossipConfig.Mode;
 import dev.starling.epidemic.unicast.UnicastMachine;
 import dev.starling.epidemic.unicast.UnicastMessage;
-import dev.starling.lab.Casting;
+import dev.starling.lab.PeerRoles;
 import dev.starling.sim.crowd.Crowd;
 import dev.starling.sim.crowd.CrowdWatch;
 import dev.starling.sim.crowd.Links;
@@ -98,7 +98,7 @@ public final class Comparison {
     private static Experiment unicast(int peers, double dead) {
         return seed -> {
             RunSeeds seeds = new RunSeeds(seed);
-            Casting cast = new Casting(seeds, peers, dead);
+            PeerRoles cast = new PeerRoles(seeds, peers, dead);
             int[] reached = new int[1];
             Crowd<UnicastMessage, Publish, Delivered> crowd =
                     new Crowd<>(seeds, peers, Links.UNIT, p -> new UnicastMachine(p, peers), new CrowdWatch<>() {

@@ -7,7 +7,7 @@ import dev.starling.epidemic.Publish;
 import dev.starling.epidemic.flood.FloodConfig;
 import dev.starling.epidemic.flood.FloodMachine;
 import dev.starling.epidemic.flood.FloodMessage;
-import dev.starling.lab.Casting;
+import dev.starling.lab.PeerRoles;
 import dev.starling.sim.crowd.Crowd;
 import dev.starling.sim.crowd.CrowdWatch;
 import dev.starling.sim.crowd.Graph;
@@ -69,7 +69,7 @@ public record FloodExperiment(GraphKind graph, int peers, int ttl, double dead, 
     public Outcome run(long seed) {
         RunSeeds seeds = new RunSeeds(seed);
         Graph drawn = graph.draw(peers, seeds.topology());
-        Casting cast = new Casting(seeds, peers, dead);
+        PeerRoles cast = new PeerRoles(seeds, peers, dead);
         FloodConfig config = FloodConfig.DEFAULT.ttl(ttl).neighboursMax(peers);
         Tally tally = new Tally();
         Crowd<FloodMessage, Publish, Delivered> crowd =
@@ -86,7 +86,7 @@ public record FloodExperiment(GraphKind graph, int peers, int ttl, double dead, 
         return outcome(seed, drawn, cast, crowd, tally, bound / floods);
     }
 
-    private Outcome outcome(long seed, Graph drawn, Casting cast, Crowd<?, ?, ?> crowd, Tally tally, double bound) {
+    private Outcome outcome(long seed, Graph drawn, PeerRoles cast, Crowd<?, ?, ?> crowd, Tally tally, double bound) {
         double reached = (double) tally.delivered() / floods;
         long arrived = crowd.sent() - crowd.lost() - crowd.toDead();
         boolean exact = ttl == FloodConfig.UNLIMITED && dead == 0 && links.loss() == 0 && drawn.connected();

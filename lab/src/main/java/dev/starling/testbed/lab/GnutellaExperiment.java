@@ -7,7 +7,7 @@ import dev.starling.gnutella.GnutellaEvent;
 import dev.starling.gnutella.GnutellaMachine;
 import dev.starling.gnutella.GnutellaMessage;
 import dev.starling.gnutella.Guid;
-import dev.starling.lab.Casting;
+import dev.starling.lab.PeerRoles;
 import dev.starling.lab.search.Arrivals;
 import dev.starling.lab.search.GnutellaTally;
 import dev.starling.lab.search.SharedFiles;
@@ -121,7 +121,7 @@ public record GnutellaExperiment(
                 sharing.filesMean(),
                 sharing.skew());
         GnutellaTally tally = new GnutellaTally(peers);
-        Casting cast = new Casting(seeds, peers, dead);
+        PeerRoles cast = new PeerRoles(seeds, peers, dead);
         Arrivals arrivals =
                 modern ? new Arrivals(seeds.topology(), peers, tier.fit(), tier.degree(), tier.leavesMax()) : null;
         Crowd<GnutellaMessage, GnutellaCommand, GnutellaEvent> crowd =
@@ -184,7 +184,7 @@ public record GnutellaExperiment(
 
     private void ask(
             Crowd<GnutellaMessage, GnutellaCommand, GnutellaEvent> crowd,
-            Casting cast,
+            PeerRoles cast,
             SharedFiles shared,
             SplittableRandom random,
             GnutellaTally tally) {

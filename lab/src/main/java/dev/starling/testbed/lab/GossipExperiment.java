@@ -10,7 +10,7 @@ import dev.starling.epidemic.View;
 import dev.starling.epidemic.gossip.GossipConfig;
 import dev.starling.epidemic.gossip.GossipMachine;
 import dev.starling.epidemic.gossip.GossipMessage;
-import dev.starling.lab.Casting;
+import dev.starling.lab.PeerRoles;
 import dev.starling.lab.Theory;
 import dev.starling.sim.crowd.Crowd;
 import dev.starling.sim.crowd.CrowdWatch;
@@ -75,7 +75,7 @@ public record GossipExperiment(GossipConfig.Mode mode, int fanout, boolean forev
     @Override
     public Outcome run(long seed) {
         RunSeeds seeds = new RunSeeds(seed);
-        Casting cast = new Casting(seeds, peers, dead);
+        PeerRoles cast = new PeerRoles(seeds, peers, dead);
         GossipConfig config = GossipConfig.DEFAULT
                 .mode(mode)
                 .fanout(fanout)

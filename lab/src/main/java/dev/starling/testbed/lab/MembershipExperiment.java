@@ -1,6 +1,6 @@
 package dev.starling.testbed.lab;
 
-import dev.starling.lab.Casting;
+import dev.starling.lab.PeerRoles;
 import dev.starling.lab.membership.CyclonCrowd;
 import dev.starling.lab.membership.HyParViewCrowd;
 import dev.starling.lab.membership.MembershipCrowd;
@@ -122,7 +122,7 @@ public record MembershipExperiment(
         if (fail > 0) {
             crowd.measure(outcome::with, "Before", samples);
         }
-        Casting cast = new Casting(seeds, peers, fail);
+        PeerRoles cast = new PeerRoles(seeds, peers, fail);
         cast.killIn(crowd.crowd());
         tally.killed(crowd.crowd().tick());
         int source = cast.source();

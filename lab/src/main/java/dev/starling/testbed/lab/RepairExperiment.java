@@ -11,7 +11,7 @@ import dev.starling.epidemic.antientropy.AntiEntropyConfig;
 import dev.starling.epidemic.antientropy.AntiEntropyConfig.Mode;
 import dev.starling.epidemic.antientropy.AntiEntropyMachine;
 import dev.starling.epidemic.antientropy.AntiEntropyMessage;
-import dev.starling.lab.Casting;
+import dev.starling.lab.PeerRoles;
 import dev.starling.lab.Theory;
 import dev.starling.sim.crowd.Crowd;
 import dev.starling.sim.crowd.CrowdWatch;
@@ -67,7 +67,7 @@ public record RepairExperiment(
     @Override
     public Outcome run(long seed) {
         RunSeeds seeds = new RunSeeds(seed);
-        Casting cast = new Casting(seeds, peers, dead);
+        PeerRoles cast = new PeerRoles(seeds, peers, dead);
         AntiEntropyConfig config = AntiEntropyConfig.DEFAULT
                 .mode(mode)
                 .roundsOffered(offered)

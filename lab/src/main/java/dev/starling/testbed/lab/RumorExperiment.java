@@ -10,7 +10,7 @@ import dev.starling.epidemic.View;
 import dev.starling.epidemic.rumor.RumorConfig;
 import dev.starling.epidemic.rumor.RumorMachine;
 import dev.starling.epidemic.rumor.RumorMessage;
-import dev.starling.lab.Casting;
+import dev.starling.lab.PeerRoles;
 import dev.starling.sim.crowd.Crowd;
 import dev.starling.sim.crowd.CrowdWatch;
 import dev.starling.sim.crowd.Links;
@@ -41,7 +41,7 @@ public record RumorExperiment(
     @Override
     public Outcome run(long seed) {
         RunSeeds seeds = new RunSeeds(seed);
-        Casting cast = new Casting(seeds, peers, 0);
+        PeerRoles cast = new PeerRoles(seeds, peers, 0);
         RumorConfig config = RumorConfig.DEFAULT
                 .variant(variant, feedback, counter, k)
                 .period(Duration.ofNanos(CYCLE_TICKS * Crowd.TICK_NS));

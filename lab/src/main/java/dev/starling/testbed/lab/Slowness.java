@@ -1,6 +1,6 @@
 package dev.starling.testbed.lab;
 
-import dev.starling.lab.Casting;
+import dev.starling.lab.PeerRoles;
 import dev.starling.lab.membership.MembershipCrowd;
 import dev.starling.sim.crowd.Crowd;
 
@@ -25,7 +25,7 @@ public record Slowness(double share, int heldRounds) {
     }
 
     /** Selects the slow peers. */
-    boolean[] choose(Casting cast, int peers) {
+    boolean[] choose(PeerRoles cast, int peers) {
         boolean[] slow = new boolean[peers];
         for (int left = (int) (cast.living() * share); left > 0; ) {
             int peer = cast.source();

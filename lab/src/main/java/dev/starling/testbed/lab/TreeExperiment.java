@@ -1,6 +1,6 @@
 package dev.starling.testbed.lab;
 
-import dev.starling.lab.Casting;
+import dev.starling.lab.PeerRoles;
 import dev.starling.lab.Theory;
 import dev.starling.lab.tree.BreadthFirstCrowd;
 import dev.starling.lab.tree.PlumtreeCrowd;
@@ -106,7 +106,7 @@ public record TreeExperiment(
     public Outcome run(long seed) {
         RunSeeds seeds = new RunSeeds(seed);
         Graph drawn = graph.draw(peers, seeds.topology());
-        Casting cast = new Casting(seeds, peers, dead);
+        PeerRoles cast = new PeerRoles(seeds, peers, dead);
         int drawnSource = cast.source();
         int source = failure == Failure.ROOT && drawnSource == TreeCrowd.ROOT ? TreeCrowd.ROOT + 1 : drawnSource;
         TreeCrowd crowd = switch (protocol) {
@@ -145,7 +145,7 @@ public record TreeExperiment(
     }
 
     /** Injects the failure and returns the number of live peers. */
-    private int fail(Casting cast, TreeCrowd crowd, Graph drawn) {
+    private int fail(PeerRoles cast, TreeCrowd crowd, Graph drawn) {
         switch (failure) {
             case PEERS -> cast.killIn(crowd.crowd());
             case ROOT -> crowd.crowd().kill(TreeCrowd.ROOT);

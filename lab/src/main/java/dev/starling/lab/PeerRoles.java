@@ -5,7 +5,7 @@ import dev.starling.sim.crowd.RunSeeds;
 import java.util.SplittableRandom;
 
 /** Selects the failed peers and the source peers of a run, using a dedicated random stream. */
-public final class Casting {
+public final class PeerRoles {
     private final SplittableRandom random;
     private final int peers;
     private final boolean[] dead;
@@ -16,7 +16,7 @@ public final class Casting {
      *
      * @param deadShare the fraction of peers that fail, rounded down; at least one peer stays alive
      */
-    public Casting(RunSeeds seeds, int peers, double deadShare) {
+    public PeerRoles(RunSeeds seeds, int peers, double deadShare) {
         if (!(deadShare >= 0 && deadShare < 1)) {
             throw new IllegalArgumentException("dead must be a fraction from 0 to below 1, not " + deadShare);
         }
