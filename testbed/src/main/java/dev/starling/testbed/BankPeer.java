@@ -131,7 +131,7 @@ final class BankPeer {
     }
 
     private synchronized void makeUp(Bytes from, BankState sender) {
-        bank.makeUp(from, sender);
+        bank.recoverLost(from, sender);
     }
 
     /** Reports that the channels to a neighbour are open. */

@@ -1,9 +1,9 @@
 package dev.starling.testbed;
 
 import dev.starling.core.Bytes;
-import dev.starling.lab.bank.ChannelContents;
-import dev.starling.lab.bank.Conservation;
-import dev.starling.lab.bank.Consistency;
+import dev.starling.lab.bank.ChannelContentsChecker;
+import dev.starling.lab.bank.ConservationChecker;
+import dev.starling.lab.bank.ConsistentCutChecker;
 import dev.starling.snapshot.SnapshotReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,9 +40,9 @@ public record SnapshotResult(
 
     /** Checks a report of these banks against all invariants. */
     static SnapshotResult of(SnapshotReport report, List<BankPeer> banks) {
-        List<String> lost = new ArrayList<>(new Conservation(TOKENS_EACH).violations(report));
-        lost.addAll(new ChannelContents().violations(report));
-        List<String> unsent = new Consistency().violations(report);
+        List<String> lost = new ArrayList<>(new ConservationChecker(TOKENS_EACH).violations(report));
+        lost.addAll(new ChannelContentsChecker().violations(report));
+        List<String> unsent = new ConsistentCutChecker().violations(report);
         List<String> all = new ArrayList<>(lost);
         all.addAll(unsent);
         return new SnapshotResult(

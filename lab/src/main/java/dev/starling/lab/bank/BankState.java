@@ -41,7 +41,7 @@ public record BankState(long balance, SortedMap<Bytes, Long> clock, SortedMap<By
             return new Account(sent, sentTokens, theirs.sentTokens(), theirs.sent(), Collections.emptySortedSet());
         }
 
-        Account got(Transfer transfer) {
+        Account withReceived(Transfer transfer) {
             TreeSet<Long> beyond = new TreeSet<>(receivedBeyond);
             beyond.add(transfer.number());
             long upTo = receivedUpTo;
@@ -63,9 +63,9 @@ public record BankState(long balance, SortedMap<Bytes, Long> clock, SortedMap<By
      * @throws IllegalArgumentException if the bytes are malformed
      */
     public static BankState read(Bytes state) {
-        BankBytes.In in = new BankBytes.In(state);
+        BankCodec.In in = new BankCodec.In(state);
         long gained = in.number();
-        long lent = in.number();
+        long debt = in.number();
         SortedMap<Bytes, Long> clock = in.clock();
         SortedMap<Bytes, Account> accounts = new TreeMap<>();
         for (long left = in.number(); left > 0; left--) {
@@ -73,11 +73,11 @@ public record BankState(long balance, SortedMap<Bytes, Long> clock, SortedMap<By
             accounts.put(other, new Account(in.number(), in.number(), in.number(), in.number(), in.numbers()));
         }
         in.end();
-        return new BankState(gained - lent, clock, accounts);
+        return new BankState(gained - debt, clock, accounts);
     }
 
     Bytes bytes() {
-        BankBytes.Out out = new BankBytes.Out()
+        BankCodec.Out out = new BankCodec.Out()
                 .number(Math.max(0, balance))
                 .number(Math.max(0, -balance))
                 .clock(clock)

@@ -47,14 +47,14 @@ public final class TokenBank {
             repeated++;
             return;
         }
-        accounts.put(from, account.got(transfer));
+        accounts.put(from, account.withReceived(transfer));
         balance += transfer.amount();
         clock.merge(self, 1L, Long::sum);
         transfer.clock().forEach((name, count) -> clock.merge(name, count, Math::max));
     }
 
     /** Credits the tokens that another bank sent and a broken channel lost, as if they had arrived in one transfer. */
-    public void makeUp(Bytes from, BankState sender) {
+    public void recoverLost(Bytes from, BankState sender) {
         BankState.Account paid = sender.account(self);
         BankState.Account account = accounts.getOrDefault(from, BankState.NONE);
         long lost = paid.sentTokens() - account.receivedTokens();

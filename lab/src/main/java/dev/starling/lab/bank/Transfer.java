@@ -17,13 +17,13 @@ public record Transfer(long number, long amount, SortedMap<Bytes, Long> clock) {
      * @throws IllegalArgumentException if the bytes are malformed
      */
     public static Transfer read(Bytes payload) {
-        BankBytes.In in = new BankBytes.In(payload);
+        BankCodec.In in = new BankCodec.In(payload);
         Transfer transfer = new Transfer(in.number(), in.number(), in.clock());
         in.end();
         return transfer;
     }
 
     Bytes bytes() {
-        return new BankBytes.Out().number(number).number(amount).clock(clock).bytes();
+        return new BankCodec.Out().number(number).number(amount).clock(clock).bytes();
     }
 }

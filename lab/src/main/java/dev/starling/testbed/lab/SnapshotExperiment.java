@@ -1,8 +1,8 @@
 package dev.starling.testbed.lab;
 
-import dev.starling.lab.bank.ChannelContents;
-import dev.starling.lab.bank.Conservation;
-import dev.starling.lab.bank.Consistency;
+import dev.starling.lab.bank.ChannelContentsChecker;
+import dev.starling.lab.bank.ConservationChecker;
+import dev.starling.lab.bank.ConsistentCutChecker;
 import dev.starling.lab.bank.SnapshotChecker;
 import dev.starling.snapshot.SnapshotReport;
 import java.util.SplittableRandom;
@@ -107,13 +107,13 @@ public record SnapshotExperiment(
     }
 
     private Outcome outcome(long seed, SnapshotNet net) {
-        SnapshotChecker conservation = new Conservation(SnapshotNet.TOKENS_EACH);
+        SnapshotChecker conservation = new ConservationChecker(SnapshotNet.TOKENS_EACH);
         Tally tally = new Tally();
         for (SnapshotReport whole : net.reports) {
             SnapshotReport report = withChannels ? whole : Mutants.withoutChannels(whole);
             boolean conserved = conservation.violations(report).isEmpty();
-            boolean contents = new ChannelContents().violations(report).isEmpty();
-            boolean consistent = new Consistency().violations(report).isEmpty();
+            boolean contents = new ChannelContentsChecker().violations(report).isEmpty();
+            boolean consistent = new ConsistentCutChecker().violations(report).isEmpty();
             tally.conserved += conserved ? 1 : 0;
             tally.contents += contents ? 1 : 0;
             tally.consistent += consistent ? 1 : 0;

@@ -3,12 +3,12 @@ package dev.starling.testbed.check;
 import dev.starling.snapshot.SnapshotReport;
 import java.util.List;
 
-/** The former name of {@link dev.starling.lab.bank.ChannelContents}. */
+/** The former name of {@link dev.starling.lab.bank.ChannelContentsChecker}. */
 @Deprecated(since = "0.2")
 @SuppressWarnings("deprecation")
 public record ChannelContents() implements SnapshotChecker {
     @Override
     public List<String> violations(SnapshotReport report) {
-        return new dev.starling.lab.bank.ChannelContents().violations(report);
+        return new dev.starling.lab.bank.ChannelContentsChecker().violations(report);
     }
 }

@@ -3,12 +3,12 @@ package dev.starling.testbed.check;
 import dev.starling.snapshot.SnapshotReport;
 import java.util.List;
 
-/** The former name of {@link dev.starling.lab.bank.Conservation}. */
+/** The former name of {@link dev.starling.lab.bank.ConservationChecker}. */
 @Deprecated(since = "0.2")
 @SuppressWarnings("deprecation")
 public record Conservation(long tokensEach) implements SnapshotChecker {
     @Override
     public List<String> violations(SnapshotReport report) {
-        return new dev.starling.lab.bank.Conservation(tokensEach).violations(report);
+        return new dev.starling.lab.bank.ConservationChecker(tokensEach).violations(report);
     }
 }

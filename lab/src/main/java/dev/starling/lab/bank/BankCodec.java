@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** The binary encoding of bank states and transfers: varints and length-prefixed lists. */
-final class BankBytes {
-    private BankBytes() {}
+final class BankCodec {
+    private BankCodec() {}
 
     static final class Out {
         private final ByteArrayOutputStream data = new ByteArrayOutputStream();

@@ -10,11 +10,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** A decoded snapshot of banks. */
-final class Banks {
+final class BankSnapshot {
     final SortedMap<Bytes, BankState> states = new TreeMap<>();
     private final SortedMap<Bytes, ProcessRecord> processes = new TreeMap<>();
 
-    Banks(SnapshotReport report) {
+    BankSnapshot(SnapshotReport report) {
         for (ProcessRecord process : report.processes()) {
             states.put(process.name(), BankState.read(process.state()));
             processes.put(process.name(), process);

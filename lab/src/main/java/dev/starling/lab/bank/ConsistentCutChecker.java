@@ -10,10 +10,10 @@ import java.util.Map;
  * Checks that the cut is consistent, so that nothing was received before it was sent: VC_j[i] ≤ VC_i[i] for all
  * processes i and j. This check does not detect losses in channels.
  */
-public record Consistency() implements SnapshotChecker {
+public record ConsistentCutChecker() implements SnapshotChecker {
     @Override
     public List<String> violations(SnapshotReport report) {
-        Banks banks = new Banks(report);
+        BankSnapshot banks = new BankSnapshot(report);
         List<String> wrong = new ArrayList<>();
         for (Map.Entry<Bytes, BankState> knowing : banks.states.entrySet()) {
             for (Map.Entry<Bytes, BankState> known : banks.states.entrySet()) {

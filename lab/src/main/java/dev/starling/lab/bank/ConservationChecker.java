@@ -11,10 +11,10 @@ import java.util.Map;
  *
  * @param tokensEach the initial balance of each bank
  */
-public record Conservation(long tokensEach) implements SnapshotChecker {
+public record ConservationChecker(long tokensEach) implements SnapshotChecker {
     @Override
     public List<String> violations(SnapshotReport report) {
-        Banks banks = new Banks(report);
+        BankSnapshot banks = new BankSnapshot(report);
         long expected = 0;
         long found = 0;
         for (Map.Entry<Bytes, BankState> bank : banks.states.entrySet()) {

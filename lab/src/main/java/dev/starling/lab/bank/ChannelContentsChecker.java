@@ -12,10 +12,10 @@ import java.util.TreeMap;
  * Checks that each channel contains, exactly once, every transfer that was sent before the sender's cut and not
  * received before the receiver's cut.
  */
-public record ChannelContents() implements SnapshotChecker {
+public record ChannelContentsChecker() implements SnapshotChecker {
     @Override
     public List<String> violations(SnapshotReport report) {
-        Banks banks = new Banks(report);
+        BankSnapshot banks = new BankSnapshot(report);
         List<String> wrong = new ArrayList<>();
         for (Bytes from : banks.states.keySet()) {
             for (Bytes to : banks.states.keySet()) {
@@ -25,7 +25,7 @@ public record ChannelContents() implements SnapshotChecker {
         return wrong;
     }
 
-    private static void check(SnapshotReport report, Banks banks, Channel channel, Bytes to, List<String> wrong) {
+    private static void check(SnapshotReport report, BankSnapshot banks, Channel channel, Bytes to, List<String> wrong) {
         BankState sender =
                 banks.states.getOrDefault(channel.from(), new BankState(0, new TreeMap<>(), new TreeMap<>()));
         BankState receiver = banks.states.getOrDefault(to, sender);
