@@ -52,7 +52,7 @@ public final class KeySpace {
     }
 
     /** Returns the number of the peer with this key. */
-    int place(KadKey key) {
+    int indexOf(KadKey key) {
         return from(key.first());
     }
 

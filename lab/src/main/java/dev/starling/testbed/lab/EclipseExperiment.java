@@ -6,7 +6,7 @@ import dev.starling.kad.KadConfig;
 import dev.starling.kad.KadNews;
 import dev.starling.kad.KadWish;
 import dev.starling.kad.wire.KadKey;
-import dev.starling.lab.kad.KadTown;
+import dev.starling.lab.kad.KadNetwork;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -50,20 +50,20 @@ public record EclipseExperiment(int peers, int hostile, boolean defended, int se
      */
     private double found(long seed, boolean early) {
         SplittableRandom random = new SplittableRandom(seed);
-        Bytes key = KadTown.id(random).bytes();
+        Bytes key = KadNetwork.id(random).bytes();
         KadConfig usual = KadConfig.DEFAULT;
         KadConfig.Search search = usual.search();
         KadConfig config = defended
                 ? usual
                 : usual.search(new KadConfig.Search(
                         search.atOnce(), search.paths(), search.patienceNs(), search.timeoutNs(), search.asksMax(), 0));
-        KadTown town = new KadTown(seed, peers, gang(KadKey.of(key), random), config);
-        town.settle(0, peers, JOINING);
+        KadNetwork town = new KadNetwork(seed, peers, gang(KadKey.of(key), random), config);
+        town.joinGradually(0, peers, JOINING);
         town.runTo(town.tick() + SETTLING);
         if (early) {
             provide(town, key);
         }
-        town.settle(peers, peers + hostile, MINUTE);
+        town.joinGradually(peers, peers + hostile, MINUTE);
         town.runTo(town.tick() + SETTLING);
         if (!early) {
             provide(town, key);
@@ -71,8 +71,8 @@ public record EclipseExperiment(int peers, int hostile, boolean defended, int se
         return searched(town, key);
     }
 
-    private void provide(KadTown town, Bytes key) {
-        town.want(honest(town), new KadWish.Provide(key));
+    private void provide(KadNetwork town, Bytes key) {
+        town.startQuery(honest(town), new KadWish.Provide(key));
         town.runTo(town.tick() + MINUTE);
     }
 
@@ -80,7 +80,7 @@ public record EclipseExperiment(int peers, int hostile, boolean defended, int se
     private List<PeerId> gang(KadKey key, SplittableRandom random) {
         List<PeerId> ids = new ArrayList<>();
         while (ids.size() < hostile) {
-            PeerId id = KadTown.id(random);
+            PeerId id = KadNetwork.id(random);
             if (key.distance(KadKey.of(id.bytes())) * peers * CLOSER < 1) {
                 ids.add(id);
             }
@@ -88,18 +88,18 @@ public record EclipseExperiment(int peers, int hostile, boolean defended, int se
         return ids;
     }
 
-    private int honest(KadTown town) {
-        int somebody = town.anybody();
+    private int honest(KadNetwork town) {
+        int somebody = town.randomNode();
         while (somebody >= peers) {
-            somebody = town.anybody();
+            somebody = town.randomNode();
         }
         return somebody;
     }
 
-    private double searched(KadTown town, Bytes key) {
+    private double searched(KadNetwork town, Bytes key) {
         town.outcomes();
         for (int i = 0; i < searches; i++) {
-            town.want(honest(town), new KadWish.FindProviders(key, 1));
+            town.startQuery(honest(town), new KadWish.FindProviders(key, 1));
         }
         town.runTo(town.tick() + SEARCHING);
         return (double) town.outcomes().stream()

@@ -7,7 +7,7 @@ import dev.starling.kad.KadNews;
 import dev.starling.kad.KadWish;
 import dev.starling.kad.wire.KadKey;
 import dev.starling.kad.wire.KadPeer;
-import dev.starling.lab.kad.KadTown;
+import dev.starling.lab.kad.KadNetwork;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -54,8 +54,8 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
     public Outcome run(long seed) {
         int length = minutes * MINUTE;
         int leaving = (int) Math.round(peers * churn * length / HOUR);
-        KadTown town = new KadTown(seed, peers + leaving, List.of(), KadConfig.DEFAULT);
-        town.begin(peers, BEFORE);
+        KadNetwork town = new KadNetwork(seed, peers + leaving, List.of(), KadConfig.DEFAULT);
+        town.warmUp(peers, BEFORE);
         Tally tally = new Tally(town, new SplittableRandom(seed));
         int begin = town.tick();
         long messages = town.messages();
@@ -65,7 +65,7 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
             town.runTo(town.tick() + SECOND);
             double share = (double) (town.tick() - begin) / length;
             for (; left < leaving * share; left++) {
-                town.kill(town.anybody());
+                town.kill(town.randomNode());
                 town.join(peers + left);
             }
             for (; begun < searches * share; begun++) {
@@ -74,7 +74,7 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
             tally.take();
         }
         double rate = (town.messages() - messages) / (minutes * 60.0) / peers;
-        for (int end = town.tick() + LAST; town.tick() < end && !town.isContent(); ) {
+        for (int end = town.tick() + LAST; town.tick() < end && !town.isIdle(); ) {
             town.runTo(town.tick() + SECOND);
             tally.take();
         }
@@ -83,7 +83,7 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
 
     /** Starts lookups and counts their results. */
     private static final class Tally {
-        private final KadTown town;
+        private final KadNetwork town;
         private final SplittableRandom random;
         private final Set<Bytes> provided = new HashSet<>();
         private final List<Integer> foundMs = new ArrayList<>();
@@ -94,29 +94,29 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
         private int closestSought;
         private int closestFound;
 
-        Tally(KadTown town, SplittableRandom random) {
+        Tally(KadNetwork town, SplittableRandom random) {
             this.town = town;
             this.random = random;
         }
 
         /** Returns a random node that has been online for at least a minute. */
         private int settled() {
-            return town.anybodySince(town.tick() - MINUTE);
+            return town.randomNodeJoinedBefore(town.tick() - MINUTE);
         }
 
         void begin() {
             PeerId wanted = town.peer(settled()).id();
-            town.want(settled(), new KadWish.FindPeer(wanted));
-            town.want(settled(), new KadWish.Closest(KadTown.id(random).bytes()));
-            town.want(settled(), new KadWish.Provide(KadTown.id(random).bytes()));
+            town.startQuery(settled(), new KadWish.FindPeer(wanted));
+            town.startQuery(settled(), new KadWish.Closest(KadNetwork.id(random).bytes()));
+            town.startQuery(settled(), new KadWish.Provide(KadNetwork.id(random).bytes()));
         }
 
         void take() {
-            for (KadTown.Outcome outcome : town.outcomes()) {
+            for (KadNetwork.Outcome outcome : town.outcomes()) {
                 boolean done = outcome.news() instanceof KadNews.Done;
                 switch (outcome.wish()) {
                     case KadWish.FindPeer(PeerId peer) -> {
-                        if (town.isThere(peer)) {
+                        if (town.isAlive(peer)) {
                             membersSought++;
                             count(done, outcome, foundMs);
                         }
@@ -125,7 +125,7 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
                     case KadWish.Provide(Bytes key) -> {
                         count(done, outcome, provideMs);
                         if (done && provided.add(key)) {
-                            town.want(settled(), new KadWish.FindProviders(key, 1));
+                            town.startQuery(settled(), new KadWish.FindProviders(key, 1));
                         }
                     }
                     case KadWish.FindProviders providers -> {
@@ -138,7 +138,7 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
             }
         }
 
-        private static void count(boolean done, KadTown.Outcome outcome, List<Integer> times) {
+        private static void count(boolean done, KadNetwork.Outcome outcome, List<Integer> times) {
             if (done) {
                 times.add(outcome.ticks());
             }

@@ -4,7 +4,7 @@ import dev.starling.kad.KadConfig;
 import dev.starling.kad.search.Lookup;
 import dev.starling.kad.wire.KadKey;
 import dev.starling.lab.kad.KeySpace;
-import dev.starling.lab.kad.Seeker;
+import dev.starling.lab.kad.LookupNode;
 import dev.starling.sim.crowd.Crowd;
 import dev.starling.sim.crowd.CrowdWatch;
 import dev.starling.sim.crowd.Links;
@@ -51,8 +51,8 @@ public record KademliaHopsExperiment(int peers, int atOnce, int paths, int looku
                 atOnce, paths, search.patienceNs(), search.timeoutNs(), search.asksMax(), search.regionMax()));
         KeySpace space = new KeySpace(seeds.topology(), peers, config.closest());
         Watch watch = new Watch();
-        Crowd<Seeker.Frame, KadKey, Lookup<Integer>> crowd =
-                new Crowd<>(seeds, peers, Links.UNIT, i -> new Seeker(space, config, i), watch);
+        Crowd<LookupNode.Frame, KadKey, Lookup<Integer>> crowd =
+                new Crowd<>(seeds, peers, Links.UNIT, i -> new LookupNode(space, config, i), watch);
         SplittableRandom random = seeds.roles();
         double[] hops = new double[lookups];
         double[] rounds = new double[lookups];
@@ -88,7 +88,7 @@ public record KademliaHopsExperiment(int peers, int atOnce, int paths, int looku
         return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
     }
 
-    private static final class Watch implements CrowdWatch<Seeker.Frame, Lookup<Integer>> {
+    private static final class Watch implements CrowdWatch<LookupNode.Frame, Lookup<Integer>> {
         private Lookup<Integer> last = new Lookup<>(new KadKey(0, 0, 0, 0), 1, 1, 1, 1, peer -> new KadKey(0, 0, 0, 0));
 
         Lookup<Integer> last() {
@@ -96,7 +96,7 @@ public record KademliaHopsExperiment(int peers, int atOnce, int paths, int looku
         }
 
         @Override
-        public void sent(int from, int to, Seeker.Frame message) {}
+        public void sent(int from, int to, LookupNode.Frame message) {}
 
         @Override
         public void event(int peer, int tick, Lookup<Integer> event) {

@@ -9,7 +9,7 @@ import dev.starling.kad.KadConfig;
 import dev.starling.kad.KadNews;
 import dev.starling.kad.KadWish;
 import dev.starling.kad.wire.KadKey;
-import dev.starling.lab.kad.KadTown;
+import dev.starling.lab.kad.KadNetwork;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,16 +40,16 @@ final class KademliaExperimentsTest {
     void a_network_begins_as_if_its_members_had_joined_and_been_there_for_a_while() {
         int members = 150;
         int length = 20 * 60_000;
-        KadTown grown = new KadTown(1, members, List.of(), KadConfig.DEFAULT);
-        grown.settle(0, members, length);
-        KadTown begun = new KadTown(1, members, List.of(), KadConfig.DEFAULT);
-        begun.begin(members, length);
+        KadNetwork grown = new KadNetwork(1, members, List.of(), KadConfig.DEFAULT);
+        grown.joinGradually(0, members, length);
+        KadNetwork begun = new KadNetwork(1, members, List.of(), KadConfig.DEFAULT);
+        begun.warmUp(members, length);
         assertThat(begun.tick()).isEqualTo(grown.tick());
         assertThat(begun.messages()).isZero();
         assertThat(messages(begun, length)).isCloseTo(messages(grown, length), withinPercentage(15));
 
         KadKey key = KadKey.of(Bytes.utf8("anything"));
-        begun.want(0, new KadWish.Closest(Bytes.utf8("anything")));
+        begun.startQuery(0, new KadWish.Closest(Bytes.utf8("anything")));
         begun.runTo(begun.tick() + 10_000);
         assertThat(begun.outcomes())
                 .singleElement()
@@ -59,7 +59,7 @@ final class KademliaExperimentsTest {
                                 done -> assertThat(done.peers()).isEqualTo(begun.closest(key, 20))));
     }
 
-    private static long messages(KadTown town, int ticks) {
+    private static long messages(KadNetwork town, int ticks) {
         long before = town.messages();
         town.runTo(town.tick() + ticks);
         return town.messages() - before;

@@ -25,9 +25,9 @@ import java.util.random.RandomGenerator;
  * schedule. Every request succeeds and returns the globally closest peers. The machines receive the same kinds of
  * input, at the same times, as in the full simulation.
  */
-final class Past {
+final class KadWarmUp {
     /** The round-trip time of a request. */
-    private static final long ANSWERED_NS = 140_000_000;
+    private static final long ROUND_TRIP_NS = 140_000_000;
 
     /** The peers, sorted by key. */
     private final List<KadPeer> peers;
@@ -36,7 +36,7 @@ final class Past {
     private final KeySpace space;
     private final int closest;
 
-    Past(long seed, List<KadPeer> peers, KadConfig config) {
+    KadWarmUp(long seed, List<KadPeer> peers, KadConfig config) {
         this.seed = seed;
         this.peers = peers.stream()
                 .sorted(Comparator.comparing(peer -> peer.key().first(), Long::compareUnsigned))
@@ -46,18 +46,18 @@ final class Past {
     }
 
     /** Simulates a node from the time at which it joins until the start of the run. */
-    void live(KadMachine machine, KadPeer self, long fromNs, long untilNs) {
-        Life life = new Life(machine, self, fromNs);
-        life.give(new KadInput.Known(
-                space.known(space.place(self.key())).stream().map(peers::get).toList()));
+    void simulate(KadMachine machine, KadPeer self, long fromNs, long untilNs) {
+        NodeHistory life = new NodeHistory(machine, self, fromNs);
+        life.feed(new KadInput.Known(
+                space.known(space.indexOf(self.key())).stream().map(peers::get).toList()));
         while (machine.deadlineNs() < untilNs) {
             life.nowNs = Math.max(life.nowNs, machine.deadlineNs());
-            life.give(new KadInput.Tick());
+            life.feed(new KadInput.Tick());
         }
     }
 
     /** The environment of one node during the warm-up. */
-    private final class Life implements Env<KadOutput> {
+    private final class NodeHistory implements Env<KadOutput> {
         private final KadMachine machine;
         private final KadPeer self;
         private final SplittableRandom random;
@@ -67,19 +67,19 @@ final class Past {
 
         private long nowNs;
 
-        Life(KadMachine machine, KadPeer self, long nowNs) {
+        NodeHistory(KadMachine machine, KadPeer self, long nowNs) {
             this.machine = machine;
             this.self = self;
             this.nowNs = nowNs;
             random = new SplittableRandom(seed ^ self.key().first());
         }
 
-        void give(KadInput input) {
+        void feed(KadInput input) {
             machine.handle(input, this);
             while (!asked.isEmpty()) {
                 List<KadOutput.Ask> together = List.copyOf(asked);
                 asked.clear();
-                nowNs += ANSWERED_NS;
+                nowNs += ROUND_TRIP_NS;
                 for (KadOutput.Ask ask : together) {
                     KadMessage answer = answers.computeIfAbsent(ask.question().key(), this::answer);
                     machine.handle(new KadInput.Answered(ask.number(), Optional.empty(), Optional.of(answer)), this);

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A lightweight Kademlia node that answers requests from a {@link KeySpace} and can look up the peers closest to a key.
  */
-public final class Seeker
-        implements Machine<OverlayInput<Seeker.Frame, KadKey>, OverlayOutput<Seeker.Frame, Lookup<Integer>>> {
+public final class LookupNode
+        implements Machine<OverlayInput<LookupNode.Frame, KadKey>, OverlayOutput<LookupNode.Frame, Lookup<Integer>>> {
     /** A request for the peers closest to a key, or its response. */
     public sealed interface Frame {
         record Question(KadKey target) implements Frame {}
@@ -27,7 +27,7 @@ public final class Seeker
     private final int self;
     private @Nullable Lookup<Integer> lookup;
 
-    public Seeker(KeySpace space, KadConfig config, int self) {
+    public LookupNode(KeySpace space, KadConfig config, int self) {
         this.space = space;
         this.config = config;
         this.self = self;
@@ -42,7 +42,7 @@ public final class Seeker
                         target, config.closest(), search.atOnce(), search.paths(), search.asksMax(), space::key);
                 fresh.begin(space.answer(self, target, config.closest()));
                 lookup = fresh;
-                goOn(fresh, env);
+                advance(fresh, env);
             }
             case OverlayInput.Received<Frame, KadKey>(int from, Frame frame) -> {
                 switch (frame) {
@@ -53,7 +53,7 @@ public final class Seeker
                         Lookup<Integer> present = lookup;
                         if (present != null) {
                             present.onResponse(from, closer);
-                            goOn(present, env);
+                            advance(present, env);
                         }
                     }
                 }
@@ -64,7 +64,7 @@ public final class Seeker
         }
     }
 
-    private void goOn(Lookup<Integer> present, Env<? super OverlayOutput<Frame, Lookup<Integer>>> env) {
+    private void advance(Lookup<Integer> present, Env<? super OverlayOutput<Frame, Lookup<Integer>>> env) {
         for (int peer : present.next()) {
             env.out(new OverlayOutput.Send<>(peer, new Frame.Question(present.target())));
         }

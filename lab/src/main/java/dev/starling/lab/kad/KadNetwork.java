@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated Kademlia network. All nodes are created at the start, but take part only after they have joined. */
-public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
+public final class KadNetwork implements CrowdWatch<KadFrame, KadOutput.Tell> {
     /** The one-way latency between two nodes, in milliseconds. */
     private static final Links LINKS = new Links(0, 20, 120);
 
@@ -36,7 +36,7 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
     private static final int FIRST_NETWORK = 0x0b000001;
 
     /** A query in progress and its start time. */
-    private record Wanted(int peer, KadWish wish, int tick) {}
+    private record PendingQuery(int peer, KadWish wish, int tick) {}
 
     /** The result and duration of a query. */
     public record Outcome(int peer, KadWish wish, KadNews news, int ticks) {}
@@ -44,25 +44,25 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
     private final KadPeer[] peers;
     private final Map<PeerId, Integer> numbers = new HashMap<>();
     /** An entry is null once the node has left. */
-    private final @Nullable KadMember[] members;
+    private final @Nullable SimulatedKadNode[] members;
 
     private final Crowd<KadFrame, KadInput, KadOutput.Tell> crowd;
     private final KadConfig config;
     private final SplittableRandom random;
     /** The nodes that have joined and are alive. */
-    private final List<Integer> there = new ArrayList<>();
+    private final List<Integer> online = new ArrayList<>();
 
     private final int[] joined;
-    private final Map<Long, Wanted> wanted = new HashMap<>();
+    private final Map<Long, PendingQuery> pendingQueries = new HashMap<>();
     private final List<Outcome> outcomes = new ArrayList<>();
-    private long quests;
+    private long nextQueryId;
 
     /**
      * Creates a network that no node has joined yet.
      *
      * @param hostile the IDs of malicious nodes, which hide the records and peers close to them
      */
-    public KadTown(long seed, int members, List<PeerId> hostile, KadConfig config) {
+    public KadNetwork(long seed, int members, List<PeerId> hostile, KadConfig config) {
         RunSeeds seeds = new RunSeeds(seed);
         random = seeds.roles();
         peers = new KadPeer[members + hostile.size()];
@@ -73,11 +73,11 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
             numbers.put(id, i);
         }
         joined = new int[peers.length];
-        List<KadPeer> gang = List.of(peers).subList(members, peers.length);
+        List<KadPeer> colluders = List.of(peers).subList(members, peers.length);
         this.config = config;
-        this.members = new KadMember[peers.length];
+        this.members = new SimulatedKadNode[peers.length];
         for (int i = 0; i < peers.length; i++) {
-            this.members[i] = new KadMember(peers[i], numbers, peers, config, i < members ? List.of() : gang);
+            this.members[i] = new SimulatedKadNode(peers[i], numbers, peers, config, i < members ? List.of() : colluders);
         }
         crowd = new Crowd<>(seeds, peers.length, LINKS, i -> this.members[i], this);
     }
@@ -99,46 +99,46 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
      * Starts with {@code count} nodes in a warmed-up state: each has filled its routing table at a different time
      * within the last {@code ticks} and has refreshed it since. This must be the first operation on the network.
      */
-    public void begin(int count, int ticks) {
+    public void warmUp(int count, int ticks) {
         runTo(ticks);
         long untilNs = crowd.tick() * Crowd.TICK_NS;
-        Past past = new Past(random.nextLong(), List.of(peers).subList(0, count), config);
+        KadWarmUp past = new KadWarmUp(random.nextLong(), List.of(peers).subList(0, count), config);
         IntStream.range(0, count).parallel().forEach(i -> {
             joined[i] = (int) ((long) ticks * i / count);
-            Objects.requireNonNull(members[i]).live(past, peers[i], joined[i] * Crowd.TICK_NS, untilNs);
+            Objects.requireNonNull(members[i]).simulateHistory(past, peers[i], joined[i] * Crowd.TICK_NS, untilNs);
         });
         for (int i = 0; i < count; i++) {
             crowd.command(i, new KadInput.Reached(peers[i].addresses()));
-            there.add(i);
+            online.add(i);
         }
     }
 
     /** Lets a node join, bootstrapping from a random online node. */
     public void join(int peer) {
         crowd.command(peer, new KadInput.Reached(peers[peer].addresses()));
-        if (!there.isEmpty()) {
-            crowd.command(peer, new KadInput.Known(List.of(peers[anybody()])));
+        if (!online.isEmpty()) {
+            crowd.command(peer, new KadInput.Known(List.of(peers[randomNode()])));
         }
-        there.add(peer);
+        online.add(peer);
         joined[peer] = crowd.tick();
     }
 
     /** Returns a random online node. */
-    public int anybody() {
-        return there.get(random.nextInt(there.size()));
+    public int randomNode() {
+        return online.get(random.nextInt(online.size()));
     }
 
     /** Returns a random online node that joined before this tick. */
-    public int anybodySince(int tick) {
-        int somebody = anybody();
-        while (joined[somebody] >= tick) {
-            somebody = anybody();
+    public int randomNodeJoinedBefore(int tick) {
+        int candidate = randomNode();
+        while (joined[candidate] >= tick) {
+            candidate = randomNode();
         }
-        return somebody;
+        return candidate;
     }
 
     /** Returns whether this peer is a node of the network and is alive. */
-    public boolean isThere(PeerId peer) {
+    public boolean isAlive(PeerId peer) {
         Integer number = numbers.get(peer);
         return number != null && crowd.alive(number);
     }
@@ -147,12 +147,12 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
     public void kill(int peer) {
         crowd.kill(peer);
         members[peer] = null;
-        there.removeIf(one -> one == peer);
-        wanted.values().removeIf(wish -> wish.peer == peer);
+        online.removeIf(one -> one == peer);
+        pendingQueries.values().removeIf(wish -> wish.peer == peer);
     }
 
     public int members() {
-        return there.size();
+        return online.size();
     }
 
     public void runTo(int tick) {
@@ -169,15 +169,15 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
     }
 
     /** Starts a query on a node. */
-    public void want(int peer, KadWish wish) {
-        long quest = quests++;
-        wanted.put(quest, new Wanted(peer, wish, crowd.tick()));
+    public void startQuery(int peer, KadWish wish) {
+        long quest = nextQueryId++;
+        pendingQueries.put(quest, new PendingQuery(peer, wish, crowd.tick()));
         crowd.command(peer, new KadInput.Begin(quest, wish));
     }
 
     /** Returns whether no query is in progress. */
-    public boolean isContent() {
-        return wanted.isEmpty();
+    public boolean isIdle() {
+        return pendingQueries.isEmpty();
     }
 
     /** Returns the queries completed since the last call, excluding those of nodes that died first. */
@@ -190,7 +190,7 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
     /** Returns the online nodes that are closest to a key. */
     public List<KadPeer> closest(KadKey key, int count) {
         TreeSet<KadPeer> closest = new TreeSet<>(Comparator.comparing(KadPeer::key, key::compareDistance));
-        for (int i : there) {
+        for (int i : online) {
             if (closest.size() < count
                     || key.compareDistance(peers[i].key(), closest.last().key()) < 0) {
                 closest.add(peers[i]);
@@ -203,7 +203,7 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
     }
 
     /** Lets the nodes in a range join one after another, evenly spread over {@code ticks}. */
-    public void settle(int from, int to, int ticks) {
+    public void joinGradually(int from, int to, int ticks) {
         int begin = crowd.tick();
         IntStream.range(from, to).forEach(i -> {
             runTo(begin + (int) ((long) ticks * (i - from) / (to - from)));
@@ -218,7 +218,7 @@ public final class KadTown implements CrowdWatch<KadFrame, KadOutput.Tell> {
     @Override
     public void event(int peer, int tick, KadOutput.Tell event) {
         if (event.news() instanceof KadNews.Done || event.news() instanceof KadNews.Failed) {
-            Wanted wish = wanted.remove(event.quest());
+            PendingQuery wish = pendingQueries.remove(event.quest());
             if (wish != null) {
                 outcomes.add(new Outcome(peer, wish.wish, event.news(), tick - wish.tick));
             }
