@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * it is recent, so that a copy lost on a broken link reaches the replacement neighbour.
  */
 final class HyParViewPeer
-        implements Machine<OverlayInput<MembershipFrame, MembershipOrder>, OverlayOutput<MembershipFrame, Object>> {
+        implements Machine<OverlayInput<MembershipFrame, ExperimentCommand>, OverlayOutput<MembershipFrame, Object>> {
     final HyParViewMachine overlay;
     private final FloodMachine flood = new FloodMachine(FloodConfig.DEFAULT);
     /** The latest item, in the form in which it is sent to new neighbours. */
@@ -42,10 +42,10 @@ final class HyParViewPeer
 
     @Override
     public void handle(
-            OverlayInput<MembershipFrame, MembershipOrder> input,
+            OverlayInput<MembershipFrame, ExperimentCommand> input,
             Env<? super OverlayOutput<MembershipFrame, Object>> env) {
         switch (input) {
-            case OverlayInput.Received<MembershipFrame, MembershipOrder> in -> {
+            case OverlayInput.Received<MembershipFrame, ExperimentCommand> in -> {
                 switch (in.message()) {
                     case MembershipFrame.Overlay frame ->
                         overlay(new OverlayInput.Received<>(in.from(), frame.message()), env);
@@ -53,16 +53,16 @@ final class HyParViewPeer
                         flood(new OverlayInput.Received<>(in.from(), frame.message()), env);
                 }
             }
-            case OverlayInput.Command<MembershipFrame, MembershipOrder> in -> {
+            case OverlayInput.Command<MembershipFrame, ExperimentCommand> in -> {
                 switch (in.command()) {
-                    case MembershipOrder.Member order -> overlay(new OverlayInput.Command<>(order.command()), env);
-                    case MembershipOrder.Spread order ->
+                    case ExperimentCommand.Member order -> overlay(new OverlayInput.Command<>(order.command()), env);
+                    case ExperimentCommand.Spread order ->
                         flood(new OverlayInput.Command<>(new Publish(order.item())), env);
                 }
             }
-            case OverlayInput.Tick<MembershipFrame, MembershipOrder> in -> overlay(new OverlayInput.Tick<>(), env);
-            case OverlayInput.LinkUp<MembershipFrame, MembershipOrder> in -> {}
-            case OverlayInput.LinkDown<MembershipFrame, MembershipOrder> in ->
+            case OverlayInput.Tick<MembershipFrame, ExperimentCommand> in -> overlay(new OverlayInput.Tick<>(), env);
+            case OverlayInput.LinkUp<MembershipFrame, ExperimentCommand> in -> {}
+            case OverlayInput.LinkDown<MembershipFrame, ExperimentCommand> in ->
                 overlay(new OverlayInput.LinkDown<>(in.peer()), env);
         }
     }
@@ -74,7 +74,7 @@ final class HyParViewPeer
             switch (out) {
                 case OverlayOutput.Send<HyParViewMessage, MembershipEvent> send ->
                     env.out(new OverlayOutput.Send<>(send.to(), new MembershipFrame.Overlay(send.message())));
-                case OverlayOutput.Notify<HyParViewMessage, MembershipEvent> told -> changed(told.event(), env);
+                case OverlayOutput.Notify<HyParViewMessage, MembershipEvent> notification -> changed(notification.event(), env);
             }
         });
         overlay.handle(input, own);
@@ -100,8 +100,8 @@ final class HyParViewPeer
             switch (out) {
                 case OverlayOutput.Send<FloodMessage, Delivered> send ->
                     env.out(new OverlayOutput.Send<>(send.to(), new MembershipFrame.Data(send.message())));
-                case OverlayOutput.Notify<FloodMessage, Delivered> told -> {
-                    Delivered delivered = told.event();
+                case OverlayOutput.Notify<FloodMessage, Delivered> notification -> {
+                    Delivered delivered = notification.event();
                     newest = new FloodMessage(delivered.item(), FloodConfig.UNLIMITED, delivered.hops() + 1);
                     newUntilNs = env.nowNs() + newForNs;
                     env.out(new OverlayOutput.Notify<>(delivered));

@@ -1,12 +1,12 @@
 package dev.starling.testbed.lab;
 
 import dev.starling.lab.PeerRoles;
-import dev.starling.lab.membership.CyclonCrowd;
-import dev.starling.lab.membership.HyParViewCrowd;
-import dev.starling.lab.membership.MembershipCrowd;
-import dev.starling.lab.membership.MembershipTally;
-import dev.starling.lab.membership.SeedsCrowd;
-import dev.starling.lab.membership.SwimCrowd;
+import dev.starling.lab.membership.CyclonNetwork;
+import dev.starling.lab.membership.HyParViewNetwork;
+import dev.starling.lab.membership.MembershipNetwork;
+import dev.starling.lab.membership.FailureDetectionStats;
+import dev.starling.lab.membership.SeedListNetwork;
+import dev.starling.lab.membership.SwimNetwork;
 import dev.starling.sim.crowd.Links;
 import dev.starling.sim.crowd.RunSeeds;
 import java.util.SplittableRandom;
@@ -48,7 +48,7 @@ public record MembershipExperiment(
         int contacts,
         Slowness slowness)
         implements Experiment {
-    private static final int ROUND = MembershipCrowd.ROUND_TICKS;
+    private static final int ROUND = MembershipNetwork.ROUND_TICKS;
     /** In each tick, the network grows by one peer plus one for every this many members. */
     private static final int GROWTH = 200;
 
@@ -103,13 +103,13 @@ public record MembershipExperiment(
     public Outcome run(long seed) {
         RunSeeds seeds = new RunSeeds(seed);
         SplittableRandom draws = seeds.topology();
-        MembershipTally tally = new MembershipTally(peers, ROUND);
+        FailureDetectionStats tally = new FailureDetectionStats(peers, ROUND);
         int[] joinsAt = new int[peers];
         for (int peer = 1; peer < peers; peer++) {
             joinsAt[peer] = contact(peer, draws);
         }
         SplittableRandom kept = draws.split();
-        MembershipCrowd crowd = crowd(seeds, peer -> keptContacts(peer, joinsAt[peer], kept), tally);
+        MembershipNetwork crowd = crowd(seeds, peer -> keptContacts(peer, joinsAt[peer], kept), tally);
         tally.of(crowd.crowd());
         if (!crowd.complete()) {
             joinAll(crowd, joinsAt);
@@ -144,14 +144,14 @@ public record MembershipExperiment(
                 .with("messagesPerPeerRound", messages);
     }
 
-    private MembershipCrowd crowd(RunSeeds seeds, IntFunction<int[]> known, MembershipTally tally) {
+    private MembershipNetwork crowd(RunSeeds seeds, IntFunction<int[]> known, FailureDetectionStats tally) {
         Links links = Links.UNIT.loss(loss);
         return switch (protocol) {
-            case MembershipProtocol.HyParView it -> new HyParViewCrowd(seeds, peers, links, it.config(), known, tally);
-            case MembershipProtocol.Cyclon it -> new CyclonCrowd(seeds, peers, links, it.config(), tally);
+            case MembershipProtocol.HyParView it -> new HyParViewNetwork(seeds, peers, links, it.config(), known, tally);
+            case MembershipProtocol.Cyclon it -> new CyclonNetwork(seeds, peers, links, it.config(), tally);
             case MembershipProtocol.Seeds it ->
-                new SeedsCrowd(seeds, peers, links, it.config(), Math.max(1, contacts), tally);
-            case MembershipProtocol.Swim it -> new SwimCrowd(seeds, peers, links, it.config(), tally);
+                new SeedListNetwork(seeds, peers, links, it.config(), Math.max(1, contacts), tally);
+            case MembershipProtocol.Swim it -> new SwimNetwork(seeds, peers, links, it.config(), tally);
         };
     }
 
@@ -169,7 +169,7 @@ public record MembershipExperiment(
         return known;
     }
 
-    private void joinAll(MembershipCrowd crowd, int[] joinsAt) {
+    private void joinAll(MembershipNetwork crowd, int[] joinsAt) {
         int tick = 0;
         for (int next = 0; next < peers; ) {
             int end = Math.min(peers, next + 1 + next / GROWTH);

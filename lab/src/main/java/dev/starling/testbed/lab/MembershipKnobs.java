@@ -1,6 +1,6 @@
 package dev.starling.testbed.lab;
 
-import dev.starling.lab.membership.MembershipCrowd;
+import dev.starling.lab.membership.MembershipNetwork;
 import dev.starling.membership.cyclon.CyclonConfig;
 import dev.starling.membership.hyparview.HyParViewConfig;
 import dev.starling.membership.seeds.SeedsConfig;
@@ -63,7 +63,7 @@ public record MembershipKnobs(
     private static final long SWIM_DEAD_MAX = 5_000_000;
 
     private static final long ANSWER_NS = 10 * Crowd.TICK_NS;
-    private static final Duration ROUND = Duration.ofNanos(MembershipCrowd.ROUND_NS);
+    private static final Duration ROUND = Duration.ofNanos(MembershipNetwork.ROUND_NS);
     private static final Duration TIMEOUT = Duration.ofNanos(30 * Crowd.TICK_NS);
     private static final int REFRESH_ROUNDS = 30;
 
@@ -73,7 +73,7 @@ public record MembershipKnobs(
      */
     public static HyParViewConfig hyParView() {
         return HyParViewConfig.DEFAULT
-                .times(MembershipCrowd.ROUND_NS, ANSWER_NS, REFRESH_ROUNDS * MembershipCrowd.ROUND_NS)
+                .times(MembershipNetwork.ROUND_NS, ANSWER_NS, REFRESH_ROUNDS * MembershipNetwork.ROUND_NS)
                 .silentPeriodsMax(0);
     }
 
@@ -113,10 +113,10 @@ public record MembershipKnobs(
         HyParViewConfig config = hyParView();
         long refreshNs = or(refresh, REFRESH_ROUNDS) == 0
                 ? HyParViewConfig.NEVER
-                : MembershipCrowd.ROUND_NS * positive("--refresh", or(refresh, REFRESH_ROUNDS));
+                : MembershipNetwork.ROUND_NS * positive("--refresh", or(refresh, REFRESH_ROUNDS));
         int active = positive("--view", or(view, config.activeMax()));
         return new MembershipProtocol.HyParView(config.views(active, positive("--reserve", or(reserve, 6 * active)))
-                .times(MembershipCrowd.ROUND_NS, ANSWER_NS, refreshNs)
+                .times(MembershipNetwork.ROUND_NS, ANSWER_NS, refreshNs)
                 .silentPeriodsMax(or(silence, 0))
                 .replaceDisconnected(replace == null || replace));
     }

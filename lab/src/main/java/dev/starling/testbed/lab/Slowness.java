@@ -1,7 +1,7 @@
 package dev.starling.testbed.lab;
 
 import dev.starling.lab.PeerRoles;
-import dev.starling.lab.membership.MembershipCrowd;
+import dev.starling.lab.membership.MembershipNetwork;
 import dev.starling.sim.crowd.Crowd;
 
 /**
@@ -42,7 +42,7 @@ public record Slowness(double share, int heldRounds) {
         }
         for (int peer = 0; peer < slow.length; peer++) {
             if (slow[peer]) {
-                crowd.hold(peer, crowd.tick() + heldRounds * MembershipCrowd.ROUND_TICKS);
+                crowd.hold(peer, crowd.tick() + heldRounds * MembershipNetwork.ROUND_TICKS);
             }
         }
     }

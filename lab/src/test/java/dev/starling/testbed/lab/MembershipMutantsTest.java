@@ -6,7 +6,7 @@ import dev.starling.core.Env;
 import dev.starling.core.Machine;
 import dev.starling.core.OverlayInput;
 import dev.starling.core.OverlayOutput;
-import dev.starling.lab.membership.MembershipCrowd;
+import dev.starling.lab.membership.MembershipNetwork;
 import dev.starling.lab.membership.ViewGraph;
 import dev.starling.membership.MembershipCommand;
 import dev.starling.membership.MembershipEvent;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MembershipMutantsTest {
     private static final int N = 3000;
     private static final int SEEDS = 3;
-    private static final int ROUND = MembershipCrowd.ROUND_TICKS;
+    private static final int ROUND = MembershipNetwork.ROUND_TICKS;
 
     enum Fault {
         NONE,
@@ -38,7 +38,7 @@ class MembershipMutantsTest {
     }
 
     private static final HyParViewConfig CONFIG = MembershipKnobs.hyParView()
-            .times(MembershipCrowd.ROUND_NS, MembershipCrowd.ROUND_NS / 10, HyParViewConfig.NEVER);
+            .times(MembershipNetwork.ROUND_NS, MembershipNetwork.ROUND_NS / 10, HyParViewConfig.NEVER);
 
     /** HyParView with a fault on request. */
     private record Faulty(HyParViewMachine right, Fault fault)
@@ -150,7 +150,7 @@ class MembershipMutantsTest {
 
     /** With contacts that are asked now and then, or without, by what the reserves remember of the other half. */
     @ParameterizedTest
-    @ValueSource(longs = {20L * MembershipCrowd.ROUND_NS, HyParViewConfig.NEVER})
+    @ValueSource(longs = {20L * MembershipNetwork.ROUND_NS, HyParViewConfig.NEVER})
     @Tag("slow")
     void halves_of_a_partition_merge(long refreshNs) {
         Peers peers = new Peers(Fault.NONE, CONFIG.times(CONFIG.periodNs(), CONFIG.answerNs(), refreshNs), 1);

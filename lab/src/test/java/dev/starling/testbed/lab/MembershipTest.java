@@ -3,7 +3,7 @@ package dev.starling.testbed.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.starling.lab.membership.MembershipCrowd;
+import dev.starling.lab.membership.MembershipNetwork;
 import dev.starling.lab.membership.ViewGraph;
 import dev.starling.membership.swim.SwimConfig.Lifeguard;
 import java.util.ArrayList;
@@ -72,8 +72,8 @@ class MembershipTest {
     @Tag("slow")
     void seeds_forget_the_dead_when_their_leases_end_and_without_seeds_nobody_forgets() {
         MembershipProtocol seeds = new MembershipProtocol.Seeds(dev.starling.membership.seeds.SeedsConfig.DEFAULT.times(
-                java.time.Duration.ofNanos(MembershipCrowd.ROUND_NS),
-                java.time.Duration.ofNanos(3 * MembershipCrowd.ROUND_NS)));
+                java.time.Duration.ofNanos(MembershipNetwork.ROUND_NS),
+                java.time.Duration.ofNanos(3 * MembershipNetwork.ROUND_NS)));
         MembershipExperiment third = MembershipExperiment.of(seeds, 100).fail(0.3);
         List<Outcome> outcomes = new ArrayList<>();
         Series.run(third, 1, 20, 2, outcomes::add);

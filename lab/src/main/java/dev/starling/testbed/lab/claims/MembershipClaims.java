@@ -1,7 +1,7 @@
 package dev.starling.testbed.lab.claims;
 
 import dev.starling.lab.Theory;
-import dev.starling.lab.membership.MembershipCrowd;
+import dev.starling.lab.membership.MembershipNetwork;
 import dev.starling.membership.hyparview.HyParViewConfig;
 import dev.starling.membership.swim.SwimConfig;
 import dev.starling.membership.swim.SwimConfig.Lifeguard;
@@ -63,7 +63,7 @@ public final class MembershipClaims implements ClaimSource {
 
     private static Claim hyParViewReplaces() {
         HyParViewConfig config = MembershipKnobs.hyParView()
-                .times(MembershipCrowd.ROUND_NS, MembershipCrowd.ROUND_NS / 10, HyParViewConfig.NEVER);
+                .times(MembershipNetwork.ROUND_NS, MembershipNetwork.ROUND_NS / 10, HyParViewConfig.NEVER);
         MembershipExperiment with = hyParView(config).rounds(5, 5);
         MembershipExperiment without =
                 hyParView(config.replaceDisconnected(false)).rounds(5, 5);

@@ -13,19 +13,19 @@ import dev.starling.sim.crowd.RunSeeds;
 import java.util.function.IntFunction;
 
 /** A simulated network that runs HyParView over links that can report their failure. */
-public final class HyParViewCrowd extends MembershipCrowd implements CrowdWatch<MembershipFrame, Object> {
+public final class HyParViewNetwork extends MembershipNetwork implements CrowdWatch<MembershipFrame, Object> {
     private final HyParViewPeer[] machines;
-    private final Crowd<MembershipFrame, MembershipOrder, Object> crowd;
+    private final Crowd<MembershipFrame, ExperimentCommand, Object> crowd;
     private long item;
     private int reached;
 
-    public HyParViewCrowd(
+    public HyParViewNetwork(
             RunSeeds seeds,
             int peers,
             Links links,
             HyParViewConfig config,
             IntFunction<int[]> contacts,
-            MembershipTally tally) {
+            FailureDetectionStats tally) {
         super(tally);
         machines = new HyParViewPeer[peers];
         crowd = new Crowd<>(
@@ -41,13 +41,13 @@ public final class HyParViewCrowd extends MembershipCrowd implements CrowdWatch<
     }
 
     @Override
-    public Crowd<MembershipFrame, MembershipOrder, Object> crowd() {
+    public Crowd<MembershipFrame, ExperimentCommand, Object> crowd() {
         return crowd;
     }
 
     @Override
     public void join(int peer, int contact) {
-        crowd.command(peer, new MembershipOrder.Member(new MembershipCommand.Join(contact)));
+        crowd.command(peer, new ExperimentCommand.Member(new MembershipCommand.Join(contact)));
     }
 
     @Override
@@ -59,7 +59,7 @@ public final class HyParViewCrowd extends MembershipCrowd implements CrowdWatch<
     public double flood(int source, int ticks) {
         item++;
         reached = 0;
-        crowd.command(source, new MembershipOrder.Spread(new Item(item, Bytes.EMPTY)));
+        crowd.command(source, new ExperimentCommand.Spread(new Item(item, Bytes.EMPTY)));
         crowd.run(crowd.tick() + ticks);
         return reached;
     }
@@ -69,8 +69,8 @@ public final class HyParViewCrowd extends MembershipCrowd implements CrowdWatch<
 
     @Override
     public void event(int peer, int tick, Object event) {
-        if (event instanceof MembershipEvent told) {
-            tally.event(tick, told);
+        if (event instanceof MembershipEvent change) {
+            tally.event(tick, change);
         } else if (event instanceof Delivered delivered && delivered.item().id() == item) {
             reached++;
         }

@@ -11,13 +11,13 @@ import dev.starling.sim.crowd.Links;
 import dev.starling.sim.crowd.RunSeeds;
 
 /** A simulated network in which the first few peers are bootstrap nodes that hold the list of all members. */
-public final class SeedsCrowd extends MembershipCrowd implements CrowdWatch<SeedsMessage, MembershipEvent> {
+public final class SeedListNetwork extends MembershipNetwork implements CrowdWatch<SeedsMessage, MembershipEvent> {
     private final int seedPeers;
     private final SeedsMachine[] machines;
     private final Crowd<SeedsMessage, MembershipCommand, MembershipEvent> crowd;
 
-    public SeedsCrowd(
-            RunSeeds seeds, int peers, Links links, SeedsConfig config, int seedPeers, MembershipTally tally) {
+    public SeedListNetwork(
+            RunSeeds seeds, int peers, Links links, SeedsConfig config, int seedPeers, FailureDetectionStats tally) {
         super(tally);
         this.seedPeers = seedPeers;
         machines = new SeedsMachine[peers];

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares the peers' failure verdicts with the true state of the network, and counts detections and false positives.
  */
-public final class MembershipTally {
+public final class FailureDetectionStats {
     private final int roundTicks;
     private final boolean[] judgedOnce;
     private @Nullable Crowd<?, ?, ?> crowd;
@@ -22,7 +22,7 @@ public final class MembershipTally {
     private long falseVerdictsOnHealthy;
     private boolean[] slow = {};
 
-    public MembershipTally(int peers, int roundTicks) {
+    public FailureDetectionStats(int peers, int roundTicks) {
         this.roundTicks = roundTicks;
         judgedOnce = new boolean[peers];
     }

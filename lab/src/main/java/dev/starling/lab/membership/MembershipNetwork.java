@@ -8,15 +8,15 @@ import java.util.function.ObjDoubleConsumer;
  * A simulated network that runs a membership protocol, with the operations that experiments need for all such
  * protocols.
  */
-public abstract class MembershipCrowd {
+public abstract class MembershipNetwork {
     /** The period of every protocol, in ticks. A message takes one tick. */
     public static final int ROUND_TICKS = 100;
 
     public static final long ROUND_NS = ROUND_TICKS * Crowd.TICK_NS;
 
-    final MembershipTally tally;
+    final FailureDetectionStats tally;
 
-    MembershipCrowd(MembershipTally tally) {
+    MembershipNetwork(FailureDetectionStats tally) {
         this.tally = tally;
     }
 

@@ -15,13 +15,13 @@ import java.util.function.ObjDoubleConsumer;
 import java.util.stream.IntStream;
 
 /** A simulated network that runs SWIM. All peers know each other from the start, and their periods are synchronized. */
-public final class SwimCrowd extends MembershipCrowd implements CrowdWatch<SwimMessage, MembershipEvent> {
+public final class SwimNetwork extends MembershipNetwork implements CrowdWatch<SwimMessage, MembershipEvent> {
     private static final int SAMPLES = 400;
 
     private final SwimMachine[] machines;
     private final Crowd<SwimMessage, MembershipCommand, MembershipEvent> crowd;
 
-    public SwimCrowd(RunSeeds seeds, int peers, Links links, SwimConfig config, MembershipTally tally) {
+    public SwimNetwork(RunSeeds seeds, int peers, Links links, SwimConfig config, FailureDetectionStats tally) {
         super(tally);
         machines = new SwimMachine[peers];
         crowd = new Crowd<>(

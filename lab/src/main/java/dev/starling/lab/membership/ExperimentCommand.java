@@ -4,10 +4,10 @@ import dev.starling.epidemic.Item;
 import dev.starling.membership.MembershipCommand;
 
 /** A command to a peer in a membership experiment. */
-sealed interface MembershipOrder {
+sealed interface ExperimentCommand {
     /** A command to the membership protocol. */
-    record Member(MembershipCommand command) implements MembershipOrder {}
+    record Member(MembershipCommand command) implements ExperimentCommand {}
 
     /** A command to flood an item over the overlay. */
-    record Spread(Item item) implements MembershipOrder {}
+    record Spread(Item item) implements ExperimentCommand {}
 }

@@ -11,11 +11,11 @@ import dev.starling.sim.crowd.Links;
 import dev.starling.sim.crowd.RunSeeds;
 
 /** A simulated network that runs Cyclon over datagrams, where only a missing response reveals that a peer is dead. */
-public final class CyclonCrowd extends MembershipCrowd implements CrowdWatch<CyclonMessage, MembershipEvent> {
+public final class CyclonNetwork extends MembershipNetwork implements CrowdWatch<CyclonMessage, MembershipEvent> {
     private final CyclonMachine[] machines;
     private final Crowd<CyclonMessage, MembershipCommand, MembershipEvent> crowd;
 
-    public CyclonCrowd(RunSeeds seeds, int peers, Links links, CyclonConfig config, MembershipTally tally) {
+    public CyclonNetwork(RunSeeds seeds, int peers, Links links, CyclonConfig config, FailureDetectionStats tally) {
         super(tally);
         machines = new CyclonMachine[peers];
         crowd = new Crowd<>(
