@@ -127,13 +127,13 @@ public final class SharedFiles {
 
     /** Returns a peer's files as the library of its servent. */
     public Library library(int peer) {
-        return itemsOf[peer].length == 0 ? Library.EMPTY : new Shelf(peer);
+        return itemsOf[peer].length == 0 ? Library.EMPTY : new PeerLibrary(peer);
     }
 
-    private final class Shelf implements Library {
+    private final class PeerLibrary implements Library {
         private final int peer;
 
-        Shelf(int peer) {
+        PeerLibrary(int peer) {
             this.peer = peer;
         }
 

@@ -8,8 +8,8 @@ import dev.starling.gnutella.GnutellaMachine;
 import dev.starling.gnutella.GnutellaMessage;
 import dev.starling.gnutella.Guid;
 import dev.starling.lab.PeerRoles;
-import dev.starling.lab.search.Arrivals;
-import dev.starling.lab.search.GnutellaTally;
+import dev.starling.lab.search.UltrapeerTopology;
+import dev.starling.lab.search.GnutellaStats;
 import dev.starling.lab.search.SharedFiles;
 import dev.starling.sim.crowd.Crowd;
 import dev.starling.sim.crowd.Graph;
@@ -64,7 +64,7 @@ public record GnutellaExperiment(
         }
     }
 
-    /** The ultrapeer topology of Gnutella 0.6, as parameters of {@link Arrivals}. */
+    /** The ultrapeer topology of Gnutella 0.6, as parameters of {@link UltrapeerTopology}. */
     public record Tier(double fit, int degree, int leavesMax) {
         /** Fifteen ultrapeer neighbours and thirty leaves per ultrapeer. */
         public static final Tier DEFAULT = new Tier(0.2, 15, 30);
@@ -120,10 +120,10 @@ public record GnutellaExperiment(
                 sharing.freeRiders(),
                 sharing.filesMean(),
                 sharing.skew());
-        GnutellaTally tally = new GnutellaTally(peers);
+        GnutellaStats tally = new GnutellaStats(peers);
         PeerRoles cast = new PeerRoles(seeds, peers, dead);
-        Arrivals arrivals =
-                modern ? new Arrivals(seeds.topology(), peers, tier.fit(), tier.degree(), tier.leavesMax()) : null;
+        UltrapeerTopology arrivals =
+                modern ? new UltrapeerTopology(seeds.topology(), peers, tier.fit(), tier.degree(), tier.leavesMax()) : null;
         Crowd<GnutellaMessage, GnutellaCommand, GnutellaEvent> crowd =
                 arrivals == null ? servents(seeds, shared, tally) : tiers(seeds, shared, tally, arrivals);
         cast.killIn(crowd);
@@ -147,7 +147,7 @@ public record GnutellaExperiment(
     }
 
     private Crowd<GnutellaMessage, GnutellaCommand, GnutellaEvent> servents(
-            RunSeeds seeds, SharedFiles shared, GnutellaTally tally) {
+            RunSeeds seeds, SharedFiles shared, GnutellaStats tally) {
         Graph drawn = graph.draw(peers, seeds.topology());
         GnutellaConfig config = GnutellaConfig.SERVENT.ttl(ttl).neighboursMax(peers);
         return new Crowd<>(
@@ -155,12 +155,12 @@ public record GnutellaExperiment(
                 peers,
                 Links.UNIT,
                 p -> new GnutellaMachine(
-                        config, servent(p), Arrivals.address(p), shared.library(p), drawn.neighbours(p)),
+                        config, servent(p), UltrapeerTopology.address(p), shared.library(p), drawn.neighbours(p)),
                 tally);
     }
 
     private Crowd<GnutellaMessage, GnutellaCommand, GnutellaEvent> tiers(
-            RunSeeds seeds, SharedFiles shared, GnutellaTally tally, Arrivals arrivals) {
+            RunSeeds seeds, SharedFiles shared, GnutellaStats tally, UltrapeerTopology arrivals) {
         Crowd<GnutellaMessage, GnutellaCommand, GnutellaEvent> crowd = new Crowd<>(
                 seeds,
                 peers,
@@ -170,7 +170,7 @@ public record GnutellaExperiment(
                                 .ttl(ttl)
                                 .neighboursMax(tier.degree() + tier.leavesMax() + 1),
                         servent(p),
-                        Arrivals.address(p),
+                        UltrapeerTopology.address(p),
                         shared.library(p)),
                 tally);
         for (int peer = 0; peer < peers; peer++) {
@@ -187,7 +187,7 @@ public record GnutellaExperiment(
             PeerRoles cast,
             SharedFiles shared,
             SplittableRandom random,
-            GnutellaTally tally) {
+            GnutellaStats tally) {
         int begin = modern ? SETTLE_TICKS : 0;
         long ticks = Duration.ofSeconds(seconds).toSeconds() * TICKS_A_SECOND;
         int all = queries + pings;
@@ -197,10 +197,10 @@ public record GnutellaExperiment(
             Guid guid = Guid.random(random);
             // Interleave queries and pings evenly.
             if ((long) (i + 1) * queries / all > (long) i * queries / all) {
-                tally.searches(guid);
+                tally.recordSearch(guid);
                 crowd.command(source, new GnutellaCommand.Search(guid, shared.query(random)));
             } else {
-                tally.pings();
+                tally.recordPing();
                 crowd.command(source, new GnutellaCommand.Discover(guid, ttl));
             }
         }

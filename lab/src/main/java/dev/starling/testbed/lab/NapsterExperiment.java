@@ -1,7 +1,7 @@
 package dev.starling.testbed.lab;
 
 import dev.starling.core.Bytes;
-import dev.starling.lab.search.Arrivals;
+import dev.starling.lab.search.UltrapeerTopology;
 import dev.starling.lab.search.SharedFiles;
 import dev.starling.napster.NapsterClient;
 import dev.starling.napster.NapsterCodec;
@@ -86,7 +86,7 @@ public record NapsterExperiment(
                 sharing.skew());
         Tally tally = new Tally(peers);
         NapsterServer server =
-                new NapsterServer(config(), peer -> Arrivals.address(peer).ip());
+                new NapsterServer(config(), peer -> UltrapeerTopology.address(peer).ip());
         Crowd<NapsterMessage, NapsterCommand, NapsterEvent> crowd =
                 new Crowd<>(seeds, peers + 1, Links.UNIT, p -> p == peers ? server : new NapsterClient(peers), tally);
         int begin = enter(crowd, shared);

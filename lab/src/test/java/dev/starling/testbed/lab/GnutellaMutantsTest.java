@@ -14,7 +14,7 @@ import dev.starling.gnutella.GnutellaMachine;
 import dev.starling.gnutella.GnutellaMessage;
 import dev.starling.gnutella.Guid;
 import dev.starling.gnutella.Library;
-import dev.starling.lab.search.Arrivals;
+import dev.starling.lab.search.UltrapeerTopology;
 import dev.starling.sim.crowd.Crowd;
 import dev.starling.sim.crowd.CrowdWatch;
 import dev.starling.sim.crowd.Graph;
@@ -110,7 +110,7 @@ class GnutellaMutantsTest {
                         () -> new GnutellaMachine(
                                 GnutellaConfig.SERVENT.ttl(ttl),
                                 new Guid(p, p),
-                                Arrivals.address(p),
+                                UltrapeerTopology.address(p),
                                 Library.EMPTY,
                                 graph.neighbours(p))),
                 count);

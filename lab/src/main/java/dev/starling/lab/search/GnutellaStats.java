@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.function.ObjDoubleConsumer;
 
 /** Counts the messages, bytes and search results of a Gnutella network. */
-public final class GnutellaTally implements CrowdWatch<GnutellaMessage, GnutellaEvent> {
+public final class GnutellaStats implements CrowdWatch<GnutellaMessage, GnutellaEvent> {
     private static final int PING = 0;
     private static final int PONG = 1;
     private static final int TABLE = 5;
@@ -32,7 +32,7 @@ public final class GnutellaTally implements CrowdWatch<GnutellaMessage, Gnutella
     private long hits;
     private int lastHop;
 
-    public GnutellaTally(int peers) {
+    public GnutellaStats(int peers) {
         answersOf = new int[peers];
     }
 
@@ -43,11 +43,11 @@ public final class GnutellaTally implements CrowdWatch<GnutellaMessage, Gnutella
         Arrays.fill(messages, 0);
     }
 
-    public void searches(Guid guid) {
+    public void recordSearch(Guid guid) {
         searches.put(guid, new Search());
     }
 
-    public void pings() {
+    public void recordPing() {
         pings++;
     }
 

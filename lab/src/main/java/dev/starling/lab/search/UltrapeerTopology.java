@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * ultrapeers until they have enough links. A capable peer offers to be an ultrapeer, and becomes one if the remote
  * ultrapeer responds that more are needed.
  */
-public final class Arrivals {
+public final class UltrapeerTopology {
     private static final int LEAF_LINKS = 3;
     private static final int TRIES_MAX = 12;
 
@@ -45,7 +45,7 @@ public final class Arrivals {
      * @param degree the maximum number of links from an ultrapeer to other ultrapeers; it opens half as many itself
      * @param leavesMax the maximum number of leaves per ultrapeer
      */
-    public Arrivals(SplittableRandom random, int peers, double fit, int degree, int leavesMax) {
+    public UltrapeerTopology(SplittableRandom random, int peers, double fit, int degree, int leavesMax) {
         if (!(fit > 0 && fit <= 1) || degree < 2 || leavesMax < 1) {
             throw new IllegalArgumentException(
                     "fit must be above 0 and at most 1, degree at least 2 and leaves at least 1," + " not " + fit + ", "
@@ -98,7 +98,7 @@ public final class Arrivals {
                 tries++) {
             int other = ultrapeers.get(random.nextInt(ultrapeers.size()));
             if (other != peer && !links.get(peer).contains(other)) {
-                shake(peer, other);
+                handshake(peer, other);
             }
         }
     }
@@ -109,7 +109,7 @@ public final class Arrivals {
                 .count();
         List<Endpoint> others = links.get(peer).stream()
                 .filter(other -> roles[other] == Role.ULTRAPEER)
-                .map(Arrivals::address)
+                .map(UltrapeerTopology::address)
                 .toList();
         return new Standing(roles[peer], address(peer), leaves[peer], leavesMax, toUltrapeers, degree, others);
     }
@@ -119,7 +119,7 @@ public final class Arrivals {
         return new Endpoint(IpAddress.ofIpv4((10 << 24) + peer), 6346);
     }
 
-    private void shake(int peer, int other) {
+    private void handshake(int peer, int other) {
         Side one = new Side(new HandshakeMachine(true, standing(peer), "Starling/0.1"));
         Side two = new Side(new HandshakeMachine(false, standing(other), "Starling/0.1"));
         one.on(new LayerInput.Begin());
@@ -181,7 +181,7 @@ public final class Arrivals {
     /** One side of a handshake, with the output that has not yet been delivered to the other side. */
     private static final class Side implements Env<LayerOutput<Agreed>> {
         private final HandshakeMachine machine;
-        private final List<ByteBuffer> said = new ArrayList<>();
+        private final List<ByteBuffer> pending = new ArrayList<>();
         private @Nullable Agreed agreed;
         private long sent;
 
@@ -194,8 +194,8 @@ public final class Arrivals {
         }
 
         boolean pass(Side to) {
-            List<ByteBuffer> all = List.copyOf(said);
-            said.clear();
+            List<ByteBuffer> all = List.copyOf(pending);
+            pending.clear();
             all.forEach(data -> to.on(new LayerInput.FromBelow(data)));
             return !all.isEmpty();
         }
@@ -205,7 +205,7 @@ public final class Arrivals {
             switch (output) {
                 case LayerOutput.Down<Agreed> out -> {
                     sent += out.data().remaining();
-                    said.add(ByteBuffer.allocate(out.data().remaining())
+                    pending.add(ByteBuffer.allocate(out.data().remaining())
                             .put(out.data())
                             .flip());
                 }
