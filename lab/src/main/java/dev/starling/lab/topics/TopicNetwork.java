@@ -36,18 +36,18 @@ final class TopicNetwork {
     private final EventQueue events = new EventQueue();
     private final Host[] hosts;
     private final Map<PeerId, Host> byId = new HashMap<>();
-    private final VerifiedOnce verified = new VerifiedOnce();
+    private final CachingProofVerifier verified = new CachingProofVerifier();
     private final double nsPerByte;
     private long nowNs;
     private long sentMessages;
     private long sentBytes;
 
     /** A callback for each delivered message. */
-    interface Delivered {
-        void to(int host, Bytes content, long nowNs);
+    interface DeliveryListener {
+        void onDelivery(int host, Bytes content, long nowNs);
     }
 
-    private final Delivered delivered;
+    private final DeliveryListener delivered;
 
     private sealed interface Event {
         /** The last byte of an RPC has arrived. */
@@ -79,7 +79,7 @@ final class TopicNetwork {
             machine = new GossipMachine(identity, GossipConfig.DEFAULT, verified);
         }
 
-        void give(GossipInput input) {
+        void feed(GossipInput input) {
             machine.handle(input, this);
             long next = machine.deadlineNs();
             if (next < wakeNs) {
@@ -117,7 +117,7 @@ final class TopicNetwork {
                     }
                 }
                 case GossipOutput.Delivered message ->
-                    delivered.to(number, message.message().content(), nowNs);
+                    delivered.onDelivery(number, message.message().content(), nowNs);
                 case GossipOutput.Judge judge -> {}
                 case GossipOutput.Published published -> {}
                 case GossipOutput.Present present -> {}
@@ -128,7 +128,7 @@ final class TopicNetwork {
         }
     }
 
-    TopicNetwork(TopicsExperiment.Settings settings, Graph graph, SplittableRandom random, Delivered delivered) {
+    TopicNetwork(TopicsExperiment.Settings settings, Graph graph, SplittableRandom random, DeliveryListener delivered) {
         this.settings = settings;
         this.delivered = delivered;
         nsPerByte = 8e9 / settings.bitsPerSecond();
@@ -139,7 +139,7 @@ final class TopicNetwork {
             byId.put(hosts[i].id, hosts[i]);
         }
         for (Host host : hosts) {
-            host.give(new GossipInput.Join(TOPIC, TopicRules.DEFAULT.messageBytesMax(settings.messageBytes())));
+            host.feed(new GossipInput.Join(TOPIC, TopicRules.DEFAULT.messageBytesMax(settings.messageBytes())));
         }
         for (int i = 0; i < hosts.length; i++) {
             for (int at = 0; at < graph.degree(i); at++) {
@@ -157,8 +157,8 @@ final class TopicNetwork {
         one.latencyNs.put(other.id, latencyNs);
         other.latencyNs.put(one.id, latencyNs);
         boolean dials = random.nextBoolean();
-        one.give(up(other, dials));
-        other.give(up(one, !dials));
+        one.feed(up(other, dials));
+        other.feed(up(one, !dials));
     }
 
     private static GossipInput.PeerUp up(Host peer, boolean outbound) {
@@ -188,28 +188,28 @@ final class TopicNetwork {
             Object next = events.poll();
             nowNs = events.timeNs();
             if (next instanceof Event event) {
-                happen(event);
+                dispatch(event);
             }
         }
         nowNs = untilNs;
     }
 
-    private void happen(Event event) {
+    private void dispatch(Event event) {
         switch (event) {
             case Event.Reaching(Host to, PeerId from, Bytes rpc) -> {
                 to.downFreeNs = Math.max(nowNs, to.downFreeNs) + (long) (rpc.length() * nsPerByte);
                 events.add(to.downFreeNs, new Event.Arrival(to, from, rpc));
             }
-            case Event.Arrival(Host to, PeerId from, Bytes rpc) -> to.give(new GossipInput.Received(from, rpc));
+            case Event.Arrival(Host to, PeerId from, Bytes rpc) -> to.feed(new GossipInput.Received(from, rpc));
             case Event.Wake(Host host) -> {
                 host.wakeNs = Env.NEVER;
-                host.give(new GossipInput.Tick());
+                host.feed(new GossipInput.Tick());
             }
         }
     }
 
     void publish(int host, Bytes content) {
-        hosts[host].give(new GossipInput.Publish(0, TOPIC, content));
+        hosts[host].feed(new GossipInput.Publish(0, TOPIC, content));
     }
 
     /** Returns whether a host forwards messages. */

@@ -12,8 +12,8 @@ import java.util.Map;
  * A verifier that caches the most recent valid signatures. Every simulated host verifies each message, and the result
  * is the same for all of them.
  */
-final class VerifiedOnce implements ProofVerifier {
-    private static final int MOST = 64;
+final class CachingProofVerifier implements ProofVerifier {
+    private static final int CACHE_SIZE = 64;
 
     private record Signed(PublicKey key, Bytes message, Bytes signature) {}
 
@@ -22,7 +22,7 @@ final class VerifiedOnce implements ProofVerifier {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<Signed, Boolean> eldest) {
-            return size() > MOST;
+            return size() > CACHE_SIZE;
         }
     };
 
