@@ -2,11 +2,11 @@ package dev.starling.testbed.lab;
 
 import dev.starling.lab.PeerRoles;
 import dev.starling.lab.Theory;
-import dev.starling.lab.tree.BreadthFirstCrowd;
-import dev.starling.lab.tree.PlumtreeCrowd;
-import dev.starling.lab.tree.RstpCrowd;
-import dev.starling.lab.tree.SpanningTreeCrowd;
-import dev.starling.lab.tree.TreeCrowd;
+import dev.starling.lab.tree.BreadthFirstTreeNetwork;
+import dev.starling.lab.tree.PlumtreeNetwork;
+import dev.starling.lab.tree.RstpNetwork;
+import dev.starling.lab.tree.SpanningTreeNetwork;
+import dev.starling.lab.tree.TreeNetwork;
 import dev.starling.sim.crowd.Graph;
 import dev.starling.sim.crowd.RunSeeds;
 import dev.starling.tree.plumtree.PlumtreeConfig;
@@ -108,23 +108,23 @@ public record TreeExperiment(
         Graph drawn = graph.draw(peers, seeds.topology());
         PeerRoles cast = new PeerRoles(seeds, peers, dead);
         int drawnSource = cast.source();
-        int source = failure == Failure.ROOT && drawnSource == TreeCrowd.ROOT ? TreeCrowd.ROOT + 1 : drawnSource;
-        TreeCrowd crowd = switch (protocol) {
-            case STP -> new SpanningTreeCrowd(seeds, drawn);
-            case RSTP -> new RstpCrowd(seeds, drawn);
-            case PLUMTREE -> new PlumtreeCrowd(seeds, drawn, threshold);
-            case BFS -> new BreadthFirstCrowd(seeds, drawn, source);
+        int source = failure == Failure.ROOT && drawnSource == TreeNetwork.ROOT ? TreeNetwork.ROOT + 1 : drawnSource;
+        TreeNetwork crowd = switch (protocol) {
+            case STP -> new SpanningTreeNetwork(seeds, drawn);
+            case RSTP -> new RstpNetwork(seeds, drawn);
+            case PLUMTREE -> new PlumtreeNetwork(seeds, drawn, threshold);
+            case BFS -> new BreadthFirstTreeNetwork(seeds, drawn, source);
         };
         int buildMs = crowd.build(source);
-        TreeCrowd.Copies first = crowd.lastCopies();
+        TreeNetwork.BroadcastStats first = crowd.lastCopies();
         int living = fail(cast, crowd, drawn);
         int killed = crowd.crowd().tick();
-        TreeCrowd.Copies broken = crowd.publish(source, SPREAD_TICKS);
-        int mended = crowd.mend();
+        TreeNetwork.BroadcastStats broken = crowd.publish(source, SPREAD_TICKS);
+        int mended = crowd.repair();
         for (int i = 0; i < between; i++) {
             crowd.publish(source, SPREAD_TICKS);
         }
-        TreeCrowd.Copies healed = crowd.publish(source, SPREAD_TICKS);
+        TreeNetwork.BroadcastStats healed = crowd.publish(source, SPREAD_TICKS);
         return new Outcome(seed)
                 .with("reach", (double) broken.reached() / living)
                 .with("reachHealed", (double) healed.reached() / living)
@@ -145,17 +145,17 @@ public record TreeExperiment(
     }
 
     /** Injects the failure and returns the number of live peers. */
-    private int fail(PeerRoles cast, TreeCrowd crowd, Graph drawn) {
+    private int fail(PeerRoles cast, TreeNetwork crowd, Graph drawn) {
         switch (failure) {
             case PEERS -> cast.killIn(crowd.crowd());
-            case ROOT -> crowd.crowd().kill(TreeCrowd.ROOT);
+            case ROOT -> crowd.crowd().kill(TreeNetwork.ROOT);
             case LINK -> {
-                int child = cast.other(TreeCrowd.ROOT);
+                int child = cast.other(TreeNetwork.ROOT);
                 crowd.cut(child, crowd.parentOf(child));
             }
         }
         if (told) {
-            crowd.tell(drawn);
+            crowd.notifyNeighboursOfFailures(drawn);
         }
         return crowd.crowd().alive();
     }

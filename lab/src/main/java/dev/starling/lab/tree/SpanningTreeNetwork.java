@@ -11,7 +11,7 @@ import dev.starling.tree.stp.SpanningTreeMachine;
 import dev.starling.tree.stp.SpanningTreeMessage;
 
 /** A simulated network that runs the Spanning Tree Protocol (802.1D) with the standard timers. */
-public final class SpanningTreeCrowd extends TreeCrowd implements CrowdWatch<SpanningTreeMessage, SpanningTreeEvent> {
+public final class SpanningTreeNetwork extends TreeNetwork implements CrowdWatch<SpanningTreeMessage, SpanningTreeEvent> {
     /** Longer than max age plus twice the forward delay, which is 50 s. */
     private static final int CONVERGENCE_TICKS = 70_000;
 
@@ -19,7 +19,7 @@ public final class SpanningTreeCrowd extends TreeCrowd implements CrowdWatch<Spa
     private final int[] parents;
     private int lastChangeTick;
 
-    public SpanningTreeCrowd(RunSeeds seeds, Graph graph) {
+    public SpanningTreeNetwork(RunSeeds seeds, Graph graph) {
         parents = new int[graph.size()];
         crowd = new Crowd<>(
                 seeds,
@@ -41,7 +41,7 @@ public final class SpanningTreeCrowd extends TreeCrowd implements CrowdWatch<Spa
     }
 
     @Override
-    public int mend() {
+    public int repair() {
         crowd.run(crowd.tick() + CONVERGENCE_TICKS);
         return lastChangeTick;
     }

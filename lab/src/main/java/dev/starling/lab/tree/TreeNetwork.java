@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A simulated network that maintains a broadcast tree, with the operations that experiments need for all tree
  * protocols.
  */
-public abstract class TreeCrowd {
+public abstract class TreeNetwork {
     /** The latency of a link, in ticks of one millisecond. */
     static final int LATENCY_TICKS = 10;
 
@@ -25,7 +25,7 @@ public abstract class TreeCrowd {
     public static final int ROOT = 0;
 
     /** The statistics of one broadcast. */
-    public record Copies(long id, long sent, int reached, int lastHop) {
+    public record BroadcastStats(long id, long sent, int reached, int lastHop) {
         /** Returns the number of redundant copies per peer reached, or NaN if no other peer was reached. */
         public double redundancy() {
             return reached < 2 ? Double.NaN : (double) sent / (reached - 1) - 1;
@@ -38,7 +38,7 @@ public abstract class TreeCrowd {
     private int reached;
     private int lastHop;
     private int lastArrivalTick;
-    private @Nullable Copies last;
+    private @Nullable BroadcastStats last;
 
     /** Returns the underlying simulator. */
     public abstract Crowd<?, Publish, ?> crowd();
@@ -47,7 +47,7 @@ public abstract class TreeCrowd {
     public abstract int build(int source);
 
     /** Lets the tree repair itself and returns the tick of the last repair event. */
-    public abstract int mend();
+    public abstract int repair();
 
     /** Returns a peer's next hop towards the root, or the peer itself if it has none. */
     public int parentOf(int peer) {
@@ -61,7 +61,7 @@ public abstract class TreeCrowd {
     }
 
     /** Notifies the neighbours of dead peers that their links are down. */
-    public final void tell(Graph graph) {
+    public final void notifyNeighboursOfFailures(Graph graph) {
         for (int peer = 0; peer < graph.size(); peer++) {
             for (int neighbour : graph.neighbours(peer)) {
                 if (crowd().alive(peer) && !crowd().alive(neighbour)) {
@@ -92,19 +92,19 @@ public abstract class TreeCrowd {
     }
 
     /** Publishes one item and runs the simulation for the given number of ticks. */
-    public final Copies publish(int source, int ticks) {
+    public final BroadcastStats publish(int source, int ticks) {
         id++;
         sent = 0;
         reached = 0;
         lastHop = 0;
         crowd().command(source, new Publish(new Item(id, Bytes.EMPTY)));
         crowd().run(crowd().tick() + ticks);
-        last = new Copies(id, sent, reached, lastHop);
+        last = new BroadcastStats(id, sent, reached, lastHop);
         return last;
     }
 
     /** Returns the statistics of the last broadcast. */
-    public final @Nullable Copies lastCopies() {
+    public final @Nullable BroadcastStats lastCopies() {
         return last;
     }
 

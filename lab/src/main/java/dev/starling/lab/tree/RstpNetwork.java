@@ -11,7 +11,7 @@ import dev.starling.tree.rstp.RstpMachine;
 import dev.starling.tree.rstp.RstpMessage;
 
 /** A simulated network that runs the Rapid Spanning Tree Protocol with the standard timers. */
-public final class RstpCrowd extends TreeCrowd implements CrowdWatch<RstpMessage, RstpEvent> {
+public final class RstpNetwork extends TreeNetwork implements CrowdWatch<RstpMessage, RstpEvent> {
     /** The same convergence time as for 802.1D, so that the message counts are comparable. */
     private static final int CONVERGENCE_TICKS = 70_000;
 
@@ -19,7 +19,7 @@ public final class RstpCrowd extends TreeCrowd implements CrowdWatch<RstpMessage
     private final int[] parents;
     private int lastChangeTick;
 
-    public RstpCrowd(RunSeeds seeds, Graph graph) {
+    public RstpNetwork(RunSeeds seeds, Graph graph) {
         parents = new int[graph.size()];
         crowd = new Crowd<>(
                 seeds, graph.size(), LINKS, p -> new RstpMachine(RstpConfig.DEFAULT, p, graph.neighbours(p)), this);
@@ -37,7 +37,7 @@ public final class RstpCrowd extends TreeCrowd implements CrowdWatch<RstpMessage
     }
 
     @Override
-    public int mend() {
+    public int repair() {
         crowd.run(crowd.tick() + CONVERGENCE_TICKS);
         return lastChangeTick;
     }

@@ -11,12 +11,12 @@ import dev.starling.tree.plumtree.PlumtreeMachine;
 import dev.starling.tree.plumtree.PlumtreeMessage;
 
 /** A simulated network that runs Plumtree, whose tree is built by the first broadcast. */
-public final class PlumtreeCrowd extends TreeCrowd implements CrowdWatch<PlumtreeMessage, Delivered> {
+public final class PlumtreeNetwork extends TreeNetwork implements CrowdWatch<PlumtreeMessage, Delivered> {
     private static final int BUILD_TICKS = 10_000;
 
     private final Crowd<PlumtreeMessage, Publish, Delivered> crowd;
 
-    public PlumtreeCrowd(RunSeeds seeds, Graph graph, int threshold) {
+    public PlumtreeNetwork(RunSeeds seeds, Graph graph, int threshold) {
         PlumtreeConfig config = PlumtreeConfig.DEFAULT.thresholdHops(threshold);
         crowd = new Crowd<>(seeds, graph.size(), LINKS, p -> new PlumtreeMachine(config, graph.neighbours(p)), this);
     }
@@ -33,7 +33,7 @@ public final class PlumtreeCrowd extends TreeCrowd implements CrowdWatch<Plumtre
     }
 
     @Override
-    public int mend() {
+    public int repair() {
         return lastArrivalTick();
     }
 

@@ -12,10 +12,10 @@ import dev.starling.sim.crowd.RunSeeds;
 import java.util.Arrays;
 
 /** A simulated network that floods over the links of a precomputed breadth-first tree. */
-public final class BreadthFirstCrowd extends TreeCrowd implements CrowdWatch<FloodMessage, Delivered> {
+public final class BreadthFirstTreeNetwork extends TreeNetwork implements CrowdWatch<FloodMessage, Delivered> {
     private final Crowd<FloodMessage, Publish, Delivered> crowd;
 
-    public BreadthFirstCrowd(RunSeeds seeds, Graph graph, int source) {
+    public BreadthFirstTreeNetwork(RunSeeds seeds, Graph graph, int source) {
         int[][] rows = tree(graph, source);
         FloodConfig config = FloodConfig.DEFAULT.neighboursMax(graph.size());
         crowd = new Crowd<>(seeds, graph.size(), LINKS, p -> new FloodMachine(config, rows[p]), this);
@@ -53,7 +53,7 @@ public final class BreadthFirstCrowd extends TreeCrowd implements CrowdWatch<Flo
     }
 
     @Override
-    public int mend() {
+    public int repair() {
         return lastArrivalTick();
     }
 
