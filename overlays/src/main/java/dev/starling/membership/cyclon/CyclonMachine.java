@@ -17,19 +17,19 @@ import dev.starling.membership.cyclon.CyclonMessage.Walk;
 public final class CyclonMachine
         implements Machine<
                 OverlayInput<CyclonMessage, MembershipCommand>, OverlayOutput<CyclonMessage, MembershipEvent>> {
-    private static final int NOBODY = Entries.NOBODY;
+    private static final int NO_PEER = CyclonView.NO_PEER;
     private static final int[] NOTHING = {};
 
     private final CyclonConfig config;
     private final int self;
-    private final Entries view;
+    private final CyclonView view;
     private boolean member;
     /** The peer through which this peer joined. It joins through it again if its view becomes empty. */
-    private int contact = NOBODY;
+    private int contact = NO_PEER;
 
     private long nextPeriodNs = Env.NEVER;
     /** The target of the shuffle that awaits a reply. {@link #offered} holds the entries that were sent to it. */
-    private int asked = NOBODY;
+    private int shuffleTarget = NO_PEER;
 
     private int[] offered = NOTHING;
     private int rejected;
@@ -38,7 +38,7 @@ public final class CyclonMachine
     public CyclonMachine(CyclonConfig config, int self) {
         this.config = config;
         this.self = self;
-        view = new Entries(config.viewMax());
+        view = new CyclonView(config.viewMax());
     }
 
     /** Returns the number of invalid messages received. */
@@ -95,7 +95,7 @@ public final class CyclonMachine
         }
         if (through != self) {
             contact = through;
-            learn(through, 0, NOTHING, env);
+            addEntry(through, 0, NOTHING, env);
             send(through, new Join(), env);
         }
     }
@@ -107,7 +107,7 @@ public final class CyclonMachine
         }
         member = false;
         nextPeriodNs = Env.NEVER;
-        asked = NOBODY;
+        shuffleTarget = NO_PEER;
     }
 
     private void received(
@@ -132,16 +132,16 @@ public final class CyclonMachine
                 if (place.age() < 0 || place.peer() < 0) {
                     rejected++;
                 } else if (!view.full()) {
-                    learn(place.peer(), place.age(), NOTHING, env);
+                    addEntry(place.peer(), place.age(), NOTHING, env);
                 }
             }
-            case Shuffle shuffle -> exchange(from, shuffle, env);
+            case Shuffle shuffle -> onShuffle(from, shuffle, env);
             case ShuffleReply reply -> {
                 if (malformed(reply.peers(), reply.ages())) {
                     rejected++;
-                } else if (from == asked) {
-                    asked = NOBODY;
-                    learnAll(reply.peers(), reply.ages(), offered, env);
+                } else if (from == shuffleTarget) {
+                    shuffleTarget = NO_PEER;
+                    addEntries(reply.peers(), reply.ages(), offered, env);
                     offered = NOTHING;
                 }
             }
@@ -160,14 +160,14 @@ public final class CyclonMachine
             return;
         }
         if (!view.full()) {
-            learn(walk.peer(), 0, NOTHING, env);
+            addEntry(walk.peer(), 0, NOTHING, env);
             send(walk.peer(), new Place(self, 0), env);
             return;
         }
-        int given = env.random().nextInt(view.size());
-        send(walk.peer(), new Place(view.peer(given), view.age(given)), env);
-        remove(given, false, env);
-        learn(walk.peer(), 0, NOTHING, env);
+        int sent = env.random().nextInt(view.size());
+        send(walk.peer(), new Place(view.peer(sent), view.age(sent)), env);
+        remove(sent, false, env);
+        addEntry(walk.peer(), 0, NOTHING, env);
     }
 
     private void tick(Env<? super OverlayOutput<CyclonMessage, MembershipEvent>> env) {
@@ -175,20 +175,20 @@ public final class CyclonMachine
             return;
         }
         nextPeriodNs = env.nowNs() + config.periodNs();
-        if (asked != NOBODY) {
+        if (shuffleTarget != NO_PEER) {
             // The target left the view when the shuffle began. The entries offered to it stay in the view.
-            env.out(new OverlayOutput.Notify<>(new MembershipEvent.Down(asked, true)));
-            asked = NOBODY;
+            env.out(new OverlayOutput.Notify<>(new MembershipEvent.Down(shuffleTarget, true)));
+            shuffleTarget = NO_PEER;
         }
         if (view.size() == 0) {
-            if (contact != NOBODY) {
+            if (contact != NO_PEER) {
                 join(contact, env);
             }
             return;
         }
-        view.grow();
+        view.incrementAges();
         int oldest = view.oldest();
-        asked = view.peer(oldest);
+        shuffleTarget = view.peer(oldest);
         remove(oldest, false, env);
         int count = Math.min(config.shuffleLength() - 1, view.size());
         view.drawToFront(count, env.random());
@@ -197,7 +197,7 @@ public final class CyclonMachine
         copyFront(count, peers, ages);
         peers[count] = self;
         offered = peers;
-        send(asked, new Shuffle(peers, ages), env);
+        send(shuffleTarget, new Shuffle(peers, ages), env);
     }
 
     private void copyFront(int count, int[] peers, int[] ages) {
@@ -219,7 +219,7 @@ public final class CyclonMachine
         return false;
     }
 
-    private void exchange(int from, Shuffle shuffle, Env<? super OverlayOutput<CyclonMessage, MembershipEvent>> env) {
+    private void onShuffle(int from, Shuffle shuffle, Env<? super OverlayOutput<CyclonMessage, MembershipEvent>> env) {
         if (malformed(shuffle.peers(), shuffle.ages())) {
             rejected++;
             return;
@@ -230,23 +230,23 @@ public final class CyclonMachine
         int[] ages = new int[count];
         copyFront(count, peers, ages);
         send(from, new ShuffleReply(peers, ages), env);
-        learnAll(shuffle.peers(), shuffle.ages(), peers, env);
+        addEntries(shuffle.peers(), shuffle.ages(), peers, env);
     }
 
-    private void learnAll(
-            int[] peers, int[] ages, int[] given, Env<? super OverlayOutput<CyclonMessage, MembershipEvent>> env) {
+    private void addEntries(
+            int[] peers, int[] ages, int[] sent, Env<? super OverlayOutput<CyclonMessage, MembershipEvent>> env) {
         for (int i = 0; i < peers.length; i++) {
-            learn(peers[i], ages[i], given, env);
+            addEntry(peers[i], ages[i], sent, env);
         }
     }
 
     /** Adds an entry to an empty slot, or in place of one of the entries that were sent. */
-    private void learn(int peer, int age, int[] given, Env<? super OverlayOutput<CyclonMessage, MembershipEvent>> env) {
+    private void addEntry(int peer, int age, int[] sent, Env<? super OverlayOutput<CyclonMessage, MembershipEvent>> env) {
         if (peer == self || view.indexOf(peer) >= 0) {
             return;
         }
-        for (int i = 0; view.full() && i < given.length; i++) {
-            int index = view.indexOf(given[i]);
+        for (int i = 0; view.full() && i < sent.length; i++) {
+            int index = view.indexOf(sent[i]);
             if (index >= 0) {
                 remove(index, false, env);
             }

@@ -4,14 +4,14 @@ import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
 /** A Cyclon view: a bounded list of peers, each with the number of periods since that peer created the entry. */
-final class Entries {
-    static final int NOBODY = -1;
+final class CyclonView {
+    static final int NO_PEER = -1;
 
     private final int[] peers;
     private final int[] ages;
     private int size;
 
-    Entries(int max) {
+    CyclonView(int max) {
         peers = new int[max];
         ages = new int[max];
     }
@@ -42,7 +42,7 @@ final class Entries {
                 return i;
             }
         }
-        return NOBODY;
+        return NO_PEER;
     }
 
     void add(int peer, int age) {
@@ -63,7 +63,7 @@ final class Entries {
     }
 
     /** Increments the age of every entry. */
-    void grow() {
+    void incrementAges() {
         for (int i = 0; i < size; i++) {
             ages[i] = Math.min(Integer.MAX_VALUE - 1, ages[i]) + 1;
         }
