@@ -4,7 +4,7 @@ import java.util.random.RandomGenerator;
 
 /** HyParView's active view: the linked peers, each with the number of periods since its last message. */
 final class ActiveView {
-    static final int NOBODY = -1;
+    static final int NO_PEER = -1;
 
     private final int[] peers;
     private final byte[] silent;
@@ -47,7 +47,7 @@ final class ActiveView {
         return true;
     }
 
-    void heard(int peer) {
+    void resetSilence(int peer) {
         int index = indexOf(peer);
         if (index >= 0) {
             silent[index] = 0;
@@ -61,24 +61,24 @@ final class ActiveView {
         }
     }
 
-    /** Returns a neighbour that has been silent for more than the given number of periods, or {@link #NOBODY}. */
+    /** Returns a neighbour that has been silent for more than the given number of periods, or {@link #NO_PEER}. */
     int silentFor(int periods) {
         for (int i = 0; i < size; i++) {
             if (silent[i] > periods) {
                 return peers[i];
             }
         }
-        return NOBODY;
+        return NO_PEER;
     }
 
-    /** Returns a random neighbour other than the two given peers, or {@link #NOBODY} if there is no such neighbour. */
+    /** Returns a random neighbour other than the two given peers, or {@link #NO_PEER} if there is no such neighbour. */
     int draw(RandomGenerator random, int except, int orExcept) {
         int candidates = 0;
         for (int i = 0; i < size; i++) {
             candidates += peers[i] == except || peers[i] == orExcept ? 0 : 1;
         }
         if (candidates == 0) {
-            return NOBODY;
+            return NO_PEER;
         }
         int drawn = random.nextInt(candidates);
         for (int i = 0; i < size; i++) {
@@ -86,7 +86,7 @@ final class ActiveView {
                 return peers[i];
             }
         }
-        return NOBODY;
+        return NO_PEER;
     }
 
     private int indexOf(int peer) {

@@ -87,7 +87,7 @@ public record HyParViewConfig(
     }
 
     /** Returns a copy with the given period, request timeout and refresh interval. */
-    public HyParViewConfig times(long everyNs, long anAnswerNs, long aRefreshNs) {
+    public HyParViewConfig times(long newPeriodNs, long newAnswerNs, long newRefreshNs) {
         return new HyParViewConfig(
                 activeMax,
                 passiveMax,
@@ -95,9 +95,9 @@ public record HyParViewConfig(
                 passiveWalk,
                 shuffleActive,
                 shufflePassive,
-                everyNs,
-                anAnswerNs,
-                aRefreshNs,
+                newPeriodNs,
+                newAnswerNs,
+                newRefreshNs,
                 silentPeriodsMax,
                 replaceDisconnected);
     }

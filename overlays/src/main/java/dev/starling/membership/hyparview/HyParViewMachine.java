@@ -21,12 +21,12 @@ import java.util.Arrays;
 public final class HyParViewMachine
         implements Machine<
                 OverlayInput<HyParViewMessage, MembershipCommand>, OverlayOutput<HyParViewMessage, MembershipEvent>> {
-    private static final int NOBODY = ActiveView.NOBODY;
+    private static final int NO_PEER = ActiveView.NO_PEER;
     private static final int[] NOTHING = {};
     private static final KeepAlive KEEP_ALIVE = new KeepAlive();
     private static final NeighborReply ACCEPTED = new NeighborReply(true);
     private static final NeighborReply REFUSED = new NeighborReply(false);
-    private static final Disconnect MADE_ROOM = new Disconnect(false);
+    private static final Disconnect DROPPED = new Disconnect(false);
     private static final Disconnect LEAVING = new Disconnect(true);
 
     private final HyParViewConfig config;
@@ -35,11 +35,11 @@ public final class HyParViewMachine
     private final ActiveView active;
     private final PassiveView passive;
     private boolean member;
-    /** The peer to which a JOIN or NEIGHBOR request is pending. The request times out at {@link #answerDueNs}. */
-    private int awaited = NOBODY;
+    /** The peer to which a JOIN or NEIGHBOR request is pending. The request times out at {@link #requestDeadlineNs}. */
+    private int awaited = NO_PEER;
 
     private boolean joining;
-    private long answerDueNs = Env.NEVER;
+    private long requestDeadlineNs = Env.NEVER;
     private long nextPeriodNs = Env.NEVER;
     private long nextRefreshNs = Env.NEVER;
     /** The peers that the last SHUFFLE offered. They are evicted first when the reply arrives. */
@@ -81,12 +81,12 @@ public final class HyParViewMachine
 
     /** Returns a live view from which random active peers can be drawn. */
     public View view() {
-        return random -> active.draw(random, NOBODY, NOBODY);
+        return random -> active.draw(random, NO_PEER, NO_PEER);
     }
 
     @Override
     public long deadlineNs() {
-        return Math.min(answerDueNs, Math.min(nextPeriodNs, nextRefreshNs));
+        return Math.min(requestDeadlineNs, Math.min(nextPeriodNs, nextRefreshNs));
     }
 
     @Override
@@ -96,7 +96,7 @@ public final class HyParViewMachine
         switch (input) {
             case OverlayInput.Received<HyParViewMessage, MembershipCommand> in -> {
                 if (member) {
-                    active.heard(in.from());
+                    active.resetSilence(in.from());
                     received(in.from(), in.message(), env);
                 } else {
                     decline(in.from(), in.message(), env);
@@ -109,7 +109,7 @@ public final class HyParViewMachine
                 }
             }
             case OverlayInput.Tick<HyParViewMessage, MembershipCommand> in -> tick(env);
-            case OverlayInput.LinkDown<HyParViewMessage, MembershipCommand> in -> failed(in.peer(), env);
+            case OverlayInput.LinkDown<HyParViewMessage, MembershipCommand> in -> onLinkFailure(in.peer(), env);
             // The protocol creates its own links, so this input is ignored.
             case OverlayInput.LinkUp<HyParViewMessage, MembershipCommand> in -> {}
         }
@@ -122,7 +122,7 @@ public final class HyParViewMachine
             scheduleRefresh(env);
         }
         if (contact != self) {
-            ask(contact, new Join(), true, env);
+            sendRequest(contact, new Join(), true, env);
         }
     }
 
@@ -136,7 +136,7 @@ public final class HyParViewMachine
         member = false;
         nextPeriodNs = Env.NEVER;
         nextRefreshNs = Env.NEVER;
-        awaitNobody();
+        clearPendingRequest();
     }
 
     /** Handles a message that arrives while this peer is not a member. */
@@ -158,7 +158,7 @@ public final class HyParViewMachine
     private void received(
             int from, HyParViewMessage message, Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
         switch (message) {
-            case Join join -> joined(from, env);
+            case Join join -> onJoin(from, env);
             case ForwardJoin join -> forward(from, join, env);
             case Neighbor neighbor -> {
                 boolean accepted = neighbor.high() || active.contains(from) || !active.full();
@@ -167,27 +167,27 @@ public final class HyParViewMachine
                 }
                 send(from, accepted ? ACCEPTED : REFUSED, env);
             }
-            case NeighborReply reply -> answered(from, reply.accepted(), env);
-            case Disconnect disconnect -> disconnected(from, disconnect.leaving(), env);
+            case NeighborReply reply -> onNeighborReply(from, reply.accepted(), env);
+            case Disconnect disconnect -> onDisconnect(from, disconnect.leaving(), env);
             case Shuffle shuffle -> shuffle(from, shuffle, env);
             case ShuffleReply reply -> {
                 if (reply.peers().length > config.shuffleMax()) {
                     rejected++;
                 } else {
-                    learn(reply.peers(), offered, env);
+                    addAllPassive(reply.peers(), offered, env);
                     offered = NOTHING;
                 }
             }
             case KeepAlive alive -> {
                 // While the reply to a request is in flight, the remote peer has the link and this peer does not yet.
                 if (!active.contains(from) && from != awaited) {
-                    send(from, MADE_ROOM, env);
+                    send(from, DROPPED, env);
                 }
             }
         }
     }
 
-    private void joined(int from, Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
+    private void onJoin(int from, Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
         link(from, env);
         send(from, ACCEPTED, env);
         ForwardJoin walk = new ForwardJoin(from, config.activeWalk());
@@ -208,8 +208,8 @@ public final class HyParViewMachine
         if (peer == self) {
             return;
         }
-        int next = join.ttl() == 0 ? NOBODY : active.draw(env.random(), from, peer);
-        if (next == NOBODY) {
+        int next = join.ttl() == 0 ? NO_PEER : active.draw(env.random(), from, peer);
+        if (next == NO_PEER) {
             if (!active.contains(peer)) {
                 link(peer, env);
                 send(peer, new Neighbor(true), env);
@@ -217,21 +217,21 @@ public final class HyParViewMachine
             return;
         }
         if (join.ttl() == config.passiveWalk()) {
-            keep(peer, NOTHING, env);
+            addPassive(peer, NOTHING, env);
         }
         send(next, new ForwardJoin(peer, join.ttl() - 1), env);
     }
 
-    private void answered(
+    private void onNeighborReply(
             int from, boolean accepted, Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
         boolean asked = from == awaited;
         boolean joinAnswered = asked && joining;
         if (asked) {
-            awaitNobody();
+            clearPendingRequest();
         }
         if (!accepted) {
             if (asked) {
-                passive.refused(from);
+                passive.recordRefusal(from);
             }
             unlink(from, false, env);
             replace(env);
@@ -240,33 +240,33 @@ public final class HyParViewMachine
             if (asked && (joinAnswered || !active.full())) {
                 link(from, env);
             } else {
-                send(from, MADE_ROOM, env);
+                send(from, DROPPED, env);
             }
             replace(env);
         }
     }
 
-    private void disconnected(
+    private void onDisconnect(
             int from, boolean leaving, Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
         if (from == awaited) {
-            awaitNobody();
+            clearPendingRequest();
         }
         boolean linked = unlink(from, false, env);
         if (leaving) {
             passive.remove(from);
         } else if (linked) {
-            keep(from, NOTHING, env);
-            passive.refused(from);
+            addPassive(from, NOTHING, env);
+            passive.recordRefusal(from);
         }
         if (linked && config.replaceDisconnected()) {
             replace(env);
         }
     }
 
-    private void failed(int peer, Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
+    private void onLinkFailure(int peer, Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
         passive.remove(peer);
         if (peer == awaited) {
-            awaitNobody();
+            clearPendingRequest();
         }
         unlink(peer, true, env);
         replace(env);
@@ -278,10 +278,10 @@ public final class HyParViewMachine
             return;
         }
         if (active.full()) {
-            int dropped = active.draw(env.random(), NOBODY, NOBODY);
-            send(dropped, MADE_ROOM, env);
+            int dropped = active.draw(env.random(), NO_PEER, NO_PEER);
+            send(dropped, DROPPED, env);
             unlink(dropped, false, env);
-            keep(dropped, NOTHING, env);
+            addPassive(dropped, NOTHING, env);
         }
         passive.remove(peer);
         active.add(peer);
@@ -298,16 +298,16 @@ public final class HyParViewMachine
     }
 
     /** Adds a peer to the passive view. */
-    private void keep(int peer, int[] givenAway, Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
+    private void addPassive(int peer, int[] evictFirst, Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
         if (peer != self && peer >= 0 && !active.contains(peer)) {
-            passive.add(peer, givenAway, env.random());
+            passive.add(peer, evictFirst, env.random());
         }
     }
 
-    private void learn(
-            int[] peers, int[] givenAway, Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
+    private void addAllPassive(
+            int[] peers, int[] evictFirst, Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
         for (int peer : peers) {
-            keep(peer, givenAway, env);
+            addPassive(peer, evictFirst, env);
         }
     }
 
@@ -316,50 +316,50 @@ public final class HyParViewMachine
      * through a contact.
      */
     private void replace(Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
-        if (!member || active.full() || awaited != NOBODY) {
+        if (!member || active.full() || awaited != NO_PEER) {
             return;
         }
         int candidate = passive.candidate(env.random());
-        if (candidate != NOBODY) {
-            ask(candidate, new Neighbor(active.size() == 0), false, env);
+        if (candidate != NO_PEER) {
+            sendRequest(candidate, new Neighbor(active.size() == 0), false, env);
         } else if (active.size() == 0) {
             int contact = contact(env);
-            if (contact != NOBODY) {
-                ask(contact, new Join(), true, env);
+            if (contact != NO_PEER) {
+                sendRequest(contact, new Join(), true, env);
             }
         }
     }
 
-    private void ask(
+    private void sendRequest(
             int peer,
-            HyParViewMessage question,
+            HyParViewMessage request,
             boolean join,
             Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
         awaited = peer;
         joining = join;
-        answerDueNs = env.nowNs() + config.answerNs();
-        send(peer, question, env);
+        requestDeadlineNs = env.nowNs() + config.answerNs();
+        send(peer, request, env);
     }
 
-    private void awaitNobody() {
-        awaited = NOBODY;
+    private void clearPendingRequest() {
+        awaited = NO_PEER;
         joining = false;
-        answerDueNs = Env.NEVER;
+        requestDeadlineNs = Env.NEVER;
     }
 
-    /** Returns a random contact, or {@link #NOBODY} if there are no contacts or the draw yields this peer. */
+    /** Returns a random contact, or {@link #NO_PEER} if there are no contacts or the draw yields this peer. */
     private int contact(Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
         if (contacts.length == 0) {
-            return NOBODY;
+            return NO_PEER;
         }
         int drawn = contacts[env.random().nextInt(contacts.length)];
-        return drawn == self ? NOBODY : drawn;
+        return drawn == self ? NO_PEER : drawn;
     }
 
     private void tick(Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
-        if (answerDueNs <= env.nowNs()) {
+        if (requestDeadlineNs <= env.nowNs()) {
             passive.remove(awaited);
-            awaitNobody();
+            clearPendingRequest();
             replace(env);
         }
         if (nextPeriodNs <= env.nowNs()) {
@@ -375,7 +375,7 @@ public final class HyParViewMachine
     /** Asks a contact to find a new neighbour, as if this peer were joining again. */
     private void refresh(Env<? super OverlayOutput<HyParViewMessage, MembershipEvent>> env) {
         int contact = contact(env);
-        if (contact != NOBODY) {
+        if (contact != NO_PEER) {
             send(contact, new ForwardJoin(self, config.activeWalk()), env);
         }
     }
@@ -392,7 +392,7 @@ public final class HyParViewMachine
         if (config.silentPeriodsMax() > 0) {
             active.age();
             int silent = active.silentFor(config.silentPeriodsMax());
-            while (silent != NOBODY) {
+            while (silent != NO_PEER) {
                 unlink(silent, true, env);
                 passive.remove(silent);
                 silent = active.silentFor(config.silentPeriodsMax());
@@ -402,14 +402,14 @@ public final class HyParViewMachine
             }
         }
         if (config.replaceDisconnected() || active.size() == 0) {
-            if (!active.full() && awaited == NOBODY && passive.candidate(env.random()) == NOBODY) {
+            if (!active.full() && awaited == NO_PEER && passive.candidate(env.random()) == NO_PEER) {
                 refresh(env);
             }
-            passive.forgive();
+            passive.clearRefusals();
             replace(env);
         }
-        int to = active.draw(env.random(), NOBODY, NOBODY);
-        if (to != NOBODY) {
+        int to = active.draw(env.random(), NO_PEER, NO_PEER);
+        if (to != NO_PEER) {
             offered = sample(to, env);
             send(to, new Shuffle(self, config.activeWalk() - 1, offered), env);
         }
@@ -439,14 +439,14 @@ public final class HyParViewMachine
             rejected++;
             return;
         }
-        int next = shuffle.ttl() == 0 ? NOBODY : active.draw(env.random(), from, shuffle.origin());
-        if (next != NOBODY) {
+        int next = shuffle.ttl() == 0 ? NO_PEER : active.draw(env.random(), from, shuffle.origin());
+        if (next != NO_PEER) {
             send(next, new Shuffle(shuffle.origin(), shuffle.ttl() - 1, shuffle.peers()), env);
         } else if (shuffle.origin() != self) {
             int[] answer = new int[shuffle.peers().length];
             answer = Arrays.copyOf(answer, passive.sample(answer.length, answer, 0, env.random()));
             send(shuffle.origin(), new ShuffleReply(answer), env);
-            learn(shuffle.peers(), answer, env);
+            addAllPassive(shuffle.peers(), answer, env);
         }
     }
 

@@ -5,7 +5,7 @@ import java.util.random.RandomGenerator;
 
 /** HyParView's passive view, together with the peers that have refused a link in the current period. */
 final class PassiveView {
-    static final int NOBODY = -1;
+    static final int NO_PEER = -1;
 
     private final int max;
     private final Neighbours peers;
@@ -34,12 +34,12 @@ final class PassiveView {
     }
 
     /** Adds a peer. If the view is full, one of the peers in {@code evictFirst} is evicted, or else a random peer. */
-    void add(int peer, int[] givenAway, RandomGenerator random) {
+    void add(int peer, int[] evictFirst, RandomGenerator random) {
         if (peers.contains(peer)) {
             return;
         }
-        for (int i = 0; i < givenAway.length && peers.size() == max; i++) {
-            peers.remove(givenAway[i]);
+        for (int i = 0; i < evictFirst.length && peers.size() == max; i++) {
+            peers.remove(evictFirst[i]);
         }
         if (peers.size() == max) {
             peers.remove(peers.at(random.nextInt(max)));
@@ -52,7 +52,7 @@ final class PassiveView {
      * have left the passive view. Dropping another refusal would make this peer ask the same peers repeatedly, as fast
      * as they respond.
      */
-    void refused(int peer) {
+    void recordRefusal(int peer) {
         if (refused.size() == max) {
             for (int i = refused.size() - 1; i >= 0; i--) {
                 if (!peers.contains(refused.at(i))) {
@@ -64,17 +64,17 @@ final class PassiveView {
     }
 
     /** Clears the refusals at the start of a new period. */
-    void forgive() {
+    void clearRefusals() {
         if (refused.size() > 0) {
             refused = new Neighbours(max);
         }
     }
 
-    /** Returns a random peer that has not refused, or {@link #NOBODY} if there is no such peer. */
+    /** Returns a random peer that has not refused, or {@link #NO_PEER} if there is no such peer. */
     int candidate(RandomGenerator random) {
         int size = peers.size();
         if (size == 0) {
-            return NOBODY;
+            return NO_PEER;
         }
         int first = random.nextInt(size);
         for (int i = 0; i < size; i++) {
@@ -83,7 +83,7 @@ final class PassiveView {
                 return peer;
             }
         }
-        return NOBODY;
+        return NO_PEER;
     }
 
     /**
