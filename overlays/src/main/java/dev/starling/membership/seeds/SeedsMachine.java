@@ -20,15 +20,15 @@ import java.util.Arrays;
 public final class SeedsMachine
         implements Machine<
                 OverlayInput<SeedsMessage, MembershipCommand>, OverlayOutput<SeedsMessage, MembershipEvent>> {
-    private static final int[] NOBODY = {};
+    private static final int[] NO_PEERS = {};
 
     private final SeedsConfig config;
     private final int self;
     private final Neighbours seeds;
-    private final Leases list;
+    private final LeaseTable list;
     private boolean seed;
     /** The current view, sorted by peer number. */
-    private int[] view = NOBODY;
+    private int[] view = NO_PEERS;
 
     private long nextPeriodNs = Env.NEVER;
     private int rejected;
@@ -38,7 +38,7 @@ public final class SeedsMachine
         this.config = config;
         this.self = self;
         seeds = new Neighbours(config.seedsMax());
-        list = new Leases(config.listMax());
+        list = new LeaseTable(config.listMax());
     }
 
     /** Returns the number of invalid messages received. */
@@ -100,7 +100,7 @@ public final class SeedsMachine
             env.out(new OverlayOutput.Send<>(seeds.at(0), new Unregister()));
             seeds.remove(seeds.at(0));
         }
-        become(NOBODY, env);
+        replaceView(NO_PEERS, env);
         seed = false;
         nextPeriodNs = Env.NEVER;
     }
@@ -112,7 +112,7 @@ public final class SeedsMachine
         }
         if (seed) {
             list.expire(env.nowNs());
-            become(list.sample(config.viewMax(), self, env.random()), env);
+            replaceView(list.sample(config.viewMax(), self, env.random()), env);
         }
     }
 
@@ -133,14 +133,14 @@ public final class SeedsMachine
                 if (!seeds.contains(from) || members.peers().length > config.viewMax()) {
                     rejected++;
                 } else {
-                    become(members.peers(), env);
+                    replaceView(members.peers(), env);
                 }
             }
         }
     }
 
     /** Replaces the view and emits an event for each peer that was removed or added. */
-    private void become(int[] peers, Env<? super OverlayOutput<SeedsMessage, MembershipEvent>> env) {
+    private void replaceView(int[] peers, Env<? super OverlayOutput<SeedsMessage, MembershipEvent>> env) {
         int[] next = Arrays.stream(peers)
                 .filter(peer -> peer >= 0 && peer != self)
                 .sorted()

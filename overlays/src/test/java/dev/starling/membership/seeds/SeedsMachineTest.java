@@ -83,7 +83,7 @@ class SeedsMachineTest {
 
     @Test
     void a_full_list_takes_nobody_more() {
-        Leases leases = new Leases(2);
+        LeaseTable leases = new LeaseTable(2);
         assertThat(leases.renew(1, 10)).isTrue();
         assertThat(leases.renew(2, 20)).isTrue();
         assertThat(leases.renew(3, 30)).isFalse();

@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /** A seed's table of registered members and their leases. */
-final class Leases {
+final class LeaseTable {
     /** A member's lease, with the member's position in the sampling array. */
     private static final class Lease {
-        int place;
+        int position;
         long untilNs;
     }
 
@@ -20,7 +20,7 @@ final class Leases {
 
     private int[] peers = {};
 
-    Leases(int max) {
+    LeaseTable(int max) {
         this.max = max;
     }
 
@@ -36,9 +36,9 @@ final class Leases {
                 return false;
             }
             lease = new Lease();
-            lease.place = leases.size();
-            peers = lease.place == peers.length ? Arrays.copyOf(peers, Math.max(8, 2 * lease.place)) : peers;
-            peers[lease.place] = peer;
+            lease.position = leases.size();
+            peers = lease.position == peers.length ? Arrays.copyOf(peers, Math.max(8, 2 * lease.position)) : peers;
+            peers[lease.position] = peer;
         }
         lease.untilNs = untilNs;
         leases.put(peer, lease);
@@ -50,13 +50,13 @@ final class Leases {
         if (lease != null) {
             // Move the last peer into the freed position.
             int last = peers[leases.size()];
-            peers[lease.place] = last;
+            peers[lease.position] = last;
             if (last != peer) {
                 Lease moved = leases.get(last);
                 if (moved == null) {
                     throw new IllegalStateException("peer " + last + " is listed but has no lease");
                 }
-                moved.place = lease.place;
+                moved.position = lease.position;
             }
         }
     }
@@ -82,8 +82,8 @@ final class Leases {
         for (int i = 0; i < size && at < drawn.length; i++) {
             if (drawn.length < size) {
                 // A partial Fisher–Yates shuffle moves the drawn peers to the front.
-                int place = i + random.nextInt(size - i);
-                swap(i, place);
+                int position = i + random.nextInt(size - i);
+                swap(i, position);
             }
             if (peers[i] != except) {
                 drawn[at++] = peers[i];
@@ -96,14 +96,14 @@ final class Leases {
         int peer = peers[one];
         peers[one] = peers[other];
         peers[other] = peer;
-        place(one);
-        place(other);
+        updatePosition(one);
+        updatePosition(other);
     }
 
-    private void place(int at) {
+    private void updatePosition(int at) {
         Lease lease = leases.get(peers[at]);
         if (lease != null) {
-            lease.place = at;
+            lease.position = at;
         }
     }
 }
