@@ -10,8 +10,8 @@ final class Probe {
     /** The members to which PING_REQ was sent. */
     int[] helpers = {};
 
-    boolean asked;
-    boolean answered;
+    boolean indirectSent;
+    boolean acked;
     int nacks;
 
     Probe(int target, int number, long timeoutNs, boolean revisit) {
@@ -21,7 +21,7 @@ final class Probe {
         this.revisit = revisit;
     }
 
-    boolean mayAnswer(int from) {
+    boolean acceptsResponseFrom(int from) {
         if (from == target) {
             return true;
         }

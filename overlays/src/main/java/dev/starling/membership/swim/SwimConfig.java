@@ -110,12 +110,12 @@ public record SwimConfig(
     }
 
     /** Returns a copy with the given number of helpers and probe order. */
-    public SwimConfig probes(int helping, boolean inTurn) {
+    public SwimConfig probes(int helperCount, boolean useRoundRobin) {
         return new SwimConfig(
                 periodNs,
                 timeoutNs,
-                helping,
-                inTurn,
+                helperCount,
+                useRoundRobin,
                 lambda,
                 updatesMax,
                 queueMax,
@@ -144,14 +144,14 @@ public record SwimConfig(
     }
 
     /** Returns a copy with the given retransmission multiplier and number of updates per message. */
-    public SwimConfig spread(int times, int aMessage) {
+    public SwimConfig spread(int times, int perMessage) {
         return new SwimConfig(
                 periodNs,
                 timeoutNs,
                 helpers,
                 roundRobin,
                 times,
-                aMessage,
+                perMessage,
                 queueMax,
                 membersMax,
                 suspicion,
@@ -173,8 +173,8 @@ public record SwimConfig(
             return min;
         }
         long max = lifeguard.suspicionStretch() * min;
-        double share = StrictMath.log(confirmations + 1.0) / StrictMath.log(needed + 1.0);
-        return Math.max(min, (long) (max - share * (max - min)));
+        double fraction = StrictMath.log(confirmations + 1.0) / StrictMath.log(needed + 1.0);
+        return Math.max(min, (long) (max - fraction * (max - min)));
     }
 
     /** Returns how often an update is sent in a group of the given size. */

@@ -23,19 +23,19 @@ import org.jspecify.annotations.Nullable;
 /** The state machine of a SWIM member. The package documentation describes the protocol. */
 public final class SwimMachine
         implements Machine<OverlayInput<SwimMessage, MembershipCommand>, OverlayOutput<SwimMessage, MembershipEvent>> {
-    private static final int NOBODY = Members.NOBODY;
+    private static final int NO_PEER = MemberList.NO_PEER;
     private static final int RELAYS_MAX = 64;
 
     private final SwimConfig config;
     private final int self;
-    private final Beliefs beliefs;
+    private final Dissemination dissemination;
     private boolean member;
-    private int contact = NOBODY;
+    private int contact = NO_PEER;
     private long nextPeriodNs;
     private int periods;
-    private int numbers;
+    private int lastSequenceNumber;
     private @Nullable Probe probe;
-    private final List<Relay> relays = new ArrayList<>(0);
+    private final List<IndirectProbe> relays = new ArrayList<>(0);
     /** Lifeguard's local health score; 0 is healthy. */
     private int health;
 
@@ -52,13 +52,13 @@ public final class SwimMachine
         this.config = config;
         this.self = self;
         member = self < known;
-        beliefs = new Beliefs(config, self, known);
+        dissemination = new Dissemination(config, self, known);
         nextPeriodNs = member ? firstPeriodNs : Env.NEVER;
     }
 
     /** Returns the number of invalid messages received. */
     public int rejected() {
-        return rejected + beliefs.rejected;
+        return rejected + dissemination.rejected;
     }
 
     /** Returns the local health score, where 0 is healthy and higher is worse. */
@@ -68,26 +68,26 @@ public final class SwimMachine
 
     /** Returns whether the peer is a known member that is alive or suspected. */
     public boolean believesAlive(int peer) {
-        return beliefs.members.lives(peer);
+        return dissemination.members.isLive(peer);
     }
 
     /** Returns the number of members that are alive or suspected, including this one. */
     public int living() {
-        return beliefs.members.living();
+        return dissemination.members.living();
     }
 
     /** Returns a live view from which random remote members that are not dead can be drawn. */
     public View view() {
-        return random -> beliefs.members.draw(random, self);
+        return random -> dissemination.members.draw(random, self);
     }
 
     @Override
     public long deadlineNs() {
-        long deadline = Math.min(nextPeriodNs, beliefs.suspicionDueNs());
-        if (probe != null && !probe.answered && !probe.asked && !probe.revisit) {
+        long deadline = Math.min(nextPeriodNs, dissemination.suspicionDueNs());
+        if (probe != null && !probe.acked && !probe.indirectSent && !probe.revisit) {
             deadline = Math.min(deadline, probe.timeoutNs);
         }
-        for (Relay relay : relays) {
+        for (IndirectProbe relay : relays) {
             deadline = Math.min(deadline, Math.min(relay.nackNs, relay.endNs));
         }
         return member ? deadline : Env.NEVER;
@@ -123,22 +123,22 @@ public final class SwimMachine
     private void join(int through, Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
         if (!member) {
             member = true;
-            beliefs.born(env.epochMs());
+            dissemination.raiseIncarnation(env.epochMs());
             nextPeriodNs = env.nowNs() + config.periodNs();
         }
         if (through != self) {
             contact = through;
-            send(through, new Join(beliefs.incarnation()), env);
+            send(through, new Join(dissemination.incarnation()), env);
         }
     }
 
     /** Announces the departure to a few members, which disseminate it. */
     private void leave(Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
-        Update[] farewell = {beliefs.farewell()};
+        Update[] leaveUpdates = {dissemination.leaveUpdate()};
         for (int i = 0; i < Math.max(1, config.helpers()); i++) {
-            int to = beliefs.members.draw(env.random(), self);
-            if (to != NOBODY) {
-                send(to, new Ack(0, farewell), env);
+            int to = dissemination.members.draw(env.random(), self);
+            if (to != NO_PEER) {
+                send(to, new Ack(0, leaveUpdates), env);
             }
         }
         member = false;
@@ -150,33 +150,33 @@ public final class SwimMachine
     private void received(int from, SwimMessage message, Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
         switch (message) {
             case Ping ping -> {
-                if (news(ping.updates(), env)) {
-                    send(from, new Ack(ping.number(), beliefs.news(from)), env);
+                if (applyUpdates(ping.updates(), env)) {
+                    send(from, new Ack(ping.number(), dissemination.updatesFor(from)), env);
                 }
             }
             case Ack ack -> {
-                if (news(ack.updates(), env)) {
-                    answered(from, ack.number(), env);
+                if (applyUpdates(ack.updates(), env)) {
+                    onAck(from, ack.number(), env);
                 }
             }
             case PingReq request -> {
-                if (news(request.updates(), env)) {
+                if (applyUpdates(request.updates(), env)) {
                     relay(from, request, env);
                 }
             }
             case Nack nack -> {
-                if (probe != null && probe.number == nack.number() && probe.mayAnswer(from) && from != probe.target) {
+                if (probe != null && probe.number == nack.number() && probe.acceptsResponseFrom(from) && from != probe.target) {
                     probe.nacks++;
                 }
             }
             case Join join -> {
-                beliefs.heard(new Update(from, Status.ALIVE, join.incarnation(), from), env);
-                send(from, new State(beliefs.all()), env);
+                dissemination.apply(new Update(from, Status.ALIVE, join.incarnation(), from), env);
+                send(from, new State(dissemination.all()), env);
             }
             case State state -> {
                 if (from == contact && state.updates().length <= config.membersMax()) {
-                    beliefs.heardAll(state.updates(), env);
-                    contact = NOBODY;
+                    dissemination.applyAll(state.updates(), env);
+                    contact = NO_PEER;
                 } else {
                     rejected++;
                 }
@@ -188,46 +188,46 @@ public final class SwimMachine
      * Applies the updates piggybacked on a message. Returns false if there are too many, in which case the message is
      * rejected.
      */
-    private boolean news(Update[] updates, Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
+    private boolean applyUpdates(Update[] updates, Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
         if (updates.length > config.updatesMax()) {
             rejected++;
             return false;
         }
         if (updates.length > 0) {
-            int before = beliefs.refuted;
-            beliefs.heardAll(updates, env);
+            int before = dissemination.refuted;
+            dissemination.applyAll(updates, env);
             // Being suspected indicates that this member responded too slowly.
-            worse(beliefs.refuted - before);
+            worsenHealth(dissemination.refuted - before);
         }
         return true;
     }
 
-    private void answered(int from, int number, Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
-        if (probe != null && probe.number == number && probe.mayAnswer(from)) {
-            probe.answered = true;
+    private void onAck(int from, int number, Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
+        if (probe != null && probe.number == number && probe.acceptsResponseFrom(from)) {
+            probe.acked = true;
             return;
         }
         for (int i = 0; i < relays.size(); i++) {
-            Relay relay = relays.get(i);
+            IndirectProbe relay = relays.get(i);
             if (relay.number == number && relay.target == from) {
                 relays.remove(i);
-                send(relay.origin, new Ack(relay.originNumber, beliefs.news(relay.origin)), env);
+                send(relay.origin, new Ack(relay.originNumber, dissemination.updatesFor(relay.origin)), env);
                 return;
             }
         }
     }
 
     private void relay(int from, PingReq request, Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
-        if (!beliefs.members.isKnown(request.target()) || request.target() == self || relays.size() == RELAYS_MAX) {
+        if (!dissemination.members.isKnown(request.target()) || request.target() == self || relays.size() == RELAYS_MAX) {
             rejected++;
             return;
         }
-        int number = ++numbers;
+        int number = ++lastSequenceNumber;
         long now = env.nowNs();
         // The NACK must arrive within the origin's period, which is as long as this member's.
         long nackNs = config.lifeguard().healthMax() > 0 ? now + config.timeoutNs() * 4 / 5 : Env.NEVER;
-        relays.add(new Relay(from, request.number(), request.target(), number, nackNs, now + config.periodNs()));
-        send(request.target(), new Ping(number, beliefs.news(request.target())), env);
+        relays.add(new IndirectProbe(from, request.number(), request.target(), number, nackNs, now + config.periodNs()));
+        send(request.target(), new Ping(number, dissemination.updatesFor(request.target())), env);
     }
 
     private void tick(Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
@@ -235,11 +235,11 @@ public final class SwimMachine
         if (late > config.timeoutNs()) {
             // This member was paused, so missed responses are no evidence against other members.
             probe = null;
-            beliefs.postpone(late);
+            dissemination.postpone(late);
         }
-        beliefs.expire(env);
+        dissemination.expire(env);
         for (int i = relays.size() - 1; i >= 0; i--) {
-            Relay relay = relays.get(i);
+            IndirectProbe relay = relays.get(i);
             if (relay.endNs <= env.nowNs()) {
                 relays.remove(i);
             } else if (relay.nackNs <= env.nowNs()) {
@@ -248,53 +248,53 @@ public final class SwimMachine
             }
         }
         if (nextPeriodNs <= env.nowNs()) {
-            judge(env);
+            evaluateProbe(env);
             period(env);
         } else if (probe != null
-                && !probe.answered
-                && !probe.asked
+                && !probe.acked
+                && !probe.indirectSent
                 && !probe.revisit
                 && probe.timeoutNs <= env.nowNs()) {
-            askOthers(probe, env);
+            sendIndirectProbes(probe, env);
         }
     }
 
-    private void askOthers(Probe out, Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
-        out.asked = true;
+    private void sendIndirectProbes(Probe out, Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
+        out.indirectSent = true;
         int[] helpers = new int[config.helpers()];
         int count = 0;
         for (int i = 0; i < 2 * helpers.length && count < helpers.length; i++) {
-            int helper = beliefs.members.draw(env.random(), out.target);
+            int helper = dissemination.members.draw(env.random(), out.target);
             boolean twice = false;
             for (int j = 0; j < count; j++) {
                 twice |= helpers[j] == helper;
             }
-            if (helper != NOBODY && !twice) {
+            if (helper != NO_PEER && !twice) {
                 helpers[count++] = helper;
-                send(helper, new PingReq(out.number, out.target, beliefs.news(helper)), env);
+                send(helper, new PingReq(out.number, out.target, dissemination.updatesFor(helper)), env);
             }
         }
         out.helpers = Arrays.copyOf(helpers, count);
     }
 
     /** Evaluates the probe at the end of a period. A target that has not responded is treated as failed. */
-    private void judge(Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
+    private void evaluateProbe(Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
         Probe out = probe;
         probe = null;
         if (out == null || out.revisit) {
             return;
         }
-        if (out.answered) {
+        if (out.acked) {
             health = Math.max(0, health - 1);
             return;
         }
         // A NACK from a helper shows that this member is reachable.
         int missing = out.helpers.length - out.nacks;
-        worse(out.helpers.length == 0 ? 1 : Math.max(0, missing));
-        beliefs.failed(out.target, env);
+        worsenHealth(out.helpers.length == 0 ? 1 : Math.max(0, missing));
+        dissemination.onProbeFailed(out.target, env);
     }
 
-    private void worse(int by) {
+    private void worsenHealth(int by) {
         health = Math.min(config.lifeguard().healthMax(), health + by);
     }
 
@@ -303,20 +303,20 @@ public final class SwimMachine
         long stretch = health + 1L;
         nextPeriodNs = Math.max(nextPeriodNs, now - config.periodNs()) + config.periodNs() * stretch;
         periods++;
-        if (contact != NOBODY) {
+        if (contact != NO_PEER) {
             // The response to the join was lost, or the contact is dead.
-            send(contact, new Join(beliefs.incarnation()), env);
+            send(contact, new Join(dissemination.incarnation()), env);
         }
-        Member dead = config.revisitPeriods() > 0 && periods % config.revisitPeriods() == 0 ? beliefs.dead(env) : null;
+        MemberState dead = config.revisitPeriods() > 0 && periods % config.revisitPeriods() == 0 ? dissemination.randomDead(env) : null;
         int target = dead != null
                 ? dead.peer
-                : config.roundRobin() ? beliefs.members.next(env.random()) : beliefs.members.draw(env.random(), self);
-        if (target == NOBODY) {
+                : config.roundRobin() ? dissemination.members.next(env.random()) : dissemination.members.draw(env.random(), self);
+        if (target == NO_PEER) {
             return;
         }
-        int number = ++numbers;
+        int number = ++lastSequenceNumber;
         probe = new Probe(target, number, now + config.timeoutNs() * stretch, dead != null);
-        send(target, new Ping(number, beliefs.news(target)), env);
+        send(target, new Ping(number, dissemination.updatesFor(target)), env);
     }
 
     private static void send(

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * SWIM's dissemination component. It applies membership updates to the local member list, runs the suspicion timeouts,
  * and queues updates for piggybacking.
  */
-final class Beliefs {
+final class Dissemination {
     private final SwimConfig config;
     private final int self;
-    final Members members;
-    private final Updates updates;
+    final MemberList members;
+    private final UpdateQueue updates;
     /** The local member's incarnation number. */
     private long incarnation;
     /** The time at which the earliest suspicion times out. */
@@ -26,11 +26,11 @@ final class Beliefs {
     /** The number of times that this member has refuted a suspicion or a report of its death. */
     int refuted;
 
-    Beliefs(SwimConfig config, int self, int known) {
+    Dissemination(SwimConfig config, int self, int known) {
         this.config = config;
         this.self = self;
-        members = new Members(self, known);
-        updates = new Updates(config.queueMax());
+        members = new MemberList(self, known);
+        updates = new UpdateQueue(config.queueMax());
     }
 
     long suspicionDueNs() {
@@ -42,16 +42,16 @@ final class Beliefs {
     }
 
     /** Raises the incarnation number on joining, which overrides all updates about an earlier run. */
-    void born(long newIncarnation) {
+    void raiseIncarnation(long newIncarnation) {
         incarnation = Math.max(incarnation, newIncarnation);
     }
 
     /** Returns the updates to piggyback on a message to the given member. */
-    Update[] news(int to) {
+    Update[] updatesFor(int to) {
         Update first = null;
-        Member member = members.changed(to);
-        if (member != null && tellsFirst(member)) {
-            first = said(member);
+        MemberState member = members.changed(to);
+        if (member != null && needsOwnStatusFirst(member)) {
+            first = toUpdate(member);
         }
         return updates.take(config.updatesMax(), config.transmissions(members.living()), first);
     }
@@ -60,12 +60,12 @@ final class Beliefs {
      * Returns whether a message to the member must start with the update about that member. This applies to a suspect
      * under the buddy system, and always to a dead member, which is pinged for this purpose.
      */
-    private boolean tellsFirst(Member member) {
+    private boolean needsOwnStatusFirst(MemberState member) {
         return member.status == Status.DEAD
                 || (member.status == Status.SUSPECT && config.lifeguard().buddy());
     }
 
-    private Update said(Member member) {
+    private Update toUpdate(MemberState member) {
         int by = switch (member.status) {
             case ALIVE -> member.peer;
             case SUSPECT -> member.suspectedBy[0];
@@ -77,12 +77,12 @@ final class Beliefs {
     /** Returns the state of all known members, for a joining member. */
     Update[] all() {
         ArrayList<Update> all = new ArrayList<>(members.living());
-        for (int peer = 0; peer < members.numbers(); peer++) {
-            Member member = members.changed(peer);
+        for (int peer = 0; peer < members.idBound(); peer++) {
+            MemberState member = members.changed(peer);
             if (peer == self) {
                 all.add(new Update(self, Status.ALIVE, incarnation, self));
             } else if (member != null) {
-                all.add(said(member));
+                all.add(toUpdate(member));
             } else if (members.isKnown(peer)) {
                 all.add(new Update(peer, Status.ALIVE, 0, peer));
             }
@@ -90,13 +90,13 @@ final class Beliefs {
         return all.toArray(Update[]::new);
     }
 
-    void heardAll(Update[] news, Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
-        for (Update update : news) {
-            heard(update, env);
+    void applyAll(Update[] received, Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
+        for (Update update : received) {
+            apply(update, env);
         }
     }
 
-    void heard(Update update, Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
+    void apply(Update update, Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
         int peer = update.member();
         if (peer < 0
                 || peer >= config.membersMax()
@@ -130,13 +130,13 @@ final class Beliefs {
     private void compare(Update update, Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
         Status before = members.status(update.member());
         long old = members.incarnation(update.member());
-        boolean beats = switch (update.status()) {
+        boolean overrides = switch (update.status()) {
             case ALIVE -> update.incarnation() > old;
             case SUSPECT -> before == Status.ALIVE ? update.incarnation() >= old : update.incarnation() > old;
             case DEAD -> before != Status.DEAD && update.incarnation() >= old;
         };
         // A later suspicion does not revive a dead member; only an update from the member itself does.
-        if (beats && !(before == Status.DEAD && update.status() == Status.SUSPECT)) {
+        if (overrides && !(before == Status.DEAD && update.status() == Status.SUSPECT)) {
             accept(update, env);
         } else if (update.status() == Status.SUSPECT && before == Status.SUSPECT && update.incarnation() == old) {
             confirm(update);
@@ -144,10 +144,10 @@ final class Beliefs {
     }
 
     private void accept(Update update, Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
-        Member member = members.entry(update.member());
+        MemberState member = members.entry(update.member());
         Status before = member.status;
-        member.become(update);
-        members.moved(member, before);
+        member.apply(update);
+        members.onStatusChange(member, before);
         updates.add(update);
         switch (update.status()) {
             case ALIVE -> {
@@ -175,7 +175,7 @@ final class Beliefs {
      * disseminated.
      */
     private void confirm(Update update) {
-        Member member = members.entry(update.member());
+        MemberState member = members.entry(update.member());
         int confirmations = member.suspectedBy.length;
         if (confirmations <= config.lifeguard().confirmationsMax() && !member.suspectedBy(update.by())) {
             member.confirmedBy(update.by());
@@ -186,10 +186,10 @@ final class Beliefs {
     }
 
     /** Handles a failed probe by suspecting the member or, if suspicion is disabled, declaring it dead. */
-    void failed(int peer, Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
-        if (members.lives(peer)) {
+    void onProbeFailed(int peer, Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
+        if (members.isLive(peer)) {
             Status status = config.suspicion() ? Status.SUSPECT : Status.DEAD;
-            heard(new Update(peer, status, members.incarnation(peer), self), env);
+            apply(new Update(peer, status, members.incarnation(peer), self), env);
         }
     }
 
@@ -198,7 +198,7 @@ final class Beliefs {
         if (suspicionDueNs > env.nowNs()) {
             return;
         }
-        for (Member member : members.suspects.toArray(Member[]::new)) {
+        for (MemberState member : members.suspects.toArray(MemberState[]::new)) {
             if (member.dueNs <= env.nowNs()) {
                 accept(new Update(member.peer, Status.DEAD, member.incarnation, self), env);
             }
@@ -207,7 +207,7 @@ final class Beliefs {
 
     /** Extends all suspicion timeouts by the given time. */
     void postpone(long ns) {
-        for (Member member : members.suspects) {
+        for (MemberState member : members.suspects) {
             member.suspectedNs += ns;
             member.dueNs += ns;
         }
@@ -215,19 +215,19 @@ final class Beliefs {
     }
 
     /** Returns the update that announces the local member's departure. */
-    Update farewell() {
+    Update leaveUpdate() {
         return new Update(self, Status.DEAD, incarnation, self);
     }
 
     /** Returns a random dead member, or null if no member is dead. */
     @Nullable
-    Member dead(Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
+    MemberState randomDead(Env<? super OverlayOutput<SwimMessage, MembershipEvent>> env) {
         return members.dead.isEmpty() ? null : members.dead.get(env.random().nextInt(members.dead.size()));
     }
 
     private void schedule() {
         long due = Env.NEVER;
-        for (Member member : members.suspects) {
+        for (MemberState member : members.suspects) {
             due = Math.min(due, member.dueNs);
         }
         suspicionDueNs = due;

@@ -6,11 +6,11 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-class TurnsTest {
+class ProbeOrderTest {
     @Test
     void each_pass_goes_through_all_once_and_in_another_order() {
         for (int size : new int[] {1, 2, 3, 5, 64, 1000}) {
-            Turns turns = new Turns();
+            ProbeOrder turns = new ProbeOrder();
             SplittableRandom random = new SplittableRandom(size);
             int[] first = pass(turns, size, random);
             int[] second = pass(turns, size, random);
@@ -22,7 +22,7 @@ class TurnsTest {
         }
     }
 
-    private static int[] pass(Turns turns, int size, SplittableRandom random) {
+    private static int[] pass(ProbeOrder turns, int size, SplittableRandom random) {
         int[] order = new int[size];
         for (int i = 0; i < size; i++) {
             order[i] = turns.next(size, random);
@@ -36,7 +36,7 @@ class TurnsTest {
         int passes = 40_000;
         int[][] count = new int[size][size];
         SplittableRandom random = new SplittableRandom(1);
-        Turns turns = new Turns();
+        ProbeOrder turns = new ProbeOrder();
         for (int i = 0; i < passes; i++) {
             int[] order = pass(turns, size, random);
             for (int place = 0; place < size; place++) {

@@ -7,7 +7,7 @@ import java.util.random.RandomGenerator;
  * computed instead of stored, by a six-round Feistel network over the next larger even number of bits, with cycle
  * walking for results that are out of range.
  */
-final class Turns {
+final class ProbeOrder {
     private static final int ROUNDS = 6;
 
     private long key;

@@ -12,23 +12,23 @@ import org.jspecify.annotations.Nullable;
  * The queue of updates to piggyback, with at most one update per member. The least often sent update comes first, and
  * among those the oldest.
  */
-final class Updates {
+final class UpdateQueue {
     static final Update[] NONE = {};
 
-    private static final class Waiting {
+    private static final class QueuedUpdate {
         final Update update;
         int sent;
 
-        Waiting(Update update) {
+        QueuedUpdate(Update update) {
             this.update = update;
         }
     }
 
     private final int max;
-    private final Map<Integer, Waiting> byMember = new LinkedHashMap<>(0);
-    private final List<ArrayDeque<Waiting>> bySent = new ArrayList<>(0);
+    private final Map<Integer, QueuedUpdate> byMember = new LinkedHashMap<>(0);
+    private final List<ArrayDeque<QueuedUpdate>> bySent = new ArrayList<>(0);
 
-    Updates(int max) {
+    UpdateQueue(int max) {
         this.max = max;
     }
 
@@ -38,13 +38,13 @@ final class Updates {
 
     /** Adds an update, replacing any earlier update about the same member. */
     void add(Update update) {
-        Waiting before = byMember.get(update.member());
+        QueuedUpdate before = byMember.get(update.member());
         if (before != null) {
             bySent.get(before.sent).remove(before);
         } else if (byMember.size() == max) {
             drop();
         }
-        Waiting fresh = new Waiting(update);
+        QueuedUpdate fresh = new QueuedUpdate(update);
         byMember.put(update.member(), fresh);
         put(fresh);
     }
@@ -52,7 +52,7 @@ final class Updates {
     /** Evicts the update that was sent most often. */
     private void drop() {
         for (int i = bySent.size() - 1; i >= 0; i--) {
-            Waiting one = bySent.get(i).poll();
+            QueuedUpdate one = bySent.get(i).poll();
             if (one != null) {
                 byMember.remove(one.update.member());
                 return;
@@ -60,7 +60,7 @@ final class Updates {
         }
     }
 
-    private void put(Waiting one) {
+    private void put(QueuedUpdate one) {
         while (bySent.size() <= one.sent) {
             bySent.add(new ArrayDeque<>(2));
         }
@@ -81,9 +81,9 @@ final class Updates {
         if (first != null) {
             taken.add(first);
         }
-        List<Waiting> again = new ArrayList<>(count);
+        List<QueuedUpdate> again = new ArrayList<>(count);
         for (int i = 0; i < bySent.size() && taken.size() < count; i++) {
-            for (Waiting one = bySent.get(i).poll();
+            for (QueuedUpdate one = bySent.get(i).poll();
                     one != null;
                     one = bySent.get(i).poll()) {
                 if (first == null || one.update.member() != first.member()) {
@@ -95,7 +95,7 @@ final class Updates {
                 }
             }
         }
-        for (Waiting one : again) {
+        for (QueuedUpdate one : again) {
             one.sent++;
             if (one.sent < times) {
                 put(one);

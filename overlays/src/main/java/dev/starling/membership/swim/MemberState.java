@@ -5,8 +5,8 @@ import dev.starling.membership.swim.SwimMessage.Update;
 import java.util.Arrays;
 
 /** The state of a member that differs from the initial state (alive in incarnation 0). */
-final class Member {
-    private static final int[] NOBODY = {};
+final class MemberState {
+    private static final int[] NO_PEERS = {};
 
     final int peer;
     Status status = Status.ALIVE;
@@ -17,9 +17,9 @@ final class Member {
     long suspectedNs;
 
     long dueNs;
-    int[] suspectedBy = NOBODY;
+    int[] suspectedBy = NO_PEERS;
 
-    Member(int peer) {
+    MemberState(int peer) {
         this.peer = peer;
     }
 
@@ -37,9 +37,9 @@ final class Member {
         suspectedBy[suspectedBy.length - 1] = other;
     }
 
-    void become(Update update) {
+    void apply(Update update) {
         status = update.status();
         incarnation = update.incarnation();
-        suspectedBy = NOBODY;
+        suspectedBy = NO_PEERS;
     }
 }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * The list of all members, including the local one. The initial members are represented by their count, and only
  * members that deviate from the initial state have an entry.
  */
-final class Members {
-    static final int NOBODY = -1;
+final class MemberList {
+    static final int NO_PEER = -1;
     /** The number of random draws to try. They find a live member unless almost all members are dead. */
     private static final int DRAWS = 64;
 
@@ -21,19 +21,19 @@ final class Members {
     /** The number of initial members. Each is alive in incarnation 0 unless it has an entry in {@link #changed}. */
     private final int known;
 
-    private final Map<Integer, Member> changed = new LinkedHashMap<>(0);
-    final List<Member> suspects = new ArrayList<>(0);
-    final List<Member> dead = new ArrayList<>(0);
+    private final Map<Integer, MemberState> changed = new LinkedHashMap<>(0);
+    final List<MemberState> suspects = new ArrayList<>(0);
+    final List<MemberState> dead = new ArrayList<>(0);
     /** The exclusive upper bound of the member numbers. */
-    private int numbers;
+    private int idBound;
 
     private int living;
-    private final Turns turns = new Turns();
+    private final ProbeOrder probeOrder = new ProbeOrder();
 
-    Members(int self, int known) {
+    MemberList(int self, int known) {
         this.self = self;
         this.known = known;
-        numbers = Math.max(known, self + 1);
+        idBound = Math.max(known, self + 1);
         living = known + (self < known ? 0 : 1);
     }
 
@@ -42,8 +42,8 @@ final class Members {
         return living;
     }
 
-    int numbers() {
-        return numbers;
+    int idBound() {
+        return idBound;
     }
 
     boolean isKnown(int peer) {
@@ -52,40 +52,40 @@ final class Members {
 
     /** Returns the entry of a member, or null if the member is unknown or still in the initial state. */
     @Nullable
-    Member changed(int peer) {
+    MemberState changed(int peer) {
         return changed.get(peer);
     }
 
     Status status(int peer) {
-        Member member = changed.get(peer);
+        MemberState member = changed.get(peer);
         return member == null ? Status.ALIVE : member.status;
     }
 
     long incarnation(int peer) {
-        Member member = changed.get(peer);
+        MemberState member = changed.get(peer);
         return member == null ? 0 : member.incarnation;
     }
 
-    boolean lives(int peer) {
+    boolean isLive(int peer) {
         return isKnown(peer) && status(peer) != Status.DEAD;
     }
 
     /** Returns the entry of a member, creating it if necessary. */
-    Member entry(int peer) {
-        Member member = changed.get(peer);
+    MemberState entry(int peer) {
+        MemberState member = changed.get(peer);
         if (member == null) {
             if (!isKnown(peer)) {
                 living++;
-                numbers = Math.max(numbers, peer + 1);
+                idBound = Math.max(idBound, peer + 1);
             }
-            member = new Member(peer);
+            member = new MemberState(peer);
             changed.put(peer, member);
         }
         return member;
     }
 
     /** Updates the lists of suspects and dead members after a status change. */
-    void moved(Member member, Status before) {
+    void onStatusChange(MemberState member, Status before) {
         if (before == member.status) {
             return;
         }
@@ -103,28 +103,28 @@ final class Members {
         }
     }
 
-    /** Returns the next live remote member in the round-robin order, or {@link #NOBODY} if there is no such member. */
+    /** Returns the next live remote member in the round-robin order, or {@link #NO_PEER} if there is no such member. */
     int next(RandomGenerator random) {
-        for (int i = 0; i < 2 * numbers; i++) {
-            int peer = turns.next(numbers, random);
-            if (peer != self && lives(peer)) {
+        for (int i = 0; i < 2 * idBound; i++) {
+            int peer = probeOrder.next(idBound, random);
+            if (peer != self && isLive(peer)) {
                 return peer;
             }
         }
-        return NOBODY;
+        return NO_PEER;
     }
 
     /**
-     * Returns a random live remote member other than {@code except}, or {@link #NOBODY} if the draws find no such
+     * Returns a random live remote member other than {@code except}, or {@link #NO_PEER} if the draws find no such
      * member.
      */
     int draw(RandomGenerator random, int except) {
         for (int i = 0; i < DRAWS; i++) {
-            int peer = random.nextInt(numbers);
-            if (peer != self && peer != except && lives(peer)) {
+            int peer = random.nextInt(idBound);
+            if (peer != self && peer != except && isLive(peer)) {
                 return peer;
             }
         }
-        return NOBODY;
+        return NO_PEER;
     }
 }

@@ -1,7 +1,7 @@
 package dev.starling.membership.swim;
 
 /** A PING that this member has sent on behalf of another member, in response to a PING_REQ. */
-final class Relay {
+final class IndirectProbe {
     final int origin;
     final int originNumber;
     final int target;
@@ -11,7 +11,7 @@ final class Relay {
 
     final long endNs;
 
-    Relay(int origin, int originNumber, int target, int number, long nackNs, long endNs) {
+    IndirectProbe(int origin, int originNumber, int target, int number, long nackNs, long endNs) {
         this.origin = origin;
         this.originNumber = originNumber;
         this.target = target;
