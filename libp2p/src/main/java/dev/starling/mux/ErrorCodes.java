@@ -8,7 +8,7 @@ public final class ErrorCodes {
     private static final int CONNECTION_FIRST = 0x1000;
     private static final int STREAM_FIRST = 0x1001;
 
-    private static final String[] WORDS = {
+    private static final String[] DESCRIPTIONS = {
         "protocol negotiation failed",
         "resource limit exceeded",
         "rate limited",
@@ -34,6 +34,6 @@ public final class ErrorCodes {
 
     private static String text(long code, int first) {
         long at = code - first;
-        return at < 0 || at >= WORDS.length ? "error code " + code : "error code " + code + ": " + WORDS[(int) at];
+        return at < 0 || at >= DESCRIPTIONS.length ? "error code " + code : "error code " + code + ": " + DESCRIPTIONS[(int) at];
     }
 }

@@ -39,7 +39,7 @@ public final class MultistreamMachine implements Machine<LayerInput, LayerOutput
     private final List<String> proposals;
     private final @Nullable Predicate<String> supported;
     private final boolean lazy;
-    private final MultistreamLines lines = new MultistreamLines();
+    private final MultistreamCodec lines = new MultistreamCodec();
     private State state = State.NEW;
     private int proposal;
     private boolean headerSent;
@@ -49,7 +49,7 @@ public final class MultistreamMachine implements Machine<LayerInput, LayerOutput
         this.proposals = List.copyOf(proposals);
         this.supported = supported;
         this.lazy = lazy;
-        proposals.forEach(MultistreamLines::write);
+        proposals.forEach(MultistreamCodec::write);
     }
 
     /**
@@ -125,13 +125,13 @@ public final class MultistreamMachine implements Machine<LayerInput, LayerOutput
     }
 
     private void send(Env<? super LayerOutput<String>> env, String line) {
-        byte[] message = MultistreamLines.write(line);
+        byte[] message = MultistreamCodec.write(line);
         if (headerSent) {
             env.out(new LayerOutput.Down<>(ByteBuffer.wrap(message)));
             return;
         }
         headerSent = true;
-        byte[] header = MultistreamLines.write(MultistreamLines.HEADER);
+        byte[] header = MultistreamCodec.write(MultistreamCodec.HEADER);
         env.out(new LayerOutput.Down<>(ByteBuffer.allocate(header.length + message.length)
                 .put(header)
                 .put(message)
@@ -147,38 +147,38 @@ public final class MultistreamMachine implements Machine<LayerInput, LayerOutput
             try {
                 String line = lines.read(data);
                 if (line != null) {
-                    line(line, env);
+                    onLine(line, env);
                 }
-            } catch (MultistreamLines.BadLine bad) {
+            } catch (MultistreamCodec.MalformedLineException bad) {
                 fail("bad-line", String.valueOf(bad.getMessage()), env);
             }
         }
         if (supported != null && state == State.LINE && !headerSent) {
             // A dialer may wait for our header before it sends a proposal (connections, multistream-select).
             headerSent = true;
-            env.out(new LayerOutput.Down<>(ByteBuffer.wrap(MultistreamLines.write(MultistreamLines.HEADER))));
+            env.out(new LayerOutput.Down<>(ByteBuffer.wrap(MultistreamCodec.write(MultistreamCodec.HEADER))));
         }
     }
 
-    private void line(String line, Env<? super LayerOutput<String>> env) {
+    private void onLine(String line, Env<? super LayerOutput<String>> env) {
         if (state == State.HEADER) {
-            if (line.equals(MultistreamLines.HEADER)) {
+            if (line.equals(MultistreamCodec.HEADER)) {
                 state = State.LINE;
             } else {
-                fail("unexpected-line", "the remote peer did not begin with " + MultistreamLines.HEADER, env);
+                fail("unexpected-line", "the remote peer did not begin with " + MultistreamCodec.HEADER, env);
             }
         } else if (supported == null) {
-            answered(line, env);
+            onResponse(line, env);
         } else {
-            proposed(line, supported, env);
+            onProposal(line, supported, env);
         }
     }
 
-    private void answered(String line, Env<? super LayerOutput<String>> env) {
+    private void onResponse(String line, Env<? super LayerOutput<String>> env) {
         String wanted = proposals.get(proposal);
         if (line.equals(wanted)) {
-            agreed(wanted, !lazy, env);
-        } else if (!line.equals(MultistreamLines.REFUSAL)) {
+            complete(wanted, !lazy, env);
+        } else if (!line.equals(MultistreamCodec.REFUSAL)) {
             fail("unexpected-line", "the remote peer sent an invalid response to the proposal " + wanted, env);
         } else if (++proposal < proposals.size()) {
             propose(env);
@@ -187,12 +187,12 @@ public final class MultistreamMachine implements Machine<LayerInput, LayerOutput
         }
     }
 
-    private void proposed(String line, Predicate<String> known, Env<? super LayerOutput<String>> env) {
+    private void onProposal(String line, Predicate<String> known, Env<? super LayerOutput<String>> env) {
         if (known.test(line)) {
             send(env, line);
-            agreed(line, true, env);
+            complete(line, true, env);
         } else if (++proposal < PROPOSALS_MAX) {
-            send(env, MultistreamLines.REFUSAL);
+            send(env, MultistreamCodec.REFUSAL);
         } else {
             fail(
                     "too-many-proposals",
@@ -201,10 +201,10 @@ public final class MultistreamMachine implements Machine<LayerInput, LayerOutput
         }
     }
 
-    private void agreed(String protocol, boolean tell, Env<? super LayerOutput<String>> env) {
+    private void complete(String protocol, boolean emitReady, Env<? super LayerOutput<String>> env) {
         state = State.OPEN;
         deadlineNs = Env.NEVER;
-        if (tell) {
+        if (emitReady) {
             env.out(new LayerOutput.Ready<>(protocol));
         }
     }

@@ -10,57 +10,57 @@ import org.jspecify.annotations.Nullable;
  * started.
  */
 final class StreamDeadlines {
-    private final long eachNs;
+    private final long timeoutNs;
     /** The deadline of each stream, or null while there are no deadlines. */
-    private @Nullable LinkedHashMap<Long, Long> ends;
+    private @Nullable LinkedHashMap<Long, Long> deadlines;
 
-    StreamDeadlines(long eachNs) {
-        this.eachNs = eachNs;
+    StreamDeadlines(long timeoutNs) {
+        this.timeoutNs = timeoutNs;
     }
 
     /** Starts the stream's timer, unless it is already running. */
-    void begin(long stream, long nowNs) {
-        LinkedHashMap<Long, Long> all = ends;
+    void start(long stream, long nowNs) {
+        LinkedHashMap<Long, Long> all = deadlines;
         if (all == null) {
             all = new LinkedHashMap<>(4);
-            ends = all;
+            deadlines = all;
         }
-        all.putIfAbsent(stream, nowNs + eachNs);
+        all.putIfAbsent(stream, nowNs + timeoutNs);
     }
 
     /** Restarts the stream's timer after progress, if it is running. */
-    void renew(long stream, long nowNs) {
-        if (end(stream)) {
-            begin(stream, nowNs);
+    void restart(long stream, long nowNs) {
+        if (stop(stream)) {
+            start(stream, nowNs);
         }
     }
 
     /** Stops the stream's timer, and returns whether it was running. */
-    boolean end(long stream) {
-        LinkedHashMap<Long, Long> all = ends;
+    boolean stop(long stream) {
+        LinkedHashMap<Long, Long> all = deadlines;
         if (all == null || all.remove(stream) == null) {
             return false;
         }
         if (all.isEmpty()) {
-            ends = null;
+            deadlines = null;
         }
         return true;
     }
 
     /** Returns the earliest deadline. */
     long firstNs() {
-        Map.Entry<Long, Long> first = ends == null ? null : ends.firstEntry();
+        Map.Entry<Long, Long> first = deadlines == null ? null : deadlines.firstEntry();
         return first == null ? Env.NEVER : first.getValue();
     }
 
     /** Returns the first stream whose deadline has passed, or null. */
     @Nullable
     Long overdue(long nowNs) {
-        Map.Entry<Long, Long> first = ends == null ? null : ends.firstEntry();
+        Map.Entry<Long, Long> first = deadlines == null ? null : deadlines.firstEntry();
         return first == null || first.getValue() > nowNs ? null : first.getKey();
     }
 
     void clear() {
-        ends = null;
+        deadlines = null;
     }
 }

@@ -17,22 +17,22 @@ final class StreamQueue {
         return streams == null;
     }
 
-    private SequencedSet<YamuxStream> some() {
-        SequencedSet<YamuxStream> present = streams;
-        if (present == null) {
-            present = new LinkedHashSet<>(4);
-            streams = present;
+    private SequencedSet<YamuxStream> allocated() {
+        SequencedSet<YamuxStream> current = streams;
+        if (current == null) {
+            current = new LinkedHashSet<>(4);
+            streams = current;
         }
-        return present;
+        return current;
     }
 
     /** Appends the stream, unless it is already queued. */
     void add(YamuxStream stream) {
-        some().add(stream);
+        allocated().add(stream);
     }
 
     void addFirst(YamuxStream stream) {
-        some().addFirst(stream);
+        allocated().addFirst(stream);
     }
 
     /**
@@ -41,25 +41,25 @@ final class StreamQueue {
      * @throws IllegalStateException if the queue is empty
      */
     YamuxStream removeFirst() {
-        SequencedSet<YamuxStream> present = streams;
-        if (present == null) {
+        SequencedSet<YamuxStream> current = streams;
+        if (current == null) {
             throw new IllegalStateException("the stream queue is empty");
         }
-        YamuxStream first = present.removeFirst();
-        letGo(present);
+        YamuxStream first = current.removeFirst();
+        releaseIfEmpty(current);
         return first;
     }
 
     void remove(YamuxStream stream) {
-        SequencedSet<YamuxStream> present = streams;
-        if (present != null) {
-            present.remove(stream);
-            letGo(present);
+        SequencedSet<YamuxStream> current = streams;
+        if (current != null) {
+            current.remove(stream);
+            releaseIfEmpty(current);
         }
     }
 
-    private void letGo(SequencedSet<YamuxStream> present) {
-        if (present.isEmpty()) {
+    private void releaseIfEmpty(SequencedSet<YamuxStream> current) {
+        if (current.isEmpty()) {
             streams = null;
         }
     }

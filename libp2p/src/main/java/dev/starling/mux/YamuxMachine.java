@@ -38,13 +38,13 @@ public final class YamuxMachine implements Multiplexer {
         void giveBack(long stream);
     }
 
-    private static final long FAREWELL_NS = 250_000_000L;
+    private static final long SHUTDOWN_GRACE_NS = 250_000_000L;
 
     private final YamuxConfig config;
     private final YamuxCounters counters = new YamuxCounters();
-    private final YamuxStreams streams;
+    private final YamuxStreamTable streams;
     private final YamuxPings pings;
-    private final YamuxOutlet outlet;
+    private final YamuxSender sender;
     private final YamuxReceiver receiver;
     /** The tokens of the streams that wait to be opened, oldest first, or null while no stream waits. */
     private @Nullable ArrayDeque<Long> waiting;
@@ -54,9 +54,9 @@ public final class YamuxMachine implements Multiplexer {
      * The time at which a graceful shutdown stops waiting for the remote peer to close its half of the abandoned
      * streams.
      */
-    private long farewellNs = Env.NEVER;
+    private long graceEndNs = Env.NEVER;
 
-    private boolean farewellOver;
+    private boolean graceExpired;
     private long resetCode;
     private boolean closed;
 
@@ -76,10 +76,10 @@ public final class YamuxMachine implements Multiplexer {
      */
     public YamuxMachine(boolean dialer, YamuxConfig config, Growth growth) {
         this.config = config;
-        streams = new YamuxStreams(dialer, config, growth);
+        streams = new YamuxStreamTable(dialer, config, growth);
         pings = new YamuxPings(config.pings());
-        outlet = new YamuxOutlet(config.sending(), streams, pings);
-        receiver = new YamuxReceiver(config, streams, pings, outlet, counters);
+        sender = new YamuxSender(config.sending(), streams, pings);
+        receiver = new YamuxReceiver(config, streams, pings, sender, counters);
     }
 
     @Override
@@ -114,12 +114,12 @@ public final class YamuxMachine implements Multiplexer {
 
     @Override
     public long unarrivedBytes() {
-        return closed ? 0 : streams.waitingBytes() + outlet.unarrivedBytes();
+        return closed ? 0 : streams.waitingBytes() + sender.unconfirmedBytes();
     }
 
     @Override
     public long takenBytes() {
-        return outlet.sentBytes();
+        return sender.sentBytes();
     }
 
     @Override
@@ -141,7 +141,7 @@ public final class YamuxMachine implements Multiplexer {
     @Override
     public void handle(MuxInput input, Env<? super MuxOutput> env) {
         if (closed) {
-            afterEnd(input, env);
+            handleAfterClose(input, env);
             return;
         }
         switch (input) {
@@ -163,9 +163,9 @@ public final class YamuxMachine implements Multiplexer {
             return;
         }
         openWaiting(env);
-        outlet.flush(env);
-        if (goingAway && streams.abandoned() && outlet.isIdle()) {
-            leave(env);
+        sender.flush(env);
+        if (goingAway && streams.allAbandoned() && sender.isIdle()) {
+            shutDownGracefully(env);
         }
     }
 
@@ -175,31 +175,31 @@ public final class YamuxMachine implements Multiplexer {
      * socket while the remote peer still sends discards the socket's unsent data. A peer that has received a stream's
      * FIN retains its unread data, and gets a short grace period to close its half.
      */
-    private void leave(Env<? super MuxOutput> env) {
-        if (receiver.remoteCode() == null && !outlet.arrived(env.nowNs())) {
-            outlet.flush(env);
+    private void shutDownGracefully(Env<? super MuxOutput> env) {
+        if (receiver.remoteCode() == null && !sender.confirmArrival(env.nowNs())) {
+            sender.flush(env);
             return;
         }
-        if (streams.size() > 0 && !farewellOver) {
-            farewellNs = Math.min(farewellNs, env.nowNs() + FAREWELL_NS);
+        if (streams.size() > 0 && !graceExpired) {
+            graceEndNs = Math.min(graceEndNs, env.nowNs() + SHUTDOWN_GRACE_NS);
             return;
         }
-        outlet.fail(MuxCode.NORMAL, env);
+        sender.sendGoAway(MuxCode.NORMAL, env);
         close(MuxEnd.NORMAL, "the connection was closed gracefully after its last stream", env);
     }
 
     @Override
     public long roomBytes() {
-        return outlet.room();
+        return sender.room();
     }
 
     @Override
     public long deadlineNs() {
-        return closed ? Env.NEVER : Math.min(farewellNs, Math.min(pings.deadlineNs(), streams.patienceEndNs()));
+        return closed ? Env.NEVER : Math.min(graceEndNs, Math.min(pings.deadlineNs(), streams.nextTimeoutNs()));
     }
 
     /** Handles input after the connection has closed. Buffers are still consumed, and requests still get a refusal. */
-    private static void afterEnd(MuxInput input, Env<? super MuxOutput> env) {
+    private static void handleAfterClose(MuxInput input, Env<? super MuxOutput> env) {
         switch (input) {
             case MuxInput.FromBelow below -> drop(below.data());
             case MuxInput.Write write -> drop(write.data());
@@ -226,7 +226,7 @@ public final class YamuxMachine implements Multiplexer {
         if (refused != null) {
             drop(data);
             counters.count(refused);
-            outlet.fail(MuxCode.PROTOCOL_ERROR, env);
+            sender.sendGoAway(MuxCode.PROTOCOL_ERROR, env);
             close(MuxEnd.PROTOCOL_ERROR, refused + " in " + receiver.lastFrame(), env);
             return;
         }
@@ -248,8 +248,8 @@ public final class YamuxMachine implements Multiplexer {
         if (bytes < 0) {
             throw new IllegalArgumentException("the send credit must not be negative: " + bytes);
         }
-        outlet.addRoom(bytes);
-        pings.moved(env.nowNs());
+        sender.addRoom(bytes);
+        pings.onSendCredit(env.nowNs());
     }
 
     private void open(long token, Env<? super MuxOutput> env) {
@@ -270,12 +270,12 @@ public final class YamuxMachine implements Multiplexer {
 
     private void openWaiting(Env<? super MuxOutput> env) {
         while (waiting != null && streams.mayOpen()) {
-            if (!streams.numbersLeft()) {
+            if (!streams.hasIdsLeft()) {
                 refuseWaiting(MuxOutput.Refusal.NUMBERS_EXHAUSTED, env);
                 return;
             }
             YamuxStream stream = streams.open(env.nowNs());
-            outlet.update(stream);
+            sender.update(stream);
             env.out(new MuxOutput.Opened(takeWaiting(waiting), stream.id));
             env.out(new MuxOutput.Writable(stream.id, stream.writable));
         }
@@ -310,13 +310,13 @@ public final class YamuxMachine implements Multiplexer {
                             : data.remaining() + " bytes were written, but the credit is " + stream.writable
                                     + " on stream " + id);
         }
-        outlet.write(stream, data, write.headroomBytes(), env);
+        sender.write(stream, data, write.headroomBytes(), env);
     }
 
     private void finish(@Nullable YamuxStream stream, Env<? super MuxOutput> env) {
         if (stream != null && !stream.finishing) {
             stream.finishing = true;
-            outlet.update(stream);
+            sender.update(stream);
             lingerIfAbandoned(stream, env);
         }
     }
@@ -326,17 +326,17 @@ public final class YamuxMachine implements Multiplexer {
             return;
         }
         // An outbound stream whose SYN has not been sent needs no RST.
-        boolean unheardOf = stream.ours && stream.openingDue;
-        if (!unheardOf && !outlet.reset(stream.id, env)) {
+        boolean synNotSent = stream.outbound && stream.openingDue;
+        if (!synNotSent && !sender.reset(stream.id, env)) {
             counters.count(YamuxRejection.CONTROL_FLOOD);
-            outlet.fail(MuxCode.PROTOCOL_ERROR, env);
+            sender.sendGoAway(MuxCode.PROTOCOL_ERROR, env);
             close(
                     MuxEnd.PROTOCOL_ERROR,
                     "too many stream resets are queued, because the remote peer is not reading",
                     env);
             return;
         }
-        outlet.remove(stream, env);
+        sender.remove(stream, env);
     }
 
     private void stopReading(@Nullable YamuxStream stream, Env<? super MuxOutput> env) {
@@ -344,12 +344,12 @@ public final class YamuxMachine implements Multiplexer {
             return;
         }
         stream.discarding = true;
-        streams.finished(stream);
+        streams.onHalfClosed(stream);
         stream.window.consume(stream.window.unread());
         if (stream.done()) {
-            outlet.remove(stream, env);
+            sender.remove(stream, env);
         } else {
-            outlet.update(stream);
+            sender.update(stream);
             lingerIfAbandoned(stream, env);
         }
     }
@@ -371,14 +371,14 @@ public final class YamuxMachine implements Multiplexer {
         }
         stream.window.consume(bytes);
         if (stream.done()) {
-            outlet.remove(stream, env);
+            sender.remove(stream, env);
         } else {
-            outlet.update(stream);
+            sender.update(stream);
         }
     }
 
     private void ping(long token, Env<? super MuxOutput> env) {
-        if (!pings.ask(token, env.nowNs())) {
+        if (!pings.requestPing(token, env.nowNs())) {
             env.out(new MuxOutput.Refused(token, MuxOutput.Refusal.TOO_MANY_PINGS));
         }
     }
@@ -386,7 +386,7 @@ public final class YamuxMachine implements Multiplexer {
     private void goAway(MuxCode code, Env<? super MuxOutput> env) {
         refuseWaiting(MuxOutput.Refusal.GONE_AWAY, env);
         if (code != MuxCode.NORMAL) {
-            outlet.fail(code, env);
+            sender.sendGoAway(code, env);
             close(MuxEnd.CLOSED_HERE, "the connection was closed locally with " + code, env);
         } else if (!goingAway) {
             goingAway = true;
@@ -396,19 +396,19 @@ public final class YamuxMachine implements Multiplexer {
 
     private void tick(Env<? super MuxOutput> env) {
         if (env.nowNs() >= pings.deadNs()) {
-            outlet.fail(MuxCode.INTERNAL_ERROR, env);
+            sender.sendGoAway(MuxCode.INTERNAL_ERROR, env);
             close(MuxEnd.TIMEOUT, "the remote peer did not respond to a keep-alive ping", env);
             return;
         }
-        if (env.nowNs() >= farewellNs) {
-            farewellOver = true;
-            farewellNs = Env.NEVER;
+        if (env.nowNs() >= graceEndNs) {
+            graceExpired = true;
+            graceEndNs = Env.NEVER;
         }
         pings.tick(env.nowNs());
         YamuxStream late = streams.overdue(env.nowNs());
         while (late != null && !closed) {
             if (!late.buffer.isEmpty()) {
-                streams.undelivered(late);
+                streams.countUndelivered(late);
                 resetCode = NOT_TAKEN;
                 env.out(new MuxOutput.WasReset(late.id));
                 resetCode = 0;
@@ -421,7 +421,7 @@ public final class YamuxMachine implements Multiplexer {
     private void close(MuxEnd end, String reason, Env<? super MuxOutput> env) {
         refuseWaiting(MuxOutput.Refusal.CLOSED, env);
         closed = true;
-        outlet.clear();
+        sender.clear();
         streams.clear();
         env.out(new MuxOutput.Closed(end, reason));
     }

@@ -26,31 +26,31 @@ final class YamuxPings {
     }
 
     /** One of our pings. */
-    private record Ask(Purpose purpose, long token, long sinceNs, long sentBytes) {}
+    private record Ping(Purpose purpose, long token, long sinceNs, long sentBytes) {}
 
-    private static final SequencedMap<Long, Ask> NOTHING = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(1));
+    private static final SequencedMap<Long, Ping> NOTHING = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(1));
 
     private final YamuxConfig.Pings config;
     /** The pings that wait to be sent, or null while the queue is empty. */
-    private @Nullable ArrayDeque<Ask> waiting;
+    private @Nullable ArrayDeque<Ping> waiting;
 
-    private SequencedMap<Long, Ask> unanswered = NOTHING;
+    private SequencedMap<Long, Ping> unanswered = NOTHING;
     /** The responses that wait to be sent, or null while the queue is empty. */
-    private @Nullable ArrayDeque<Long> answers;
+    private @Nullable ArrayDeque<Long> pongs;
 
-    private boolean ownUnderWay;
-    private boolean arrivalAsked;
+    private boolean keepAliveInFlight;
+    private boolean arrivalPingPending;
     /** The number of sent bytes whose arrival was confirmed by the response to a later ping. */
     private long arrivedBytes;
 
     private long nextNs = Env.NEVER;
-    private long heardNs;
+    private long lastReceivedNs;
     private long roomNs;
     private long rttNs = -1;
     /**
      * The rate limit for responses. It is created for the first received ping, because most connections never get one.
      */
-    private @Nullable TokenBucket answersRate;
+    private @Nullable TokenBucket pongRate;
 
     YamuxPings(YamuxConfig.Pings config) {
         this.config = config;
@@ -62,19 +62,19 @@ final class YamuxPings {
     }
 
     void begin(long nowNs) {
-        heardNs = nowNs;
+        lastReceivedNs = nowNs;
         roomNs = nowNs;
         nextNs = nowNs;
         tick(nowNs);
     }
 
     /** Records that data has arrived from the remote peer. */
-    void heard(long nowNs) {
-        heardNs = nowNs;
+    void onDataReceived(long nowNs) {
+        lastReceivedNs = nowNs;
     }
 
     /** Records that the layers below have granted send credit. */
-    void moved(long nowNs) {
+    void onSendCredit(long nowNs) {
         roomNs = nowNs;
     }
 
@@ -84,18 +84,18 @@ final class YamuxPings {
             return;
         }
         nextNs = nowNs + config.periodNs();
-        if (!ownUnderWay) {
-            ownUnderWay = true;
-            waits(new Ask(Purpose.PERIODIC, 0, nowNs, 0));
+        if (!keepAliveInFlight) {
+            keepAliveInFlight = true;
+            enqueue(new Ping(Purpose.PERIODIC, 0, nowNs, 0));
         }
     }
 
     /** Queues a ping for the application. Returns false if too many are in flight. */
-    boolean ask(long token, long nowNs) {
+    boolean requestPing(long token, long nowNs) {
         if ((waiting == null ? 0 : waiting.size()) + unanswered.size() >= config.unansweredMax()) {
             return false;
         }
-        waits(new Ask(Purpose.ASKED, token, nowNs, 0));
+        enqueue(new Ping(Purpose.ASKED, token, nowNs, 0));
         return true;
     }
 
@@ -109,71 +109,71 @@ final class YamuxPings {
      *
      * @param sentBytes the total number of bytes sent so far
      */
-    boolean arrived(long sentBytes, long nowNs) {
+    boolean confirmArrival(long sentBytes, long nowNs) {
         if (arrivedBytes >= sentBytes) {
             return true;
         }
-        if (!arrivalAsked) {
-            arrivalAsked = true;
-            waits(new Ask(Purpose.ARRIVAL, 0, nowNs, 0));
+        if (!arrivalPingPending) {
+            arrivalPingPending = true;
+            enqueue(new Ping(Purpose.ARRIVAL, 0, nowNs, 0));
         }
         return false;
     }
 
-    private void waits(Ask ask) {
-        ArrayDeque<Ask> queue = waiting;
+    private void enqueue(Ping ping) {
+        ArrayDeque<Ping> queue = waiting;
         if (queue == null) {
             queue = new ArrayDeque<>(1);
             waiting = queue;
         }
-        queue.addLast(ask);
+        queue.addLast(ping);
     }
 
     /** Handles a received ping. Returns false if it gets no response because of the rate limit or a full queue. */
-    boolean question(long value, long nowNs) {
-        TokenBucket rate = answersRate;
+    boolean onPing(long value, long nowNs) {
+        TokenBucket rate = pongRate;
         if (rate == null) {
             rate = TokenBucket.perSecond(config.pongsPerSecond(), config.pongsBurst());
-            answersRate = rate;
+            pongRate = rate;
         }
-        if (answersFull() || !rate.take(1, nowNs)) {
+        if (pongsFull() || !rate.take(1, nowNs)) {
             return false;
         }
-        ArrayDeque<Long> due = answers;
+        ArrayDeque<Long> due = pongs;
         if (due == null) {
             due = new ArrayDeque<>(1);
-            answers = due;
+            pongs = due;
         }
         due.addLast(value);
         return true;
     }
 
-    boolean answersFull() {
-        return (answers == null ? 0 : answers.size()) >= config.pongsMax();
+    boolean pongsFull() {
+        return (pongs == null ? 0 : pongs.size()) >= config.pongsMax();
     }
 
     /** Handles a ping response. Returns false if it matches no ping in flight. */
-    boolean answer(long value, Env<? super MuxOutput> env) {
-        Ask ask = unanswered.isEmpty() ? null : unanswered.remove(value);
-        if (ask == null) {
+    boolean onPong(long value, Env<? super MuxOutput> env) {
+        Ping ping = unanswered.isEmpty() ? null : unanswered.remove(value);
+        if (ping == null) {
             return false;
         }
         if (unanswered.isEmpty()) {
             unanswered = NOTHING;
         }
-        long tookNs = env.nowNs() - ask.sinceNs;
+        long tookNs = env.nowNs() - ping.sinceNs;
         rttNs = rttNs < 0 ? tookNs : (rttNs + tookNs) / 2;
-        arrivedBytes = Math.max(arrivedBytes, ask.sentBytes);
-        switch (ask.purpose) {
-            case PERIODIC -> ownUnderWay = false;
-            case ASKED -> env.out(new MuxOutput.Pong(ask.token, tookNs));
-            case ARRIVAL -> arrivalAsked = false;
+        arrivedBytes = Math.max(arrivedBytes, ping.sentBytes);
+        switch (ping.purpose) {
+            case PERIODIC -> keepAliveInFlight = false;
+            case ASKED -> env.out(new MuxOutput.Pong(ping.token, tookNs));
+            case ARRIVAL -> arrivalPingPending = false;
         }
         return true;
     }
 
-    boolean answerDue() {
-        return answers != null;
+    boolean pongDue() {
+        return pongs != null;
     }
 
     /**
@@ -181,19 +181,19 @@ final class YamuxPings {
      *
      * @throws IllegalStateException if no response is queued
      */
-    long takeAnswer() {
-        ArrayDeque<Long> due = answers;
+    long takePong() {
+        ArrayDeque<Long> due = pongs;
         if (due == null) {
             throw new IllegalStateException("no ping response is due");
         }
         long value = due.removeFirst();
         if (due.isEmpty()) {
-            answers = null;
+            pongs = null;
         }
         return value;
     }
 
-    boolean questionDue() {
+    boolean pingDue() {
         return waiting != null;
     }
 
@@ -203,12 +203,12 @@ final class YamuxPings {
      *
      * @param sentBytes the number of bytes sent before this ping
      */
-    long takeQuestion(long sentBytes, Env<? super MuxOutput> env) {
-        ArrayDeque<Ask> queue = waiting;
+    long takePing(long sentBytes, Env<? super MuxOutput> env) {
+        ArrayDeque<Ping> queue = waiting;
         if (queue == null) {
             throw new IllegalStateException("no ping is due");
         }
-        Ask ask = queue.removeFirst();
+        Ping ping = queue.removeFirst();
         if (queue.isEmpty()) {
             waiting = null;
         }
@@ -219,7 +219,7 @@ final class YamuxPings {
         if (unanswered.isEmpty()) {
             unanswered = new LinkedHashMap<>(4);
         }
-        unanswered.put(value, new Ask(ask.purpose, ask.token, env.nowNs(), sentBytes));
+        unanswered.put(value, new Ping(ping.purpose, ping.token, env.nowNs(), sentBytes));
         return value;
     }
 
@@ -229,11 +229,11 @@ final class YamuxPings {
      */
     long deadNs() {
         if (!unanswered.isEmpty()) {
-            Map.Entry<Long, Ask> sent = unanswered.firstEntry();
-            return Math.max(sent.getValue().sinceNs, heardNs) + config.answerNs();
+            Map.Entry<Long, Ping> sent = unanswered.firstEntry();
+            return Math.max(sent.getValue().sinceNs, lastReceivedNs) + config.answerNs();
         }
-        Ask ask = waiting == null ? null : waiting.peekFirst();
-        return ask == null ? Env.NEVER : Math.max(ask.sinceNs, Math.max(heardNs, roomNs)) + config.answerNs();
+        Ping ping = waiting == null ? null : waiting.peekFirst();
+        return ping == null ? Env.NEVER : Math.max(ping.sinceNs, Math.max(lastReceivedNs, roomNs)) + config.answerNs();
     }
 
     long deadlineNs() {

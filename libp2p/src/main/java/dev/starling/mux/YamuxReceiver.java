@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class YamuxReceiver {
     private final YamuxConfig config;
-    private final YamuxStreams streams;
+    private final YamuxStreamTable streams;
     private final YamuxPings pings;
-    private final YamuxOutlet outlet;
+    private final YamuxSender sender;
     private final YamuxCounters counters;
-    private final YamuxInlet inlet = new YamuxInlet();
-    private final YamuxNumbers numbers = new YamuxNumbers();
+    private final YamuxFrameDecoder decoder = new YamuxFrameDecoder();
+    private final YamuxStreamIdWindow usedIds = new YamuxStreamIdWindow();
     /** The stream that the current frame body belongs to, or null to discard the body. */
     private @Nullable YamuxStream current;
 
@@ -27,11 +27,11 @@ final class YamuxReceiver {
     private long resetCode;
 
     YamuxReceiver(
-            YamuxConfig config, YamuxStreams streams, YamuxPings pings, YamuxOutlet outlet, YamuxCounters counters) {
+            YamuxConfig config, YamuxStreamTable streams, YamuxPings pings, YamuxSender sender, YamuxCounters counters) {
         this.config = config;
         this.streams = streams;
         this.pings = pings;
-        this.outlet = outlet;
+        this.sender = sender;
         this.counters = counters;
     }
 
@@ -66,16 +66,16 @@ final class YamuxReceiver {
     /** Consumes all of {@code data} and returns null, or returns the rejection that requires closing the connection. */
     @Nullable
     YamuxRejection feed(ByteBuffer data, Env<? super MuxOutput> env) {
-        pings.heard(env.nowNs());
-        return inlet.feed(data, new YamuxInlet.Frames() {
+        pings.onDataReceived(env.nowNs());
+        return decoder.feed(data, new YamuxFrameDecoder.FrameHandler() {
             @Override
             public @Nullable YamuxRejection header(YamuxFrame frame) {
                 return onHeader(frame, env);
             }
 
             @Override
-            public void body(ByteBuffer piece, boolean last) {
-                onBody(piece, last, env);
+            public void body(ByteBuffer fragment, boolean last) {
+                onBody(fragment, last, env);
             }
         });
     }
@@ -101,12 +101,12 @@ final class YamuxReceiver {
 
     private void onPing(YamuxFrame frame, Env<? super MuxOutput> env) {
         if (frame.has(YamuxCodec.SYN)) {
-            outlet.makeRoomForAnswers(env);
-            if (!pings.question(frame.length(), env.nowNs())) {
+            sender.flushPongsIfFull(env);
+            if (!pings.onPing(frame.length(), env.nowNs())) {
                 counters.count(YamuxRejection.PING_FLOOD);
             }
         }
-        if (frame.has(YamuxCodec.ACK) && !pings.answer(frame.length(), env)) {
+        if (frame.has(YamuxCodec.ACK) && !pings.onPong(frame.length(), env)) {
             counters.count(YamuxRejection.UNASKED_PONG);
         }
         if (!frame.has(YamuxCodec.SYN) && !frame.has(YamuxCodec.ACK)) {
@@ -154,22 +154,22 @@ final class YamuxReceiver {
             // go-yamux puts an error code into the length field, where others send 0 (libp2p specs, pull request 622).
             // It is not a window update.
             resetCode = frame.length();
-            dead(stream, env);
+            onReset(stream, env);
             return null;
         }
         YamuxRejection refused = data ? onLength(stream, frame.length(), env) : onCredit(stream, frame.length(), env);
-        if (refused != null || stream.gone) {
+        if (refused != null || stream.removed) {
             return refused;
         }
         if (reset) {
             resetCode = 0;
-            dead(stream, env);
+            onReset(stream, env);
             return null;
         }
         current = stream;
         finAfterBody = frame.has(YamuxCodec.FIN);
         if (finAfterBody && (!data || frame.length() == 0)) {
-            finished(stream, env);
+            onFin(stream, env);
         }
         return null;
     }
@@ -179,24 +179,24 @@ final class YamuxReceiver {
         if (!streams.isRemoteId(id)) {
             return YamuxRejection.WRONG_ID;
         }
-        YamuxRejection refused = judge(id);
+        YamuxRejection refused = checkStreamId(id);
         if (refused != null) {
-            boolean told = refused.closes() || frame.has(YamuxCodec.RST) || outlet.reset(id, env);
-            return told ? refused : YamuxRejection.CONTROL_FLOOD;
+            boolean handled = refused.closes() || frame.has(YamuxCodec.RST) || sender.reset(id, env);
+            return handled ? refused : YamuxRejection.CONTROL_FLOOD;
         }
         YamuxStream stream = streams.accept(id, env.nowNs());
-        outlet.update(stream);
+        sender.update(stream);
         env.out(new MuxOutput.Accepted(id));
         env.out(new MuxOutput.Writable(id, stream.writable));
         return null;
     }
 
     /** Returns the reason for rejecting an inbound stream with this id, or null to accept it. */
-    private @Nullable YamuxRejection judge(long id) {
+    private @Nullable YamuxRejection checkStreamId(long id) {
         if (streams.get(id) != null) {
             return YamuxRejection.DUPLICATE_STREAM;
         }
-        return switch (numbers.take(id)) {
+        return switch (usedIds.register(id)) {
             case USED -> YamuxRejection.DUPLICATE_STREAM;
             case FORGOTTEN -> YamuxRejection.LATE_SYN;
             case NEW -> {
@@ -213,59 +213,59 @@ final class YamuxReceiver {
             return YamuxRejection.CREDIT_OVERFLOW;
         }
         if (increment > 0) {
-            streams.gotOn(stream, env.nowNs());
+            streams.onProgress(stream, env.nowNs());
         }
-        outlet.update(stream);
+        sender.update(stream);
         return null;
     }
 
     private @Nullable YamuxRejection onLength(YamuxStream stream, long length, Env<? super MuxOutput> env) {
-        if (length > 0 && stream.finished) {
+        if (length > 0 && stream.finReceived) {
             counters.count(YamuxRejection.DATA_AFTER_FIN);
             resetCode = 0;
-            if (!outlet.reset(stream.id, env)) {
+            if (!sender.reset(stream.id, env)) {
                 return YamuxRejection.CONTROL_FLOOD;
             }
-            dead(stream, env);
+            onReset(stream, env);
             return null;
         }
         return stream.window.announce(length) ? null : YamuxRejection.WINDOW_OVERRUN;
     }
 
-    private void onBody(ByteBuffer piece, boolean last, Env<? super MuxOutput> env) {
+    private void onBody(ByteBuffer fragment, boolean last, Env<? super MuxOutput> env) {
         YamuxStream stream = current;
-        if (stream == null || stream.gone) {
+        if (stream == null || stream.removed) {
             return;
         }
-        int bytes = piece.remaining();
+        int bytes = fragment.remaining();
         stream.window.deliver(bytes);
         if (stream.discarding) {
             stream.window.consume(bytes);
-            outlet.update(stream);
+            sender.update(stream);
         } else {
-            env.out(new MuxOutput.Data(stream.id, piece));
+            env.out(new MuxOutput.Data(stream.id, fragment));
         }
         if (last && finAfterBody) {
-            finished(stream, env);
+            onFin(stream, env);
         }
     }
 
-    private void finished(YamuxStream stream, Env<? super MuxOutput> env) {
-        if (stream.finished) {
+    private void onFin(YamuxStream stream, Env<? super MuxOutput> env) {
+        if (stream.finReceived) {
             return;
         }
-        stream.finished = true;
-        streams.finished(stream);
-        streams.lookForStall(stream, env.nowNs());
+        stream.finReceived = true;
+        streams.onHalfClosed(stream);
+        streams.checkStalled(stream, env.nowNs());
         env.out(new MuxOutput.Finished(stream.id));
         if (stream.done()) {
-            outlet.remove(stream, env);
+            sender.remove(stream, env);
         }
     }
 
-    private void dead(YamuxStream stream, Env<? super MuxOutput> env) {
-        streams.undelivered(stream);
+    private void onReset(YamuxStream stream, Env<? super MuxOutput> env) {
+        streams.countUndelivered(stream);
         env.out(new MuxOutput.WasReset(stream.id));
-        outlet.remove(stream, env);
+        sender.remove(stream, env);
     }
 }

@@ -5,13 +5,13 @@ import java.util.ArrayDeque;
 
 /** A chunked buffer for the bytes that were written to a stream and could not be sent yet. */
 final class YamuxSendBuffer {
-    private final YamuxChunks source;
+    private final YamuxChunkPool pool;
     private final ArrayDeque<byte[]> chunks = new ArrayDeque<>();
     private int head;
     private int size;
 
-    YamuxSendBuffer(YamuxChunks source) {
-        this.source = source;
+    YamuxSendBuffer(YamuxChunkPool pool) {
+        this.pool = pool;
     }
 
     int size() {
@@ -25,11 +25,11 @@ final class YamuxSendBuffer {
     /** Appends a copy of all of {@code data}. */
     void add(ByteBuffer data) {
         while (data.hasRemaining()) {
-            int tail = (head + size) % YamuxChunks.BYTES;
+            int tail = (head + size) % YamuxChunkPool.BYTES;
             if (tail == 0 || chunks.isEmpty()) {
-                chunks.addLast(source.take());
+                chunks.addLast(pool.acquire());
             }
-            int n = Math.min(data.remaining(), YamuxChunks.BYTES - tail);
+            int n = Math.min(data.remaining(), YamuxChunkPool.BYTES - tail);
             data.get(chunks.getLast(), tail, n);
             size += n;
         }
@@ -39,13 +39,13 @@ final class YamuxSendBuffer {
     void moveTo(ByteBuffer out, int n) {
         int left = n;
         while (left > 0) {
-            int piece = Math.min(left, YamuxChunks.BYTES - head);
+            int piece = Math.min(left, YamuxChunkPool.BYTES - head);
             out.put(chunks.getFirst(), head, piece);
             left -= piece;
             size -= piece;
             head += piece;
-            if (head == YamuxChunks.BYTES || size == 0) {
-                source.giveBack(chunks.removeFirst());
+            if (head == YamuxChunkPool.BYTES || size == 0) {
+                pool.release(chunks.removeFirst());
                 head = 0;
             }
         }
@@ -54,7 +54,7 @@ final class YamuxSendBuffer {
     /** Discards the contents and returns the chunks to the pool. */
     void clear() {
         while (!chunks.isEmpty()) {
-            source.giveBack(chunks.removeFirst());
+            pool.release(chunks.removeFirst());
         }
         head = 0;
         size = 0;

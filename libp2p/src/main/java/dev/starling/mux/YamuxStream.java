@@ -4,9 +4,9 @@ package dev.starling.mux;
 final class YamuxStream {
     final long id;
     /** Whether we opened the stream. */
-    final boolean ours;
+    final boolean outbound;
 
-    final YamuxWindow window;
+    final YamuxReceiveWindow window;
     final YamuxSendBuffer buffer;
     /** The capacity of {@link #buffer}. */
     final int bufferBytes;
@@ -25,12 +25,12 @@ final class YamuxStream {
 
     boolean finSent;
     /** Whether the remote peer's FIN and all its data have arrived. */
-    boolean finished;
+    boolean finReceived;
 
     /** Whether the application has stopped reading. */
     boolean discarding;
 
-    boolean gone;
+    boolean removed;
 
     /** Whether the application has closed both halves and all written data has been sent. */
     boolean abandoned;
@@ -40,9 +40,9 @@ final class YamuxStream {
 
     private long credit = YamuxCodec.FIRST_CREDIT;
 
-    YamuxStream(long id, boolean ours, YamuxWindow window, YamuxSendBuffer buffer, int bufferBytes) {
+    YamuxStream(long id, boolean outbound, YamuxReceiveWindow window, YamuxSendBuffer buffer, int bufferBytes) {
         this.id = id;
-        this.ours = ours;
+        this.outbound = outbound;
         this.window = window;
         this.buffer = buffer;
         this.bufferBytes = bufferBytes;
@@ -74,7 +74,7 @@ final class YamuxStream {
 
     /** Returns whether data is waiting for credit from a peer that has sent its FIN and may have stopped reading. */
     boolean stalled() {
-        return finished && credit == 0 && !buffer.isEmpty();
+        return finReceived && credit == 0 && !buffer.isEmpty();
     }
 
     /** Returns whether a SYN, an ACK or a window update is due. */
@@ -83,7 +83,7 @@ final class YamuxStream {
     }
 
     boolean grantDue() {
-        return !finished && window.grantDue();
+        return !finReceived && window.grantDue();
     }
 
     /** Returns the free buffer space that has not yet been granted to the application. */
@@ -93,6 +93,6 @@ final class YamuxStream {
 
     /** Returns whether both sides have sent FIN and nothing is left to read. */
     boolean done() {
-        return finSent && finished && (discarding || window.isEmpty());
+        return finSent && finReceived && (discarding || window.isEmpty());
     }
 }

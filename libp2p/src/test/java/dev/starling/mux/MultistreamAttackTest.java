@@ -17,7 +17,7 @@ final class MultistreamAttackTest {
     private static final long SECOND = 1_000_000_000L;
 
     private static byte[] line(String text) {
-        return MultistreamLines.write(text);
+        return MultistreamCodec.write(text);
     }
 
     private static LayerProbe<String> responder() {

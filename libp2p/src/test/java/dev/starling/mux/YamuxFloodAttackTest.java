@@ -14,7 +14,7 @@ final class YamuxFloodAttackTest {
     /** An idle machine with one stream; most of it is the buffer in which frames are put together. */
     private static final long HELD_MAX = 96 << 10;
     /** Pieces of send buffers that are kept for the next. */
-    private static final long SPARE_MAX = 64 * YamuxChunks.BYTES;
+    private static final long SPARE_MAX = 64 * YamuxChunkPool.BYTES;
 
     private final MuxSide side = MuxSide.begun(false, YamuxConfig.DEFAULT);
 

@@ -40,9 +40,9 @@ final class MuxWitness extends ScriptEnv<MuxOutput> {
     private final Set<Long> asked = new LinkedHashSet<>();
     private final Set<Long> pinged = new LinkedHashSet<>();
     /** The other side's books: what it has sent, cut into frames, and what it may still be sent. */
-    private final YamuxInlet sent = new YamuxInlet();
+    private final YamuxFrameDecoder sent = new YamuxFrameDecoder();
 
-    private final YamuxInlet received = new YamuxInlet();
+    private final YamuxFrameDecoder received = new YamuxFrameDecoder();
     private final Map<Long, Long> granted = new LinkedHashMap<>();
     private final Map<Long, Long> heard = new LinkedHashMap<>();
     private long room;
@@ -89,7 +89,7 @@ final class MuxWitness extends ScriptEnv<MuxOutput> {
     }
 
     void hear(byte[] data) {
-        sent.feed(ByteBuffer.wrap(data), new YamuxInlet.Frames() {
+        sent.feed(ByteBuffer.wrap(data), new YamuxFrameDecoder.FrameHandler() {
             @Override
             public @Nullable YamuxRejection header(YamuxFrame frame) {
                 if (frame.type() == YamuxCodec.WINDOW_UPDATE) {
@@ -236,7 +236,7 @@ final class MuxWitness extends ScriptEnv<MuxOutput> {
     private void down(byte[] data) {
         room -= data.length;
         assertThat(room).as("room").isNotNegative();
-        YamuxRejection refused = received.feed(ByteBuffer.wrap(data), new YamuxInlet.Frames() {
+        YamuxRejection refused = received.feed(ByteBuffer.wrap(data), new YamuxFrameDecoder.FrameHandler() {
             @Override
             public @Nullable YamuxRejection header(YamuxFrame frame) {
                 account(frame);

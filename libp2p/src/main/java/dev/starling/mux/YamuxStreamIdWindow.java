@@ -9,9 +9,9 @@ import java.util.Arrays;
  * <p>Ids may arrive out of order, because go-yamux allocates them before it sends the SYN. The most recent ids are
  * therefore tracked individually in a sliding window, and older ones count as used.
  */
-final class YamuxNumbers {
+final class YamuxStreamIdWindow {
     /** The size of the sliding window below the highest id. */
-    static final int REMEMBERED = 1024;
+    static final int WINDOW_SIZE = 1024;
 
     enum Verdict {
         NEW,
@@ -20,7 +20,7 @@ final class YamuxNumbers {
         FORGOTTEN
     }
 
-    private static final int WORDS = REMEMBERED / Long.SIZE;
+    private static final int WORDS = WINDOW_SIZE / Long.SIZE;
 
     /**
      * The bitmap of used ids. It starts with one word and grows on demand, because few connections have many streams.
@@ -31,9 +31,9 @@ final class YamuxNumbers {
     private long highest = -1;
 
     /** Classifies {@code id}, and marks it as used if it is new. */
-    Verdict take(long id) {
+    Verdict register(long id) {
         long index = id >>> 1;
-        if (index <= highest - REMEMBERED) {
+        if (index <= highest - WINDOW_SIZE) {
             return Verdict.FORGOTTEN;
         }
         if (index <= highest && (used[word(index)] & bit(index)) != 0) {
@@ -43,7 +43,7 @@ final class YamuxNumbers {
             used = Arrays.copyOf(used, WORDS);
         }
         // Clear the reused bits, which belonged to the ids 1024 positions earlier.
-        for (long passed = Math.max(highest + 1, index - REMEMBERED + 1); passed < index; passed++) {
+        for (long passed = Math.max(highest + 1, index - WINDOW_SIZE + 1); passed < index; passed++) {
             used[word(passed)] &= ~bit(passed);
         }
         used[word(index)] |= bit(index);
@@ -52,7 +52,7 @@ final class YamuxNumbers {
     }
 
     private static int word(long index) {
-        return (int) (index % REMEMBERED) / Long.SIZE;
+        return (int) (index % WINDOW_SIZE) / Long.SIZE;
     }
 
     private static long bit(long index) {

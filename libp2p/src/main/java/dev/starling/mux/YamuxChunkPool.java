@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /** A pool of fixed-size chunks for the send buffers of one connection. */
-final class YamuxChunks {
+final class YamuxChunkPool {
     static final int BYTES = 4096;
 
     private static final int SPARE_MAX = 64;
@@ -12,19 +12,19 @@ final class YamuxChunks {
     /** The free chunks, or null until the first one is released. */
     private @Nullable ArrayDeque<byte[]> spare;
 
-    byte[] take() {
+    byte[] acquire() {
         byte[] chunk = spare == null ? null : spare.pollFirst();
         return chunk == null ? new byte[BYTES] : chunk;
     }
 
-    void giveBack(byte[] chunk) {
-        ArrayDeque<byte[]> kept = spare;
-        if (kept == null) {
-            kept = new ArrayDeque<>(4);
-            spare = kept;
+    void release(byte[] chunk) {
+        ArrayDeque<byte[]> pool = spare;
+        if (pool == null) {
+            pool = new ArrayDeque<>(4);
+            spare = pool;
         }
-        if (kept.size() < SPARE_MAX) {
-            kept.addFirst(chunk);
+        if (pool.size() < SPARE_MAX) {
+            pool.addFirst(chunk);
         }
     }
 }

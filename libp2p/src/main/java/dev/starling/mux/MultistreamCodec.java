@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Encodes and decodes multistream-select messages, which consist of a varint length and a line of text that ends with a
  * line feed.
  */
-final class MultistreamLines {
+final class MultistreamCodec {
     /** The maximum length of a line including its line feed, in bytes. */
     static final int LINE_MAX = 1024;
 
@@ -18,10 +18,10 @@ final class MultistreamLines {
     static final String REFUSAL = "na";
 
     /** Thrown for a line that violates the protocol. */
-    static final class BadLine extends Exception {
+    static final class MalformedLineException extends Exception {
         private static final long serialVersionUID = 1;
 
-        BadLine(String message) {
+        MalformedLineException(String message) {
             super(message);
         }
     }
@@ -35,7 +35,7 @@ final class MultistreamLines {
      */
     private byte[] line = NOTHING;
 
-    private int have;
+    private int bytesRead;
     private int length;
     private int prefixBytes;
     private boolean inLine;
@@ -46,48 +46,48 @@ final class MultistreamLines {
      * @return the line without its line feed, or null if more bytes are needed
      */
     @Nullable
-    String read(ByteBuffer in) throws BadLine {
+    String read(ByteBuffer in) throws MalformedLineException {
         while (!inLine && in.hasRemaining()) {
             prefix(in.get());
         }
         if (!inLine) {
             return null;
         }
-        int count = Math.min(in.remaining(), length - have);
-        if (have + count > line.length) {
-            int wider = Math.max(CAPACITY_MIN, Math.max(have + count, 2 * line.length));
+        int count = Math.min(in.remaining(), length - bytesRead);
+        if (bytesRead + count > line.length) {
+            int wider = Math.max(CAPACITY_MIN, Math.max(bytesRead + count, 2 * line.length));
             line = Arrays.copyOf(line, Math.min(wider, LINE_MAX));
         }
-        in.get(line, have, count);
-        have += count;
-        if (have < length) {
+        in.get(line, bytesRead, count);
+        bytesRead += count;
+        if (bytesRead < length) {
             return null;
         }
         if (line[length - 1] != '\n') {
-            throw new BadLine("a line of " + length + " bytes does not end with a line feed");
+            throw new MalformedLineException("a line of " + length + " bytes does not end with a line feed");
         }
         String text = new String(line, 0, length - 1, StandardCharsets.UTF_8);
         line = NOTHING;
-        have = 0;
+        bytesRead = 0;
         length = 0;
         prefixBytes = 0;
         inLine = false;
         return text;
     }
 
-    private void prefix(byte next) throws BadLine {
+    private void prefix(byte next) throws MalformedLineException {
         length |= (next & 0x7f) << (7 * prefixBytes);
         prefixBytes++;
         if (next < 0) {
             // Every permitted length fits into two bytes.
             if (prefixBytes == 2) {
-                throw new BadLine("a line is longer than " + LINE_MAX + " bytes");
+                throw new MalformedLineException("a line is longer than " + LINE_MAX + " bytes");
             }
             return;
         }
         // A length that is not minimally encoded is invalid (multiformats, unsigned-varint).
         if (length < 1 || length > LINE_MAX || (prefixBytes > 1 && next == 0)) {
-            throw new BadLine("invalid line length " + length + " in " + prefixBytes
+            throw new MalformedLineException("invalid line length " + length + " in " + prefixBytes
                     + " bytes; it must be a minimal varint from 1 to " + LINE_MAX);
         }
         inLine = true;

@@ -4,7 +4,7 @@ package dev.starling.mux;
  * The receive window of one stream. It tracks how much the remote peer may send, and decides when to send a window
  * update (spec, Flow Control).
  */
-final class YamuxWindow {
+final class YamuxReceiveWindow {
     private final YamuxConfig.Windows config;
     private int size = YamuxCodec.FIRST_WINDOW;
     private int credit = YamuxCodec.FIRST_WINDOW;
@@ -15,7 +15,7 @@ final class YamuxWindow {
 
     private long grantedNs;
 
-    YamuxWindow(YamuxConfig.Windows config, long nowNs) {
+    YamuxReceiveWindow(YamuxConfig.Windows config, long nowNs) {
         this.config = config;
         grantedNs = nowNs;
     }

@@ -12,29 +12,29 @@ import org.jspecify.annotations.Nullable;
  * <p>Control frames are derived from the current state instead of being queued, so they cannot pile up. Only resets are
  * queued, up to a limit, because their streams no longer have state.
  */
-final class YamuxOutlet {
+final class YamuxSender {
     /** The send credit reserved for a final GoAway. */
     private static final int RESERVE = YamuxCodec.HEADER_BYTES;
     /** The minimum size of the scratch buffer. */
     private static final int SMALL_BYTES = 256;
     /** The scratch buffer is retained between outputs only if it is larger than this. */
-    private static final int KEPT_BYTES_MIN = 4096;
+    private static final int RETAINED_BYTES_MIN = 4096;
     /** The number of consecutive small outputs after which a large scratch buffer is released. */
-    private static final int SMALL_IN_TURN = 8;
+    private static final int SMALL_OUTPUTS_MAX = 8;
     /** A nearly full scratch buffer is flushed rather than filled with a fragment smaller than this. */
-    private static final int PIECE_MIN = 1024;
+    private static final int FRAGMENT_BYTES_MIN = 1024;
     /** Smaller writes are copied to the scratch buffer, so that small frames share one message of the layer below. */
     private static final int IN_PLACE_BYTES_MIN = 16 << 10;
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private final YamuxConfig.Sending config;
-    private final YamuxStreams streams;
+    private final YamuxStreamTable streams;
     private final YamuxPings pings;
     /** The buffer in which frames are assembled. It is empty when idle, and large only while there is much to send. */
     private ByteBuffer scratch = NOTHING;
 
-    private int smallInTurn;
+    private int consecutiveSmall;
     private final StreamQueue control = new StreamQueue();
     private final StreamQueue ready = new StreamQueue();
     private @Nullable ArrayDeque<Long> resets;
@@ -44,7 +44,7 @@ final class YamuxOutlet {
      */
     private long sentBytes;
 
-    YamuxOutlet(YamuxConfig.Sending config, YamuxStreams streams, YamuxPings pings) {
+    YamuxSender(YamuxConfig.Sending config, YamuxStreamTable streams, YamuxPings pings) {
         this.config = config;
         this.streams = streams;
         this.pings = pings;
@@ -56,7 +56,7 @@ final class YamuxOutlet {
 
     /** Returns whether nothing is waiting to be sent. */
     boolean isIdle() {
-        return control.isEmpty() && ready.isEmpty() && resets == null && !pings.answerDue();
+        return control.isEmpty() && ready.isEmpty() && resets == null && !pings.pongDue();
     }
 
     /** Queues {@code stream} if it has a control frame or data to send. */
@@ -94,7 +94,7 @@ final class YamuxOutlet {
         return sentBytes;
     }
 
-    long unarrivedBytes() {
+    long unconfirmedBytes() {
         return sentBytes - pings.arrivedBytes();
     }
 
@@ -102,8 +102,8 @@ final class YamuxOutlet {
      * Returns whether the remote peer has received all stream data. If that is not yet known, it queues a ping to find
      * out.
      */
-    boolean arrived(long nowNs) {
-        return pings.arrived(sentBytes, nowNs);
+    boolean confirmArrival(long nowNs) {
+        return pings.confirmArrival(sentBytes, nowNs);
     }
 
     /** Releases the stream's state. */
@@ -126,9 +126,9 @@ final class YamuxOutlet {
             }
         }
         stream.buffer.add(data);
-        streams.lookForStall(stream, env.nowNs());
+        streams.checkStalled(stream, env.nowNs());
         update(stream);
-        tellWritable(stream, env);
+        grantWriteCredit(stream, env);
     }
 
     /** Sends everything that may be sent, as one output if it fits. */
@@ -140,8 +140,8 @@ final class YamuxOutlet {
     }
 
     /** Flushes the ping responses if their queue is full, so that they do not wait for the end of a large input. */
-    void makeRoomForAnswers(Env<? super MuxOutput> env) {
-        if (pings.answersFull()) {
+    void flushPongsIfFull(Env<? super MuxOutput> env) {
+        if (pings.pongsFull()) {
             flushControl(env);
         }
     }
@@ -151,10 +151,10 @@ final class YamuxOutlet {
     }
 
     /** Sends the final GoAway. The reserve guarantees credit for it if there has ever been any. */
-    void fail(MuxCode code, Env<? super MuxOutput> env) {
+    void sendGoAway(MuxCode code, Env<? super MuxOutput> env) {
         if (scratch.remaining() < YamuxCodec.HEADER_BYTES) {
             emit(env);
-            widenFor(YamuxCodec.HEADER_BYTES);
+            ensureCapacity(YamuxCodec.HEADER_BYTES);
         }
         if (room >= YamuxCodec.HEADER_BYTES) {
             put(YamuxCodec.GO_AWAY, 0, 0, code.ordinal());
@@ -171,11 +171,11 @@ final class YamuxOutlet {
 
     /** Sends all control frames. Returns false if the send credit is exhausted. */
     private boolean flushControl(Env<? super MuxOutput> env) {
-        while (pings.answerDue() && fits(env)) {
-            put(YamuxCodec.PING, YamuxCodec.ACK, 0, pings.takeAnswer());
+        while (pings.pongDue() && fits(env)) {
+            put(YamuxCodec.PING, YamuxCodec.ACK, 0, pings.takePong());
         }
-        while (pings.questionDue() && fits(env)) {
-            put(YamuxCodec.PING, YamuxCodec.SYN, 0, pings.takeQuestion(sentBytes, env));
+        while (pings.pingDue() && fits(env)) {
+            put(YamuxCodec.PING, YamuxCodec.SYN, 0, pings.takePing(sentBytes, env));
         }
         putResets(env);
         while (!control.isEmpty() && fits(env)) {
@@ -199,7 +199,7 @@ final class YamuxOutlet {
         if (!stream.controlDue()) {
             return;
         }
-        int opening = stream.ours ? YamuxCodec.SYN : YamuxCodec.ACK;
+        int opening = stream.outbound ? YamuxCodec.SYN : YamuxCodec.ACK;
         int flags = stream.openingDue ? opening : 0;
         int increment = stream.grantDue() ? streams.grant(stream, env.nowNs(), pings.rttNs()) : 0;
         stream.openingDue = false;
@@ -212,15 +212,15 @@ final class YamuxOutlet {
             if (!stream.sendable()) {
                 continue;
             }
-            int most = ready.isEmpty() ? config.frameBytesMax() : config.turnBytes();
-            boolean sent = stream.buffer.isEmpty() ? putFin(stream, env) : putData(stream, null, most, env);
+            int maxBytes = ready.isEmpty() ? config.frameBytesMax() : config.turnBytes();
+            boolean sent = stream.buffer.isEmpty() ? putFin(stream, env) : putData(stream, null, maxBytes, env);
             if (!sent) {
                 ready.addFirst(stream);
                 return;
             }
-            if (!stream.gone) {
-                streams.lookForStall(stream, env.nowNs());
-                tellWritable(stream, env);
+            if (!stream.removed) {
+                streams.checkStalled(stream, env.nowNs());
+                grantWriteCredit(stream, env);
                 update(stream);
             }
         }
@@ -237,8 +237,8 @@ final class YamuxOutlet {
         put(YamuxCodec.WINDOW_UPDATE, YamuxCodec.FIN, stream.id, 0);
         stream.finSent = true;
         sentBytes++;
-        streams.finished(stream);
-        streams.gotOn(stream, env.nowNs());
+        streams.onHalfClosed(stream);
+        streams.onProgress(stream, env.nowNs());
         if (stream.done()) {
             remove(stream, env);
         }
@@ -249,13 +249,13 @@ final class YamuxOutlet {
      * Sends one Data frame of at most {@code maxBytes} from {@code direct}, or from the stream's buffer if that is
      * null. Returns false if nothing can be sent.
      */
-    private boolean putData(YamuxStream stream, @Nullable ByteBuffer direct, int most, Env<? super MuxOutput> env) {
+    private boolean putData(YamuxStream stream, @Nullable ByteBuffer direct, int maxBytes, Env<? super MuxOutput> env) {
         int wanted = (int)
-                Math.min(Math.min(most, stream.credit()), direct == null ? stream.buffer.size() : direct.remaining());
-        widenFor(YamuxCodec.HEADER_BYTES + wanted);
-        if (scratch.remaining() < YamuxCodec.HEADER_BYTES + Math.min(wanted, PIECE_MIN)) {
+                Math.min(Math.min(maxBytes, stream.credit()), direct == null ? stream.buffer.size() : direct.remaining());
+        ensureCapacity(YamuxCodec.HEADER_BYTES + wanted);
+        if (scratch.remaining() < YamuxCodec.HEADER_BYTES + Math.min(wanted, FRAGMENT_BYTES_MIN)) {
             emit(env);
-            widenFor(YamuxCodec.HEADER_BYTES + wanted);
+            ensureCapacity(YamuxCodec.HEADER_BYTES + wanted);
         }
         long space = Math.min(scratch.remaining(), room - RESERVE) - YamuxCodec.HEADER_BYTES;
         int bytes = (int) Math.min(wanted, space);
@@ -285,8 +285,8 @@ final class YamuxOutlet {
      * if the frame would be too small to justify a separate output.
      */
     private boolean putInPlace(YamuxStream stream, ByteBuffer data, Env<? super MuxOutput> env) {
-        long most = Math.min(config.frameBytesMax(), room - RESERVE) - YamuxCodec.HEADER_BYTES;
-        int bytes = (int) Math.min(Math.min(most, stream.credit()), data.remaining());
+        long maxBytes = Math.min(config.frameBytesMax(), room - RESERVE) - YamuxCodec.HEADER_BYTES;
+        int bytes = (int) Math.min(Math.min(maxBytes, stream.credit()), data.remaining());
         if (bytes < IN_PLACE_BYTES_MIN) {
             return false;
         }
@@ -303,7 +303,7 @@ final class YamuxOutlet {
         return true;
     }
 
-    private void tellWritable(YamuxStream stream, Env<? super MuxOutput> env) {
+    private void grantWriteCredit(YamuxStream stream, Env<? super MuxOutput> env) {
         int owed = stream.owedWritable();
         if (owed > 0 && !stream.finishing && (stream.buffer.isEmpty() || owed >= stream.bufferBytes / 2)) {
             stream.writable += owed;
@@ -313,10 +313,10 @@ final class YamuxOutlet {
 
     /** Returns whether one more header can be written. */
     private boolean fits(Env<? super MuxOutput> env) {
-        widenFor(YamuxCodec.HEADER_BYTES);
+        ensureCapacity(YamuxCodec.HEADER_BYTES);
         if (scratch.remaining() < YamuxCodec.HEADER_BYTES) {
             emit(env);
-            widenFor(YamuxCodec.HEADER_BYTES);
+            ensureCapacity(YamuxCodec.HEADER_BYTES);
         }
         return room - RESERVE >= YamuxCodec.HEADER_BYTES;
     }
@@ -325,7 +325,7 @@ final class YamuxOutlet {
      * Grows the scratch buffer only as far as needed, so that a connection that goes idle after one message holds
      * little memory.
      */
-    private void widenFor(int bytes) {
+    private void ensureCapacity(int bytes) {
         int needed = scratch.position() + bytes;
         if (needed > scratch.capacity() && scratch.capacity() < config.frameBytesMax()) {
             int doubled = Math.max(SMALL_BYTES, 2 * scratch.capacity());
@@ -342,12 +342,12 @@ final class YamuxOutlet {
     private void emit(Env<? super MuxOutput> env) {
         if (scratch.position() > 0) {
             scratch.flip();
-            smallInTurn = scratch.remaining() <= SMALL_BYTES ? smallInTurn + 1 : 0;
+            consecutiveSmall = scratch.remaining() <= SMALL_BYTES ? consecutiveSmall + 1 : 0;
             env.out(new MuxOutput.Down(scratch));
             // An idle connection releases its scratch buffer.
-            boolean kept = scratch.capacity() > KEPT_BYTES_MIN && smallInTurn < SMALL_IN_TURN;
-            scratch = kept ? scratch.clear() : NOTHING;
-        } else if (scratch.capacity() <= KEPT_BYTES_MIN) {
+            boolean retain = scratch.capacity() > RETAINED_BYTES_MIN && consecutiveSmall < SMALL_OUTPUTS_MAX;
+            scratch = retain ? scratch.clear() : NOTHING;
+        } else if (scratch.capacity() <= RETAINED_BYTES_MIN) {
             scratch = NOTHING;
         }
     }

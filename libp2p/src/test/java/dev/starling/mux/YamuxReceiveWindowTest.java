@@ -6,7 +6,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What the other side may send. */
-final class YamuxWindowTest {
+final class YamuxReceiveWindowTest {
     private static final int WINDOW = 256 << 10;
 
     private final MuxSide side = MuxSide.begun(false, YamuxConfig.DEFAULT);
@@ -86,7 +86,7 @@ final class YamuxWindowTest {
 
     @Test
     void a_window_doubles_when_the_last_grant_was_used_up_within_four_round_trips() {
-        YamuxWindow window = new YamuxWindow(YamuxConfig.DEFAULT.windows(), 0);
+        YamuxReceiveWindow window = new YamuxReceiveWindow(YamuxConfig.DEFAULT.windows(), 0);
         int size = WINDOW;
         long now = 0;
         for (int i = 0; i < 10; i++) {
@@ -106,7 +106,7 @@ final class YamuxWindowTest {
     @Test
     void a_window_stays_when_the_round_trip_is_unknown_or_the_stream_slow() {
         for (long[] at : new long[][] {{10, -1}, {400, 100}}) {
-            YamuxWindow window = new YamuxWindow(YamuxConfig.DEFAULT.windows(), 0);
+            YamuxReceiveWindow window = new YamuxReceiveWindow(YamuxConfig.DEFAULT.windows(), 0);
             window.announce(WINDOW);
             window.deliver(WINDOW);
             window.consume(WINDOW);

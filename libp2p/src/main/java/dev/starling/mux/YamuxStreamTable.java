@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The table of a connection's open streams. It allocates stream ids and accounts for memory. Operations on a single
  * stream take constant time.
  */
-final class YamuxStreams {
+final class YamuxStreamTable {
     /**
      * The timeout of a stalled stream. A peer that has sent its FIN and grants no credit for this long has probably
      * closed the stream, which yamux cannot signal.
@@ -23,7 +23,7 @@ final class YamuxStreams {
     private final StreamDeadlines stalled = new StreamDeadlines(STALLED_NS);
 
     private final YamuxMachine.Growth growth;
-    private final YamuxChunks chunks = new YamuxChunks();
+    private final YamuxChunkPool chunks = new YamuxChunkPool();
     private final int parity;
     private long next;
     private int inbound;
@@ -43,7 +43,7 @@ final class YamuxStreams {
     private long windowBytes;
     private long bufferBytes;
 
-    YamuxStreams(boolean dialer, YamuxConfig config, YamuxMachine.Growth growth) {
+    YamuxStreamTable(boolean dialer, YamuxConfig config, YamuxMachine.Growth growth) {
         this.config = config;
         this.growth = growth;
         lingering = new StreamDeadlines(config.streams().lingerNs());
@@ -78,7 +78,7 @@ final class YamuxStreams {
         return id != 0 && (id & 1) != parity;
     }
 
-    boolean numbersLeft() {
+    boolean hasIdsLeft() {
         return next <= YamuxCodec.UINT32_MAX;
     }
 
@@ -92,12 +92,12 @@ final class YamuxStreams {
      * up to the limit again, because it may open a new stream directly after closing one.
      */
     boolean mayAccept() {
-        int most = config.streams().inboundMax();
-        return inbound - Math.min(unreadOnly, most) < most;
+        int limit = config.streams().inboundMax();
+        return inbound - Math.min(unreadOnly, limit) < limit;
     }
 
     /** Returns whether the application has abandoned every stream and all written data has been sent. */
-    boolean abandoned() {
+    boolean allAbandoned() {
         return abandoned == table.size();
     }
 
@@ -111,12 +111,12 @@ final class YamuxStreams {
     }
 
     /** Updates the counts after either side has sent FIN or the application has stopped reading. */
-    void finished(YamuxStream stream) {
+    void onHalfClosed(YamuxStream stream) {
         if (!stream.abandoned && stream.finSent && stream.discarding) {
             stream.abandoned = true;
             abandoned++;
         }
-        if (!stream.ours && !stream.unreadOnly && stream.finSent && stream.finished) {
+        if (!stream.outbound && !stream.unreadOnly && stream.finSent && stream.finReceived) {
             stream.unreadOnly = true;
             unreadOnly++;
         }
@@ -136,13 +136,13 @@ final class YamuxStreams {
         return add(id, false, nowNs);
     }
 
-    private YamuxStream add(long id, boolean ours, long nowNs) {
+    private YamuxStream add(long id, boolean outbound, long nowNs) {
         YamuxConfig.Sending sending = config.sending();
         int buffer = bufferBytes + sending.bufferBytes() <= sending.totalBytesMax()
                 ? sending.bufferBytes()
                 : sending.lowBufferBytes();
         YamuxStream stream = new YamuxStream(
-                id, ours, new YamuxWindow(config.windows(), nowNs), new YamuxSendBuffer(chunks), buffer);
+                id, outbound, new YamuxReceiveWindow(config.windows(), nowNs), new YamuxSendBuffer(chunks), buffer);
         bufferBytes += buffer;
         windowBytes += stream.window.size();
         table = Sparse.with(table, id, stream);
@@ -151,7 +151,7 @@ final class YamuxStreams {
 
     /** Records an ACK. Returns false if the stream does not need one. */
     boolean acknowledge(YamuxStream stream) {
-        if (!stream.ours || stream.acked) {
+        if (!stream.outbound || stream.acked) {
             return false;
         }
         stream.acked = true;
@@ -174,26 +174,26 @@ final class YamuxStreams {
 
     /** Starts the stream's linger timer, which restarts whenever the remote peer accepts more data. */
     void linger(YamuxStream stream, long nowNs) {
-        lingering.begin(stream.id, nowNs);
+        lingering.start(stream.id, nowNs);
     }
 
     /** Records progress: the remote peer has granted credit, or our last byte has been sent. */
-    void gotOn(YamuxStream stream, long nowNs) {
-        lingering.renew(stream.id, nowNs);
+    void onProgress(YamuxStream stream, long nowNs) {
+        lingering.restart(stream.id, nowNs);
         if (!stream.stalled()) {
-            stalled.end(stream.id);
+            stalled.stop(stream.id);
         }
     }
 
     /** Starts the stall timer if the stream is waiting for credit that may never come. */
-    void lookForStall(YamuxStream stream, long nowNs) {
+    void checkStalled(YamuxStream stream, long nowNs) {
         if (stream.stalled()) {
-            stalled.begin(stream.id, nowNs);
+            stalled.start(stream.id, nowNs);
         }
     }
 
     /** Returns the earliest time at which a lingering or stalled stream has to be reset. */
-    long patienceEndNs() {
+    long nextTimeoutNs() {
         return Math.min(lingering.firstNs(), stalled.firstNs());
     }
 
@@ -214,26 +214,26 @@ final class YamuxStreams {
     }
 
     /** Counts the stream's buffered bytes as undelivered. The application has not asked to discard them. */
-    void undelivered(YamuxStream stream) {
+    void countUndelivered(YamuxStream stream) {
         undeliveredBytes += stream.buffer.size();
     }
 
     void remove(YamuxStream stream) {
-        stream.gone = true;
+        stream.removed = true;
         stream.buffer.clear();
         table = Sparse.without(table, stream.id);
-        lingering.end(stream.id);
-        stalled.end(stream.id);
-        inbound -= stream.ours ? 0 : 1;
+        lingering.stop(stream.id);
+        stalled.stop(stream.id);
+        inbound -= stream.outbound ? 0 : 1;
         unreadOnly -= stream.unreadOnly ? 1 : 0;
         abandoned -= stream.abandoned ? 1 : 0;
-        unacked -= stream.ours && !stream.acked ? 1 : 0;
+        unacked -= stream.outbound && !stream.acked ? 1 : 0;
         windowBytes -= stream.window.size();
         bufferBytes -= stream.bufferBytes;
-        giveBack(stream);
+        releaseWindowMemory(stream);
     }
 
-    private void giveBack(YamuxStream stream) {
+    private void releaseWindowMemory(YamuxStream stream) {
         if (stream.window.size() > YamuxCodec.FIRST_WINDOW) {
             growth.giveBack(stream.id);
         }
@@ -241,8 +241,8 @@ final class YamuxStreams {
 
     void clear() {
         table.values().forEach(stream -> {
-            undelivered(stream);
-            giveBack(stream);
+            countUndelivered(stream);
+            releaseWindowMemory(stream);
         });
         table = Map.of();
         lingering.clear();

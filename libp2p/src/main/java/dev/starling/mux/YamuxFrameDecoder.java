@@ -4,15 +4,15 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /** Splits the received bytes into frame headers and body fragments. It buffers at most one incomplete header. */
-final class YamuxInlet {
+final class YamuxFrameDecoder {
     /** The callbacks for the decoded parts. */
-    interface Frames {
+    interface FrameHandler {
         /** Handles a header, which for a Data frame is followed by its body. Returns a fatal rejection, or null. */
         @Nullable
         YamuxRejection header(YamuxFrame frame);
 
         /** Handles a fragment of the current Data frame's body. {@code last} is true for the final fragment. */
-        void body(ByteBuffer piece, boolean last);
+        void body(ByteBuffer fragment, boolean last);
     }
 
     private final ByteBuffer header = ByteBuffer.allocate(YamuxCodec.HEADER_BYTES);
@@ -20,12 +20,12 @@ final class YamuxInlet {
 
     /** Consumes all of {@code data} and returns null, or stops at a rejected frame and returns the rejection. */
     @Nullable
-    YamuxRejection feed(ByteBuffer data, Frames frames) {
+    YamuxRejection feed(ByteBuffer data, FrameHandler handler) {
         while (data.hasRemaining()) {
             if (bodyLeft > 0) {
                 int bytes = (int) Math.min(bodyLeft, data.remaining());
                 bodyLeft -= bytes;
-                frames.body(data.slice(data.position(), bytes), bodyLeft == 0);
+                handler.body(data.slice(data.position(), bytes), bodyLeft == 0);
                 data.position(data.position() + bytes);
                 continue;
             }
@@ -33,7 +33,7 @@ final class YamuxInlet {
             if (frame == null) {
                 return null;
             }
-            YamuxRejection refused = frames.header(frame);
+            YamuxRejection refused = handler.header(frame);
             if (refused != null) {
                 return refused;
             }
