@@ -21,7 +21,7 @@ public final class NapsterClient
     private final int server;
     private boolean up = true;
     private @Nullable String searching;
-    private long askedNs;
+    private long searchStartNs;
     private long deadlineNs = Env.NEVER;
     private List<Result> results = new ArrayList<>();
 
@@ -54,12 +54,12 @@ public final class NapsterClient
             case OverlayInput.LinkDown<NapsterMessage, NapsterCommand> in -> {
                 if (in.peer() == server) {
                     up = false;
-                    giveUp("the connection to the server is lost", env);
+                    failSearch("the connection to the server is lost", env);
                 }
             }
             case OverlayInput.Tick<NapsterMessage, NapsterCommand> in -> {
                 if (env.nowNs() >= deadlineNs) {
-                    giveUp("no response within " + TIMEOUT.toSeconds() + " s", env);
+                    failSearch("no response within " + TIMEOUT.toSeconds() + " s", env);
                 }
             }
         }
@@ -67,28 +67,28 @@ public final class NapsterClient
 
     private void command(NapsterCommand command, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
         if (!up) {
-            tell(new NapsterEvent.Failed(what(command), "the connection to the server is lost"), env);
+            emit(new NapsterEvent.Failed(subject(command), "the connection to the server is lost"), env);
             return;
         }
         switch (command) {
-            case NapsterCommand.Enter c -> say(c.login(), env);
-            case NapsterCommand.Offer c -> say(new NapsterMessage.Share(c.tune()), env);
+            case NapsterCommand.Enter c -> send(c.login(), env);
+            case NapsterCommand.Offer c -> send(new NapsterMessage.Share(c.tune()), env);
             case NapsterCommand.Find c -> {
                 if (searching != null) {
-                    tell(new NapsterEvent.Failed(c.words(), "another search is in progress"), env);
+                    emit(new NapsterEvent.Failed(c.words(), "another search is in progress"), env);
                     return;
                 }
                 searching = c.words();
-                askedNs = env.nowNs();
-                deadlineNs = askedNs + TIMEOUT.toNanos();
+                searchStartNs = env.nowNs();
+                deadlineNs = searchStartNs + TIMEOUT.toNanos();
                 results = new ArrayList<>();
-                say(new NapsterMessage.Search(c.words(), RESULTS_MAX, List.of()), env);
+                send(new NapsterMessage.Search(c.words(), RESULTS_MAX, List.of()), env);
             }
-            case NapsterCommand.Fetch c -> say(new NapsterMessage.Download(c.nick(), c.file()), env);
+            case NapsterCommand.Fetch c -> send(new NapsterMessage.Download(c.nick(), c.file()), env);
         }
     }
 
-    private static String what(NapsterCommand command) {
+    private static String subject(NapsterCommand command) {
         return switch (command) {
             case NapsterCommand.Enter c -> "login";
             case NapsterCommand.Offer c -> c.tune().file();
@@ -99,8 +99,8 @@ public final class NapsterClient
 
     private void received(NapsterMessage message, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
         switch (message) {
-            case NapsterMessage.LoginAccepted m -> tell(new NapsterEvent.LoggedIn(), env);
-            case NapsterMessage.LoginError m -> tell(new NapsterEvent.Failed("login", m.text()), env);
+            case NapsterMessage.LoginAccepted m -> emit(new NapsterEvent.LoggedIn(), env);
+            case NapsterMessage.LoginError m -> emit(new NapsterEvent.Failed("login", m.text()), env);
             case Result m -> {
                 if (searching != null && results.size() < RESULTS_MAX) {
                     results.add(m);
@@ -111,17 +111,17 @@ public final class NapsterClient
                     String words = searching;
                     searching = null;
                     deadlineNs = Env.NEVER;
-                    tell(new NapsterEvent.Found(words, List.copyOf(results), env.nowNs() - askedNs), env);
+                    emit(new NapsterEvent.Found(words, List.copyOf(results), env.nowNs() - searchStartNs), env);
                 }
             }
-            case NapsterMessage.DownloadAccepted m -> tell(new NapsterEvent.Accepted(m), env);
-            case NapsterMessage.NotAvailable m -> tell(new NapsterEvent.Failed(m.file(), "not available"), env);
+            case NapsterMessage.DownloadAccepted m -> emit(new NapsterEvent.Accepted(m), env);
+            case NapsterMessage.NotAvailable m -> emit(new NapsterEvent.Failed(m.file(), "not available"), env);
             case NapsterMessage.UploadAsked m -> {
-                say(new NapsterMessage.UploadAccepted(m.nick(), m.file()), env);
-                tell(new NapsterEvent.Wanted(m.nick(), m.file()), env);
+                send(new NapsterMessage.UploadAccepted(m.nick(), m.file()), env);
+                emit(new NapsterEvent.Wanted(m.nick(), m.file()), env);
             }
             // During a search, an error from the server refers to that search.
-            case NapsterMessage.Refused m -> giveUp(m.text(), env);
+            case NapsterMessage.Refused m -> failSearch(m.text(), env);
             case NapsterMessage.Statistics m -> {}
             case NapsterMessage.Login m -> {}
             case NapsterMessage.Share m -> {}
@@ -133,20 +133,20 @@ public final class NapsterClient
         }
     }
 
-    private void giveUp(String reason, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
+    private void failSearch(String reason, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
         deadlineNs = Env.NEVER;
         if (searching != null) {
             String words = searching;
             searching = null;
-            tell(new NapsterEvent.Failed(words, reason), env);
+            emit(new NapsterEvent.Failed(words, reason), env);
         }
     }
 
-    private void say(NapsterMessage message, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
+    private void send(NapsterMessage message, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
         env.out(new OverlayOutput.Send<>(server, message));
     }
 
-    private static void tell(NapsterEvent event, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
+    private static void emit(NapsterEvent event, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
         env.out(new OverlayOutput.Notify<>(event));
     }
 }

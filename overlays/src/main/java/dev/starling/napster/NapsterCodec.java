@@ -34,8 +34,8 @@ public final class NapsterCodec {
     /** The maximum payload length. */
     public static final int TEXT_BYTES_MAX = 2048;
 
-    private static final int ASK_CALL = 500;
-    private static final int CALL_ASKED = 501;
+    private static final int ALTERNATE_DOWNLOAD_REQUEST = 500;
+    private static final int ALTERNATE_DOWNLOAD_ACK = 501;
     private static final String CONTAINS = "FILENAME CONTAINS ";
 
     private NapsterCodec() {}
@@ -47,7 +47,7 @@ public final class NapsterCodec {
     public static Optional<Bytes> answer(NapsterMessage message) {
         try {
             return Optional.of(encode(message));
-        } catch (IllegalArgumentException unsayable) {
+        } catch (IllegalArgumentException unencodable) {
             return Optional.empty();
         }
     }
@@ -107,19 +107,19 @@ public final class NapsterCodec {
         return switch (message) {
             case LoginError m -> m.text();
             case Login m ->
-                Fields.word(m.nick()) + " " + Fields.word(m.password()) + " " + m.port() + " "
-                        + Fields.quoted(m.client()) + " " + m.link();
+                MessageFields.word(m.nick()) + " " + MessageFields.word(m.password()) + " " + m.port() + " "
+                        + MessageFields.quoted(m.client()) + " " + m.link();
             case LoginAccepted m -> m.email();
             case Share m -> text(m.tune());
             // This is the only file name without quotes, because servers look up the whole payload.
-            case Unshare m -> Fields.unquoted(m.file());
+            case Unshare m -> MessageFields.unquoted(m.file());
             case Search m -> text(m);
-            case Result m -> text(m.tune()) + " " + Fields.word(m.nick()) + " " + number(m.ip()) + " " + m.link();
+            case Result m -> text(m.tune()) + " " + MessageFields.word(m.nick()) + " " + number(m.ip()) + " " + m.link();
             case SearchEnd m -> "";
             case Download m -> ofUser(m.nick(), m.file());
             case DownloadAccepted m ->
-                Fields.word(m.nick()) + " " + number(m.ip()) + " " + m.port() + " " + Fields.quoted(m.file()) + " "
-                        + Fields.word(m.md5()) + " " + m.link();
+                MessageFields.word(m.nick()) + " " + number(m.ip()) + " " + m.port() + " " + MessageFields.quoted(m.file()) + " "
+                        + MessageFields.word(m.md5()) + " " + m.link();
             case NotAvailable m -> ofUser(m.nick(), m.file());
             case Statistics m -> m.users() + " " + m.files() + " " + m.gigabytes();
             case Refused m -> m.text();
@@ -134,7 +134,7 @@ public final class NapsterCodec {
      * is firewalled.
      */
     public static Other askCall(String nick, String file) {
-        return new Other(ASK_CALL, ofUser(nick, file));
+        return new Other(ALTERNATE_DOWNLOAD_REQUEST, ofUser(nick, file));
     }
 
     /**
@@ -143,7 +143,7 @@ public final class NapsterCodec {
      */
     public static Optional<DownloadAccepted> callAsked(Other message) {
         try {
-            return message.type() == CALL_ASKED && message(204, message.text()) instanceof DownloadAccepted where
+            return message.type() == ALTERNATE_DOWNLOAD_ACK && message(204, message.text()) instanceof DownloadAccepted where
                     ? Optional.of(where)
                     : Optional.empty();
         } catch (IllegalArgumentException unreadable) {
@@ -152,17 +152,17 @@ public final class NapsterCodec {
     }
 
     private static String ofUser(String nick, String file) {
-        return Fields.word(nick) + " " + Fields.quoted(file);
+        return MessageFields.word(nick) + " " + MessageFields.quoted(file);
     }
 
     static String text(Tune tune) {
-        return Fields.quoted(tune.file()) + " " + Fields.word(tune.md5()) + " " + tune.size() + " " + tune.kbps() + " "
+        return MessageFields.quoted(tune.file()) + " " + MessageFields.word(tune.md5()) + " " + tune.size() + " " + tune.kbps() + " "
                 + tune.hertz() + " " + tune.seconds();
     }
 
     private static String text(Search search) {
         StringBuilder text = new StringBuilder(CONTAINS)
-                .append(Fields.quoted(search.words()))
+                .append(MessageFields.quoted(search.words()))
                 .append(" MAX_RESULTS ")
                 .append(search.resultsMax());
         for (Condition condition : search.conditions()) {
@@ -216,46 +216,46 @@ public final class NapsterCodec {
     }
 
     private static NapsterMessage message(int type, String text) {
-        Fields in = switch (type) {
-            case 2, 6, 100, 200, 201, 203, 204, 206, 214, 607, 608 -> Fields.of(text);
-            default -> Fields.of("");
+        MessageFields in = switch (type) {
+            case 2, 6, 100, 200, 201, 203, 204, 206, 214, 607, 608 -> MessageFields.of(text);
+            default -> MessageFields.of("");
         };
         return switch (type) {
             case 0 -> new LoginError(text);
             // Type 6 is the first login of a new nick, with an e-mail address appended.
-            case 2, 6 -> new Login(in.word(), in.word(), (int) in.number(65_535), in.text(), in.small());
+            case 2, 6 -> new Login(in.word(), in.word(), (int) in.number(65_535), in.text(), in.nextInt());
             case 3 -> new LoginAccepted(text);
             case 100 -> new Share(tune(in));
-            case 102 -> new Unshare(Fields.withoutQuotes(text));
+            case 102 -> new Unshare(MessageFields.withoutQuotes(text));
             case 200 -> search(in);
-            case 201 -> new Result(tune(in), in.word(), ip(in), in.small());
+            case 201 -> new Result(tune(in), in.word(), ip(in), in.nextInt());
             case 202 -> new SearchEnd();
             case 203 -> new Download(in.word(), in.text());
             case 204 ->
-                new DownloadAccepted(in.word(), ip(in), (int) in.number(65_535), in.text(), in.word(), in.small());
+                new DownloadAccepted(in.word(), ip(in), (int) in.number(65_535), in.text(), in.word(), in.nextInt());
             case 206 -> new NotAvailable(in.word(), in.text());
             case 214 -> new Statistics(in.number(Long.MAX_VALUE), in.number(Long.MAX_VALUE), in.number(Long.MAX_VALUE));
             case 404 -> new Refused(text);
-            case 607 -> new UploadAsked(in.word(), in.text(), in.more() ? in.small() : 0);
+            case 607 -> new UploadAsked(in.word(), in.text(), in.hasNext() ? in.nextInt() : 0);
             case 608 -> new UploadAccepted(in.word(), in.text());
             default -> new Other(type, text);
         };
     }
 
-    private static Tune tune(Fields in) {
-        return new Tune(in.text(), in.word(), in.number(Long.MAX_VALUE), in.small(), in.small(), in.small());
+    private static Tune tune(MessageFields in) {
+        return new Tune(in.text(), in.word(), in.number(Long.MAX_VALUE), in.nextInt(), in.nextInt(), in.nextInt());
     }
 
-    private static IpAddress ip(Fields in) {
+    private static IpAddress ip(MessageFields in) {
         return IpAddress.ofIpv4(Integer.reverseBytes((int) in.number(0xffff_ffffL)));
     }
 
-    private static Search search(Fields in) {
+    private static Search search(MessageFields in) {
         StringBuilder words = new StringBuilder();
         int max = Integer.MAX_VALUE;
         List<Condition> conditions = new ArrayList<>();
         boolean wma = false;
-        while (in.more()) {
+        while (in.hasNext()) {
             String field = in.text();
             switch (field) {
                 case "FILENAME" -> {
@@ -264,9 +264,9 @@ public final class NapsterCodec {
                     }
                     words.append(words.isEmpty() ? "" : " ").append(in.text());
                 }
-                case "MAX_RESULTS" -> max = in.small();
+                case "MAX_RESULTS" -> max = in.nextInt();
                 case "LINESPEED", "BITRATE", "FREQ" ->
-                    conditions.add(new Condition(Condition.Field.valueOf(field), comparison(in.text()), in.small()));
+                    conditions.add(new Condition(Condition.Field.valueOf(field), comparison(in.text()), in.nextInt()));
                 case Search.WMA -> wma = true;
                 // This server has no links to other servers, so every search is local.
                 case "LOCAL_ONLY" -> {}

@@ -18,15 +18,15 @@ public final class NapsterDownload implements Machine<TransferInput, TransferOut
     private final String nick;
     private final String file;
     private final long size;
-    private final byte[] head;
-    private final StringBuilder other = new StringBuilder();
+    private final byte[] sizeDigits;
+    private final StringBuilder errorText = new StringBuilder();
     private long offset;
-    private boolean called;
-    private boolean asked;
+    private boolean inbound;
+    private boolean requested;
     /** The number of digits of the size that have arrived. */
     private int matched;
 
-    private boolean over;
+    private boolean finished;
 
     /**
      * Creates a download on an outgoing connection.
@@ -41,11 +41,11 @@ public final class NapsterDownload implements Machine<TransferInput, TransferOut
             throw new IllegalArgumentException(
                     "the offset must be from 0 to the file size " + size + ", not " + offset);
         }
-        this.nick = Fields.word(nick);
-        this.file = Fields.quoted(file);
+        this.nick = MessageFields.word(nick);
+        this.file = MessageFields.quoted(file);
         this.size = size;
         this.offset = offset;
-        head = String.valueOf(size).getBytes(StandardCharsets.US_ASCII);
+        sizeDigits = String.valueOf(size).getBytes(StandardCharsets.US_ASCII);
     }
 
     /**
@@ -54,7 +54,7 @@ public final class NapsterDownload implements Machine<TransferInput, TransferOut
      */
     public static NapsterDownload called(String nick, String file, long size, long offset) {
         NapsterDownload download = new NapsterDownload(nick, file, size, offset);
-        download.called = true;
+        download.inbound = true;
         return download;
     }
 
@@ -65,16 +65,16 @@ public final class NapsterDownload implements Machine<TransferInput, TransferOut
 
     @Override
     public void handle(TransferInput input, Env<? super TransferOutput> env) {
-        if (over) {
+        if (finished) {
             return;
         }
         switch (input) {
             case TransferInput.Begin in -> {
-                if (called) {
-                    asked = true;
-                    matched = head.length;
+                if (inbound) {
+                    requested = true;
+                    matched = sizeDigits.length;
                     env.out(new TransferOutput.Send(Bytes.utf8(String.valueOf(offset))));
-                    finishIfWhole(env);
+                    finishIfComplete(env);
                 }
             }
             case TransferInput.Received in -> received(in.data(), env);
@@ -82,27 +82,27 @@ public final class NapsterDownload implements Machine<TransferInput, TransferOut
                 throw new IllegalStateException("Served is not a valid input for a download");
             case TransferInput.Ended in ->
                 fail(
-                        other.isEmpty() ? "closed" : "refused",
-                        other.isEmpty()
+                        errorText.isEmpty() ? "closed" : "refused",
+                        errorText.isEmpty()
                                 ? "the connection ended after " + offset + " bytes"
-                                : "the uploader responded: " + other,
+                                : "the uploader responded: " + errorText,
                         env);
         }
     }
 
     private void received(ByteBuffer data, Env<? super TransferOutput> env) {
-        while (data.hasRemaining() && !over) {
-            if (!asked) {
-                ask(data.get(), env);
-            } else if (!other.isEmpty()) {
-                refusal(data, env);
-            } else if (matched < head.length) {
+        while (data.hasRemaining() && !finished) {
+            if (!requested) {
+                onGreeting(data.get(), env);
+            } else if (!errorText.isEmpty()) {
+                collectError(data, env);
+            } else if (matched < sizeDigits.length) {
                 byte next = data.get();
-                if (next == head[matched]) {
+                if (next == sizeDigits[matched]) {
                     matched++;
-                    finishIfWhole(env);
+                    finishIfComplete(env);
                 } else {
-                    other.append(String.valueOf(size), 0, matched).append((char) (next & 0x7f));
+                    errorText.append(String.valueOf(size), 0, matched).append((char) (next & 0x7f));
                 }
             } else {
                 content(data, env);
@@ -110,24 +110,24 @@ public final class NapsterDownload implements Machine<TransferInput, TransferOut
         }
     }
 
-    private void ask(byte greeting, Env<? super TransferOutput> env) {
+    private void onGreeting(byte greeting, Env<? super TransferOutput> env) {
         if (greeting != '1') {
             fail("bad-greeting", "the uploader did not start with the greeting \"1\"", env);
             return;
         }
-        asked = true;
+        requested = true;
         env.out(new TransferOutput.Send(Bytes.utf8("GET")));
         env.out(new TransferOutput.Send(WireText.bytes(nick + " " + file + " " + offset)));
     }
 
     /** Collects an error text or an unexpected size, until the connection ends or the text is long enough to report. */
-    private void refusal(ByteBuffer data, Env<? super TransferOutput> env) {
-        while (data.hasRemaining() && other.length() < ERROR_BYTES_MAX) {
+    private void collectError(ByteBuffer data, Env<? super TransferOutput> env) {
+        while (data.hasRemaining() && errorText.length() < ERROR_BYTES_MAX) {
             byte next = data.get();
-            other.append(next >= ' ' && next < 127 ? (char) next : '?');
+            errorText.append(next >= ' ' && next < 127 ? (char) next : '?');
         }
-        if (other.length() >= ERROR_BYTES_MAX) {
-            fail("refused", "the uploader responded: " + other, env);
+        if (errorText.length() >= ERROR_BYTES_MAX) {
+            fail("refused", "the uploader responded: " + errorText, env);
         }
     }
 
@@ -136,18 +136,18 @@ public final class NapsterDownload implements Machine<TransferInput, TransferOut
         env.out(new TransferOutput.Content(offset, data.slice(data.position(), length)));
         data.position(data.position() + length);
         offset += length;
-        finishIfWhole(env);
+        finishIfComplete(env);
     }
 
-    private void finishIfWhole(Env<? super TransferOutput> env) {
-        if (matched == head.length && offset == size) {
-            over = true;
+    private void finishIfComplete(Env<? super TransferOutput> env) {
+        if (matched == sizeDigits.length && offset == size) {
+            finished = true;
             env.out(new TransferOutput.Done());
         }
     }
 
     private void fail(String code, String reason, Env<? super TransferOutput> env) {
-        over = true;
+        finished = true;
         env.out(new TransferOutput.Failed(code, reason));
     }
 }

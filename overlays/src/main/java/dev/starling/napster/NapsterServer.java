@@ -34,8 +34,8 @@ public final class NapsterServer
 
     private final NapsterConfig config;
     private final IntFunction<IpAddress> addressOf;
-    private final Index index = new Index();
-    private final UserRequests requests = new UserRequests(index);
+    private final FileIndex index = new FileIndex();
+    private final UserRequestHandler requests = new UserRequestHandler(index);
     private final ArrayDeque<Request> queue = new ArrayDeque<>();
     /** The time at which the request at the head of the queue completes. */
     private long headDoneNs = Env.NEVER;
@@ -85,7 +85,7 @@ public final class NapsterServer
             case OverlayInput.Received<NapsterMessage, NapsterCommand> in ->
                 received(new Request(in.from(), in.message(), env.nowNs()), env);
             case OverlayInput.Tick<NapsterMessage, NapsterCommand> in -> serveDue(env);
-            case OverlayInput.LinkDown<NapsterMessage, NapsterCommand> in -> index.leave(in.peer());
+            case OverlayInput.LinkDown<NapsterMessage, NapsterCommand> in -> index.removeUser(in.peer());
             case OverlayInput.LinkUp<NapsterMessage, NapsterCommand> in -> {}
             case OverlayInput.Command<NapsterMessage, NapsterCommand> in ->
                 throw new IllegalArgumentException("a Napster server accepts no commands");
@@ -122,12 +122,12 @@ public final class NapsterServer
 
     private void serve(Request request, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
         int from = request.from();
-        Index.User user = index.user(from);
+        FileIndex.User user = index.user(from);
         if (request.message() instanceof Login login) {
             login(from, login, env);
             return;
         }
-        if (request.message() instanceof NapsterMessage.Other check && check.type() == UserRequests.NICK_CHECK) {
+        if (request.message() instanceof NapsterMessage.Other check && check.type() == UserRequestHandler.NICK_CHECK) {
             send(from, requests.nickCheck(check.text()), env);
             return;
         }
@@ -137,7 +137,7 @@ public final class NapsterServer
         }
         switch (request.message()) {
             case Share m -> {
-                if (!isSayable(m.tune())) {
+                if (!isEncodable(m.tune())) {
                     send(from, new Refused("invalid file name or digest"), env);
                 } else if (user.files.size() < config.filesPerUserMax()) {
                     index.add(user, m.tune());
@@ -155,36 +155,36 @@ public final class NapsterServer
             case Download m -> download(user, m, env);
             case UploadAccepted m -> accepted(user, m, env);
             case Login m -> throw new IllegalStateException("a login should have been handled earlier");
-            case LoginError m -> unknown(from, env);
-            case LoginAccepted m -> unknown(from, env);
-            case Result m -> unknown(from, env);
-            case SearchEnd m -> unknown(from, env);
-            case DownloadAccepted m -> unknown(from, env);
-            case NotAvailable m -> unknown(from, env);
+            case LoginError m -> refuseUnknown(from, env);
+            case LoginAccepted m -> refuseUnknown(from, env);
+            case Result m -> refuseUnknown(from, env);
+            case SearchEnd m -> refuseUnknown(from, env);
+            case DownloadAccepted m -> refuseUnknown(from, env);
+            case NotAvailable m -> refuseUnknown(from, env);
             case Statistics m -> send(from, new Statistics(index.users(), index.files(), index.gigabytes()), env);
-            case Refused m -> unknown(from, env);
-            case UploadAsked m -> unknown(from, env);
+            case Refused m -> refuseUnknown(from, env);
+            case UploadAsked m -> refuseUnknown(from, env);
             case NapsterMessage.Other m -> requests.serve(user, m, env);
         }
     }
 
     /** Returns whether the responses that mention this file can be encoded. */
-    private static boolean isSayable(NapsterMessage.Tune tune) {
+    private static boolean isEncodable(NapsterMessage.Tune tune) {
         return tune.file().length() <= FILE_CHARS_MAX
                 && !tune.file().contains("\"")
                 && tune.md5().length() <= DIGEST_CHARS_MAX
-                && Fields.isWord(tune.md5());
+                && MessageFields.isWord(tune.md5());
     }
 
     private void login(int from, Login login, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
-        if (!UserRequests.isNick(login.nick())) {
+        if (!UserRequestHandler.isNick(login.nick())) {
             send(
                     from,
-                    new LoginError("nicks have up to " + UserRequests.NICK_CHARS_MAX + " letters and no blanks"),
+                    new LoginError("nicks have up to " + UserRequestHandler.NICK_CHARS_MAX + " letters and no blanks"),
                     env);
         } else if (index.users() >= config.usersMax()) {
             send(from, new LoginError("the server is full"), env);
-        } else if (index.enter(from, login, addressOf.apply(from))) {
+        } else if (index.addUser(from, login, addressOf.apply(from))) {
             send(from, new LoginAccepted("anon@starling"), env);
         } else {
             send(from, new LoginError("that nick is already logged in"), env);
@@ -192,32 +192,32 @@ public final class NapsterServer
     }
 
     private void download(
-            Index.User asker, Download wanted, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
-        Index.User owner = index.user(wanted.nick());
+            FileIndex.User downloader, Download wanted, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
+        FileIndex.User owner = index.user(wanted.nick());
         if (owner == null || !owner.files.containsKey(wanted.file())) {
-            send(asker.peer, new NotAvailable(wanted.nick(), wanted.file()), env);
+            send(downloader.peer, new NotAvailable(wanted.nick(), wanted.file()), env);
         } else if (owner.login.port() == 0) {
             // The uploader is firewalled, so the downloader must send an alternate download request.
-            send(asker.peer, accepted(owner, wanted.file()), env);
+            send(downloader.peer, accepted(owner, wanted.file()), env);
         } else {
-            send(owner.peer, new UploadAsked(asker.login.nick(), wanted.file(), asker.login.link()), env);
+            send(owner.peer, new UploadAsked(downloader.login.nick(), wanted.file(), downloader.login.link()), env);
         }
     }
 
     private void accepted(
-            Index.User owner, UploadAccepted given, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
-        Index.User asker = index.user(given.nick());
-        if (asker != null) {
-            send(asker.peer, accepted(owner, given.file()), env);
+            FileIndex.User owner, UploadAccepted given, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
+        FileIndex.User downloader = index.user(given.nick());
+        if (downloader != null) {
+            send(downloader.peer, accepted(owner, given.file()), env);
         }
     }
 
-    static DownloadAccepted accepted(Index.User owner, String file) {
+    static DownloadAccepted accepted(FileIndex.User owner, String file) {
         return new DownloadAccepted(
                 owner.login.nick(), owner.ip, owner.login.port(), file, NO_DIGEST, owner.login.link());
     }
 
-    private static void unknown(int from, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
+    private static void refuseUnknown(int from, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
         send(from, new Refused("unknown command"), env);
     }
 

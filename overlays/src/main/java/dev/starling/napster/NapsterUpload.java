@@ -23,12 +23,12 @@ public final class NapsterUpload implements Machine<TransferInput, TransferOutpu
     private static final int REQUEST_BYTES_MAX = 2_048;
 
     private final Map<Long, Offered> files;
-    private final boolean calls;
+    private final boolean outbound;
     private String offer = "";
     private boolean greeted;
     private final ByteArrayOutputStream request = new ByteArrayOutputStream();
     private boolean serving;
-    private boolean over;
+    private boolean finished;
 
     /**
      * Creates an upload on an incoming connection.
@@ -39,9 +39,9 @@ public final class NapsterUpload implements Machine<TransferInput, TransferOutpu
         this(files, false);
     }
 
-    private NapsterUpload(Map<Long, Offered> files, boolean calls) {
+    private NapsterUpload(Map<Long, Offered> files, boolean outbound) {
         this.files = Map.copyOf(files);
-        this.calls = calls;
+        this.outbound = outbound;
     }
 
     /** Creates an upload for a client to which the greeting {@code 1} has already been sent. */
@@ -60,18 +60,18 @@ public final class NapsterUpload implements Machine<TransferInput, TransferOutpu
      */
     public static NapsterUpload calling(String nick, long index, Offered file) {
         NapsterUpload upload = new NapsterUpload(Map.of(index, file), true);
-        upload.offer = Fields.word(nick) + " " + Fields.quoted(file.name()) + " " + file.size();
+        upload.offer = MessageFields.word(nick) + " " + MessageFields.quoted(file.name()) + " " + file.size();
         return upload;
     }
 
     @Override
     public void handle(TransferInput input, Env<? super TransferOutput> env) {
-        if (over) {
+        if (finished) {
             return;
         }
         switch (input) {
             case TransferInput.Begin in -> {
-                if (!calls && !greeted) {
+                if (!outbound && !greeted) {
                     env.out(new TransferOutput.Send(Bytes.utf8("1")));
                 }
             }
@@ -91,8 +91,8 @@ public final class NapsterUpload implements Machine<TransferInput, TransferOutpu
         if (serving) {
             return;
         }
-        if (calls) {
-            asked(Bytes.wrap(bytes).text(), env);
+        if (outbound) {
+            onDownloaderData(Bytes.wrap(bytes).text(), env);
             return;
         }
         if (request.size() + bytes.length > REQUEST_BYTES_MAX) {
@@ -110,7 +110,7 @@ public final class NapsterUpload implements Machine<TransferInput, TransferOutpu
     }
 
     /** Reads the downloader's greeting and then its offset, which has no terminator. */
-    private void asked(String text, Env<? super TransferOutput> env) {
+    private void onDownloaderData(String text, Env<? super TransferOutput> env) {
         String offset = text;
         if (!greeted) {
             if (!text.startsWith("1")) {
@@ -163,7 +163,7 @@ public final class NapsterUpload implements Machine<TransferInput, TransferOutpu
     }
 
     private void end(Env<? super TransferOutput> env) {
-        over = true;
+        finished = true;
         env.out(new TransferOutput.Done());
     }
 }

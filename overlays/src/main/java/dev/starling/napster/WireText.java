@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
  * bytes. This lets a client request a file by exactly the name that another client shared.
  */
 final class WireText {
-    private static final int HALF = 0xdc00;
+    private static final int SURROGATE_BASE = 0xdc00;
     private static final int HIGH_BYTES = 0x80;
 
     private WireText() {}
@@ -25,7 +25,7 @@ final class WireText {
         CharBuffer out = CharBuffer.allocate(bytes.length);
         for (CoderResult result = utf8.decode(in, out, true); result.isError(); result = utf8.decode(in, out, true)) {
             for (int i = 0; i < result.length(); i++) {
-                out.put((char) (HALF + Byte.toUnsignedInt(in.get())));
+                out.put((char) (SURROGATE_BASE + Byte.toUnsignedInt(in.get())));
             }
         }
         return out.flip().toString();
@@ -38,7 +38,7 @@ final class WireText {
             int c = text.codePointAt(i);
             if (isByte(c)) {
                 out.writeBytes(text.substring(plain, i).getBytes(StandardCharsets.UTF_8));
-                out.write(c - HALF);
+                out.write(c - SURROGATE_BASE);
                 plain = i + 1;
             }
         }
@@ -47,7 +47,7 @@ final class WireText {
     }
 
     private static boolean isByte(int c) {
-        return c >= HALF + HIGH_BYTES && c <= HALF + 0xff;
+        return c >= SURROGATE_BASE + HIGH_BYTES && c <= SURROGATE_BASE + 0xff;
     }
 
     /**
@@ -56,7 +56,7 @@ final class WireText {
      */
     static String readable(String text) {
         return text.codePoints()
-                .map(c -> isByte(c) ? c - HALF : c)
+                .map(c -> isByte(c) ? c - SURROGATE_BASE : c)
                 .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
                 .toString();
     }

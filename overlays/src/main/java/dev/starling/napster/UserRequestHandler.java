@@ -13,7 +13,7 @@ import dev.starling.napster.NapsterMessage.Tune;
  * Handles the client requests other than searches and ordinary downloads, such as browsing, private messages and user
  * lookups.
  */
-final class UserRequests {
+final class UserRequestHandler {
     static final int NICK_CHECK = 7;
     static final int NICK_CHARS_MAX = 64;
 
@@ -23,28 +23,28 @@ final class UserRequests {
     private static final int UNSHARE_ALL = 110;
     private static final int MESSAGE = 205;
     private static final int BROWSE = 211;
-    private static final int BROWSED = 212;
+    private static final int BROWSE_RESULT = 212;
     private static final int BROWSE_END = 213;
     private static final int STATISTICS = 214;
     private static final int DOWNLOAD_BEGINS = 218;
     private static final int UPLOAD_ENDS = 221;
     private static final int PUSH = 500;
-    private static final int PUSH_ASKED = 501;
+    private static final int PUSH_ACK = 501;
     private static final int LINK = 600;
-    private static final int LINK_TOLD = 601;
+    private static final int LINK_RESPONSE = 601;
     private static final int PING = 751;
     private static final int PONG = 752;
 
-    private static final String NOBODY = "no such user is logged in";
+    private static final String UNKNOWN_USER = "no such user is logged in";
 
-    private final Index index;
+    private final FileIndex index;
 
-    UserRequests(Index index) {
+    UserRequestHandler(FileIndex index) {
         this.index = index;
     }
 
     static boolean isNick(String nick) {
-        return nick.length() <= NICK_CHARS_MAX && Fields.isWord(nick);
+        return nick.length() <= NICK_CHARS_MAX && MessageFields.isWord(nick);
     }
 
     /** Returns the response to a nick check, which a client sends before its first login. */
@@ -55,7 +55,7 @@ final class UserRequests {
         return new Other(index.user(nick) == null ? NICK_FREE : NICK_TAKEN, "");
     }
 
-    void serve(Index.User user, Other request, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
+    void serve(FileIndex.User user, Other request, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
         switch (request.type()) {
             case UNSHARE_ALL -> index.tunes(user).forEach(tune -> index.remove(user, tune.file()));
             case BROWSE -> browse(user, request.text(), env);
@@ -63,15 +63,15 @@ final class UserRequests {
                 NapsterServer.send(user.peer, new Statistics(index.users(), index.files(), index.gigabytes()), env);
             case PUSH -> push(user, request.text(), env);
             case LINK -> {
-                Index.User other = index.user(request.text());
+                FileIndex.User other = index.user(request.text());
                 if (other == null) {
-                    refuse(user, NOBODY, env);
+                    refuse(user, UNKNOWN_USER, env);
                 } else {
                     NapsterServer.send(
-                            user.peer, new Other(LINK_TOLD, other.login.nick() + " " + other.login.link()), env);
+                            user.peer, new Other(LINK_RESPONSE, other.login.nick() + " " + other.login.link()), env);
                 }
             }
-            case MESSAGE, PING, PONG -> passOn(user, request, env);
+            case MESSAGE, PING, PONG -> forward(user, request, env);
             default -> {
                 // Transfer notifications need no response, and this server does not count transfers.
                 if (request.type() < DOWNLOAD_BEGINS || request.type() > UPLOAD_ENDS) {
@@ -84,47 +84,47 @@ final class UserRequests {
         }
     }
 
-    private void browse(Index.User user, String nick, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
-        Index.User other = index.user(nick);
+    private void browse(FileIndex.User user, String nick, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
+        FileIndex.User other = index.user(nick);
         if (other != null) {
             for (Tune tune : index.tunes(other)) {
-                NapsterServer.send(user.peer, new Other(BROWSED, nick + " " + NapsterCodec.text(tune)), env);
+                NapsterServer.send(user.peer, new Other(BROWSE_RESULT, nick + " " + NapsterCodec.text(tune)), env);
             }
         }
         NapsterServer.send(user.peer, new Other(BROWSE_END, nick), env);
     }
 
     /** Handles an alternate download request by asking the firewalled uploader to connect to the downloader. */
-    private void push(Index.User user, String text, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
+    private void push(FileIndex.User user, String text, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
         String nick;
         String file;
         try {
-            Fields in = Fields.of(text);
+            MessageFields in = MessageFields.of(text);
             nick = in.text();
             file = in.text();
         } catch (IllegalArgumentException e) {
             refuse(user, String.valueOf(e.getMessage()), env);
             return;
         }
-        Index.User owner = index.user(nick);
+        FileIndex.User owner = index.user(nick);
         if (owner == null || !owner.files.containsKey(file)) {
             NapsterServer.send(user.peer, new NotAvailable(nick, file), env);
         } else if (user.login.port() == 0) {
             refuse(user, "both clients are firewalled", env);
         } else {
             DownloadAccepted where = NapsterServer.accepted(user, file);
-            NapsterServer.send(owner.peer, new Other(PUSH_ASKED, NapsterCodec.text(where)), env);
+            NapsterServer.send(owner.peer, new Other(PUSH_ACK, NapsterCodec.text(where)), env);
         }
     }
 
     /** Forwards a message to the user named at the start of its text, replacing that nick with the sender's. */
-    private void passOn(Index.User from, Other request, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
+    private void forward(FileIndex.User from, Other request, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
         int blank = request.text().indexOf(' ');
         String nick = blank < 0 ? request.text() : request.text().substring(0, blank);
         String rest = blank < 0 ? "" : request.text().substring(blank);
-        Index.User to = index.user(nick);
+        FileIndex.User to = index.user(nick);
         if (to == null) {
-            refuse(from, NOBODY, env);
+            refuse(from, UNKNOWN_USER, env);
         } else if (WireText.bytes(from.login.nick() + rest).length() > NapsterCodec.TEXT_BYTES_MAX) {
             refuse(from, "the message is too long", env);
         } else {
@@ -133,7 +133,7 @@ final class UserRequests {
     }
 
     private static void refuse(
-            Index.User user, String why, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
-        NapsterServer.send(user.peer, new Refused(why), env);
+            FileIndex.User user, String reason, Env<? super OverlayOutput<NapsterMessage, NapsterEvent>> env) {
+        NapsterServer.send(user.peer, new Refused(reason), env);
     }
 }

@@ -4,19 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A parser for the fields of a message: space-separated words, and double-quoted strings that may contain spaces. */
-final class Fields {
+final class MessageFields {
     private final List<String> all = new ArrayList<>();
     private int next;
 
-    private Fields() {}
+    private MessageFields() {}
 
     /**
      * Splits a text into fields.
      *
      * @throws IllegalArgumentException if a quote is unterminated or starts inside a word
      */
-    static Fields of(String text) {
-        Fields fields = new Fields();
+    static MessageFields of(String text) {
+        MessageFields fields = new MessageFields();
         int at = 0;
         while (at < text.length()) {
             char first = text.charAt(at);
@@ -32,7 +32,7 @@ final class Fields {
             end = end < 0 ? text.length() : end;
             String field = text.substring(quoted ? at + 1 : at, end);
             if (field.contains("\"")) {
-                throw new IllegalArgumentException("a quote in the middle of a word: " + shown(field));
+                throw new IllegalArgumentException("a quote in the middle of a word: " + abbreviate(field));
             }
             fields.all.add(field);
             at = end + 1;
@@ -40,7 +40,7 @@ final class Fields {
         return fields;
     }
 
-    boolean more() {
+    boolean hasNext() {
         return next < all.size();
     }
 
@@ -50,7 +50,7 @@ final class Fields {
      * @throws IllegalArgumentException if no field is left
      */
     String text() {
-        if (!more()) {
+        if (!hasNext()) {
             throw new IllegalArgumentException("a field is missing after " + next);
         }
         return all.get(next++);
@@ -77,7 +77,7 @@ final class Fields {
         return Long.parseLong(text);
     }
 
-    int small() {
+    int nextInt() {
         return (int) number(Integer.MAX_VALUE);
     }
 
@@ -88,7 +88,7 @@ final class Fields {
     /** Returns the text after checking that it is a word without spaces or quotes, such as a nick. */
     static String word(String text) {
         if (!isWord(text)) {
-            throw new IllegalArgumentException("expected a word without spaces or quotes: " + shown(text));
+            throw new IllegalArgumentException("expected a word without spaces or quotes: " + abbreviate(text));
         }
         return text;
     }
@@ -96,7 +96,7 @@ final class Fields {
     /** Returns the text in double quotes, after checking that it contains no quote. */
     static String quoted(String text) {
         if (text.contains("\"")) {
-            throw new IllegalArgumentException("a name with a quote cannot be sent: " + shown(text));
+            throw new IllegalArgumentException("a name with a quote cannot be sent: " + abbreviate(text));
         }
         return '"' + text + '"';
     }
@@ -113,7 +113,7 @@ final class Fields {
         return quoted ? text.substring(1, text.length() - 1) : text;
     }
 
-    private static String shown(String text) {
+    private static String abbreviate(String text) {
         return text.length() <= 40 ? text : text.substring(0, 40) + "…";
     }
 }

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The server's index: the logged-in users, and the (file, user, address) tuples by the words of the file names. */
-final class Index {
+final class FileIndex {
     /** A logged-in user. */
     static final class User {
         final int peer;
@@ -65,7 +65,7 @@ final class Index {
     }
 
     /** Adds a user. Returns false if the nick or the connection is already logged in. */
-    boolean enter(int peer, Login login, IpAddress ip) {
+    boolean addUser(int peer, Login login, IpAddress ip) {
         if (byPeer.containsKey(peer) || byNick.containsKey(login.nick())) {
             return false;
         }
@@ -76,7 +76,7 @@ final class Index {
     }
 
     /** Removes a user and all of its files when its connection ends. */
-    void leave(int peer) {
+    void removeUser(int peer) {
         User user = byPeer.remove(peer);
         if (user != null) {
             byNick.remove(user.login.nick());
@@ -125,7 +125,7 @@ final class Index {
                 break;
             }
             Entry entry = entries.get(id);
-            if (entry != null && sets.stream().allMatch(set -> set.contains(id)) && fits(search, entry)) {
+            if (entry != null && sets.stream().allMatch(set -> set.contains(id)) && matches(search, entry)) {
                 Login owner = entry.owner().login;
                 results.add(new Result(entry.tune(), owner.nick(), entry.owner().ip, owner.link()));
             }
@@ -142,7 +142,7 @@ final class Index {
                 .toList();
     }
 
-    private static boolean fits(Search search, Entry entry) {
+    private static boolean matches(Search search, Entry entry) {
         int link = entry.owner().login.link();
         if (search.wma() && !entry.tune().md5().equals(Search.WMA)) {
             return false;
