@@ -57,10 +57,10 @@ public sealed interface Allocation {
         if (count < 4) {
             return Optional.empty();
         }
-        long kept = samples.stream()
+        long preserved = samples.stream()
                 .filter(sample -> sample.inner() == sample.outer())
                 .count();
-        if (2 * kept >= count) {
+        if (2 * preserved >= count) {
             return Optional.of(new Preserved());
         }
         int step = step(samples, flows);
@@ -77,10 +77,10 @@ public sealed interface Allocation {
         for (int i = 1; i < samples.size(); i++) {
             Sample before = samples.get(i - 1);
             Sample next = samples.get(i);
-            int apart = next.outer() - before.outer();
+            int gap = next.outer() - before.outer();
             int chosen = (next.order() - before.order()) * flows;
-            if (apart % chosen == 0 && Math.abs(apart / chosen) <= stepMax) {
-                votes.merge(apart / chosen, 1, Integer::sum);
+            if (gap % chosen == 0 && Math.abs(gap / chosen) <= stepMax) {
+                votes.merge(gap / chosen, 1, Integer::sum);
             }
         }
         for (Map.Entry<Integer, Integer> vote : votes.entrySet()) {

@@ -12,11 +12,11 @@ public enum Filtering {
     /**
      * Returns the behaviour that a test has shown.
      *
-     * @param strangers whether a datagram arrived from an address that had not been sent to
+     * @param otherAddresses whether a datagram arrived from an address that had not been sent to
      * @param otherPorts whether a datagram arrived from a different port of an address that had been sent to
      */
-    public static Filtering of(boolean strangers, boolean otherPorts) {
-        if (strangers) {
+    public static Filtering of(boolean otherAddresses, boolean otherPorts) {
+        if (otherAddresses) {
             return ENDPOINT_INDEPENDENT;
         }
         return otherPorts ? ADDRESS_DEPENDENT : ADDRESS_AND_PORT_DEPENDENT;

@@ -22,91 +22,91 @@ public final class Lull {
     /** The duration of silence after which a failure is suspected. */
     public static final long SILENCE_NS = 400 * MS;
 
-    private final long shortestPauseNs;
-    private final long longestPauseNs;
-    private long pauseNs;
+    private final long backoffMinNs;
+    private final long backoffMaxNs;
+    private long backoffNs;
     private long notBeforeNs = LONG_AGO;
-    private long heardNs = LONG_AGO;
+    private long receivedNs = LONG_AGO;
     private long slotNs = LONG_AGO;
     private int slots;
-    private long askedNs = Env.NEVER;
-    private long lookNs = Env.NEVER;
+    private long awaitingSinceNs = Env.NEVER;
+    private long checkNs = Env.NEVER;
 
     /**
      * Creates a detector.
      *
-     * @param shortestPauseNs the initial backoff between two suspicions, which doubles after each false alarm
-     * @param longestPauseNs the maximum backoff
+     * @param backoffMinNs the initial backoff between two suspicions, which doubles after each false alarm
+     * @param backoffMaxNs the maximum backoff
      */
-    public Lull(long shortestPauseNs, long longestPauseNs) {
-        this.shortestPauseNs = shortestPauseNs;
-        this.longestPauseNs = longestPauseNs;
-        pauseNs = shortestPauseNs;
+    public Lull(long backoffMinNs, long backoffMaxNs) {
+        this.backoffMinNs = backoffMinNs;
+        this.backoffMaxNs = backoffMaxNs;
+        backoffNs = backoffMinNs;
     }
 
     /** Records that a packet has arrived. */
     public void heard(long nowNs) {
-        askedNs = Env.NEVER;
-        if (nowNs - heardNs > SLOT_NS) {
+        awaitingSinceNs = Env.NEVER;
+        if (nowNs - receivedNs > SLOT_NS) {
             slots = 0;
             slotNs = nowNs;
         } else if (nowNs - slotNs >= SLOT_NS) {
             slots++;
             slotNs = nowNs;
         }
-        heardNs = nowNs;
+        receivedNs = nowNs;
         if (slots >= FLOWING) {
-            lookAt(nowNs + SILENCE_NS);
+            scheduleCheck(nowNs + SILENCE_NS);
         }
     }
 
     /** Returns the time at which the last packet arrived. */
     public long heardNs() {
-        return heardNs;
+        return receivedNs;
     }
 
     /** Records that a packet was sent to which the peer may respond. */
     public void asked(long nowNs) {
-        if (askedNs == Env.NEVER) {
-            askedNs = nowNs;
-            lookAt(nowNs + SILENCE_NS);
+        if (awaitingSinceNs == Env.NEVER) {
+            awaitingSinceNs = nowNs;
+            scheduleCheck(nowNs + SILENCE_NS);
         }
     }
 
-    private void lookAt(long ns) {
-        if (lookNs == Env.NEVER) {
-            lookNs = Math.max(ns, notBeforeNs);
+    private void scheduleCheck(long ns) {
+        if (checkNs == Env.NEVER) {
+            checkNs = Math.max(ns, notBeforeNs);
         }
     }
 
     /** Returns the time at which to call {@link #begins}, or {@code Env.NEVER} while no traffic is expected. */
     public long deadlineNs() {
-        return lookNs;
+        return checkNs;
     }
 
     /** Returns whether a silence has begun. Each silence is reported once. */
     public boolean begins(long nowNs) {
-        if (nowNs < lookNs) {
+        if (nowNs < checkNs) {
             return false;
         }
-        lookNs = Env.NEVER;
-        long sinceNs = askedNs != Env.NEVER ? askedNs : slots >= FLOWING ? heardNs : Env.NEVER;
+        checkNs = Env.NEVER;
+        long sinceNs = awaitingSinceNs != Env.NEVER ? awaitingSinceNs : slots >= FLOWING ? receivedNs : Env.NEVER;
         if (sinceNs == Env.NEVER) {
             return false;
         }
         if (nowNs - sinceNs < SILENCE_NS) {
-            lookAt(sinceNs + SILENCE_NS);
+            scheduleCheck(sinceNs + SILENCE_NS);
             return false;
         }
         slots = 0;
-        askedNs = Env.NEVER;
-        notBeforeNs = nowNs + pauseNs;
-        pauseNs = Math.min(2 * pauseNs, longestPauseNs);
+        awaitingSinceNs = Env.NEVER;
+        notBeforeNs = nowNs + backoffNs;
+        backoffNs = Math.min(2 * backoffNs, backoffMaxNs);
         return true;
     }
 
     /** Confirms that the path had failed, which resets the backoff. */
     public void wasReal() {
-        pauseNs = shortestPauseNs;
+        backoffNs = backoffMinNs;
     }
 }
