@@ -2,8 +2,8 @@ package dev.starling.path;
 
 import dev.starling.core.Endpoint;
 import dev.starling.nat.Allocation;
-import dev.starling.nat.traversal.Approach;
-import dev.starling.nat.traversal.Facing;
+import dev.starling.nat.traversal.TraversalStrategy;
+import dev.starling.nat.traversal.NatProfile;
 
 /** Builds the human-readable explanation of a failed traversal, with advice on how to fix it. */
 final class Obstacle {
@@ -21,15 +21,15 @@ final class Obstacle {
         if (own.seen().ip().equals(theirs.seen().ip())) {
             return sides + ": the shared NAT does not support hairpinning; within one local network, use --mdns";
         }
-        boolean hopeless = Approach.of(own.facing(), theirs.facing()) == Approach.RELAY;
+        boolean hopeless = TraversalStrategy.of(own.facing(), theirs.facing()) == TraversalStrategy.RELAY;
         return sides + (hopeless ? ": neither port can be predicted" : ": no datagram has got through so far") + ADVICE;
     }
 
-    static Side side(Endpoint seen, Facing facing) {
+    static Side side(Endpoint seen, NatProfile facing) {
         return new Side(seen.ip(), kind(facing));
     }
 
-    private static String kind(Facing facing) {
+    private static String kind(NatProfile facing) {
         if (!facing.nat().mapping().isHard()) {
             return "a router with one port for all destinations";
         }

@@ -7,7 +7,7 @@ import dev.starling.nat.Allocation;
 import dev.starling.nat.Filtering;
 import dev.starling.nat.Mapping;
 import dev.starling.nat.NatBehavior;
-import dev.starling.nat.traversal.Facing;
+import dev.starling.nat.traversal.NatProfile;
 import dev.starling.nat.traversal.Observation;
 import dev.starling.nat.traversal.Observations;
 import dev.starling.stun.Questions;
@@ -48,7 +48,7 @@ final class Outlook {
      * @param doubtful whether the mapping could also be address-dependent, which reflectors at a single address cannot
      *     reveal
      */
-    record View(Endpoint seen, Facing facing, boolean doubtful) {}
+    record View(Endpoint seen, NatProfile facing, boolean doubtful) {}
 
     private final List<Endpoint> reflectors;
     private final PathConfig config;
@@ -124,7 +124,7 @@ final class Outlook {
     private Mapping mapping() {
         Observation first = observations.getFirst();
         return observations.size() == 1
-                ? Observations.mapping(inner.getOrDefault(0, 0), first.seen())
+                ? Observations.mapping(inner.getOrDefault(0, 0), first.observed())
                 : Observations.mapping(observations);
     }
 
@@ -135,9 +135,9 @@ final class Outlook {
         }
         samples.sort((one, other) -> Integer.compare(one.order(), other.order()));
         NatBehavior nat = new NatBehavior(mapping(), Filtering.ADDRESS_AND_PORT_DEPENDENT);
-        Facing facing = samples.isEmpty()
-                ? Facing.of(nat)
-                : new Facing(nat, Allocation.of(samples, 1), samples.getLast().outer());
+        NatProfile facing = samples.isEmpty()
+                ? NatProfile.of(nat)
+                : new NatProfile(nat, Allocation.of(samples, 1), samples.getLast().outer());
         Endpoint seen = Observations.publicEndpoint(observations);
         long addresses = observations.stream()
                 .map(one -> one.reflector().ip())

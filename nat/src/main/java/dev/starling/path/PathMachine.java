@@ -7,9 +7,9 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
-import dev.starling.nat.traversal.Approach;
-import dev.starling.nat.traversal.Facing;
-import dev.starling.nat.traversal.Spray;
+import dev.starling.nat.traversal.TraversalStrategy;
+import dev.starling.nat.traversal.NatProfile;
+import dev.starling.nat.traversal.PortSpray;
 import dev.starling.stun.StunCodec;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -69,7 +69,7 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
     private Outlook.@Nullable View own;
     private PathMessage.@Nullable Facts theirs;
     private Optional<IpAddress> vouched = Optional.empty();
-    private @Nullable Spray spray;
+    private @Nullable PortSpray spray;
     private long endNs = Env.NEVER;
     private long askNs = Env.NEVER;
     private long shotNs = Env.NEVER;
@@ -228,15 +228,15 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
         if (stage == Stage.WAITING && facts != null && view != null) {
             stage = Stage.TRYING;
             askNs = env.nowNs();
-            Approach approach = choose(view.facing(), facts.facing(), facts, env);
-            boolean doubtful = approach == Approach.DIRECT && (view.doubtful() || facts.doubtful());
+            TraversalStrategy approach = choose(view.facing(), facts.facing(), facts, env);
+            boolean doubtful = approach == TraversalStrategy.DIRECT && (view.doubtful() || facts.doubtful());
             doubtNs = doubtful ? env.nowNs() + config.asks() * config.askNs() : Env.NEVER;
         }
         if (facts != null && view != null && env.nowNs() >= doubtNs) {
             doubtNs = Env.NEVER;
             choose(
-                    view.doubtful() ? view.facing().suspected() : view.facing(),
-                    facts.doubtful() ? facts.facing().suspected() : facts.facing(),
+                    view.doubtful() ? view.facing().assumingAddressDependent() : view.facing(),
+                    facts.doubtful() ? facts.facing().assumingAddressDependent() : facts.facing(),
                     facts,
                     env);
         }
@@ -264,14 +264,14 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
     }
 
     /** Chooses the strategy. Both sides reach matching results, because they have the same information. */
-    private Approach choose(
-            Facing ours, Facing others, PathMessage.Facts facts, Env<? super DatagramOutput<PathEvent>> env) {
-        Approach approach = Approach.of(ours, others);
-        spray = Spray.of(approach, ours, others, facts.seen().port());
+    private TraversalStrategy choose(
+            NatProfile ours, NatProfile others, PathMessage.Facts facts, Env<? super DatagramOutput<PathEvent>> env) {
+        TraversalStrategy approach = TraversalStrategy.of(ours, others);
+        spray = PortSpray.of(approach, ours, others, facts.seen().port());
         shotNs = env.nowNs();
-        payment.begin(Spray.of(Approach.of(others, ours), others, ours, 0).shots(), env.nowNs());
+        payment.begin(PortSpray.of(TraversalStrategy.of(others, ours), others, ours, 0).probes(), env.nowNs());
         // Plain checks are sent even if no spray can succeed, because the NAT classification may be wrong.
-        endNs = env.nowNs() + (approach == Approach.RELAY ? config.asks() * config.askNs() : config.tryNs());
+        endNs = env.nowNs() + (approach == TraversalStrategy.RELAY ? config.asks() * config.askNs() : config.tryNs());
         return approach;
     }
 
@@ -312,7 +312,7 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
     }
 
     private void shoot(PathMessage.Facts facts, Env<? super DatagramOutput<PathEvent>> env) {
-        Spray all = spray;
+        PortSpray all = spray;
         if (all == null || proven || !vouched.equals(Optional.of(facts.seen().ip()))) {
             shotNs = Env.NEVER;
             return;
@@ -321,7 +321,7 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
         for (int i = 0; i < SHOTS_AT_ONCE && shotNs <= env.nowNs(); i++) {
             if (all.isOver()) {
                 // Responses arrive soon or never. Another attempt will use different ports.
-                endNs = all.shots() == 0 ? endNs : Math.min(endNs, env.nowNs() + config.settleNs());
+                endNs = all.probes() == 0 ? endNs : Math.min(endNs, env.nowNs() + config.settleNs());
                 shotNs = Env.NEVER;
                 return;
             }
@@ -330,7 +330,7 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
                 return;
             }
             shotNs += gapNs;
-            Spray.Shot shot = all.next(env.random());
+            PortSpray.Probe shot = all.next(env.random());
             if (!isPublic(new Endpoint(facts.seen().ip(), shot.port()))) {
                 // The port range also comes from the untrusted peer.
                 continue;

@@ -9,7 +9,7 @@ import dev.starling.nat.Allocation;
 import dev.starling.nat.Filtering;
 import dev.starling.nat.Mapping;
 import dev.starling.nat.NatBehavior;
-import dev.starling.nat.traversal.Facing;
+import dev.starling.nat.traversal.NatProfile;
 import java.util.Optional;
 
 /**
@@ -38,7 +38,7 @@ sealed interface PathMessage {
      * @param tag the value by which the sender recognizes our checks
      * @param doubtful whether the sender's mapping could also be address-dependent
      */
-    record Facts(long tag, Endpoint seen, Facing facing, boolean doubtful) implements PathMessage {}
+    record Facts(long tag, Endpoint seen, NatProfile facing, boolean doubtful) implements PathMessage {}
 
     /**
      * Selects one of the paths found. The sender is now listening at its end.
@@ -74,7 +74,7 @@ sealed interface PathMessage {
     }
 
     private static Bytes encoded(Facts facts) {
-        Facing facing = facts.facing();
+        NatProfile facing = facts.facing();
         ProtoWriter out = new ProtoWriter()
                 .number(1, 1)
                 .fixed64(2, facts.tag())
@@ -149,7 +149,7 @@ sealed interface PathMessage {
         return (int) number;
     }
 
-    private static Facing facing(long[] numbers) {
+    private static NatProfile facing(long[] numbers) {
         Mapping mapping = Mapping.values()[(int) Math.min(numbers[5], Mapping.values().length - 1)];
         Optional<Allocation> allocation = switch ((int) numbers[6]) {
             case 1 -> Optional.of(new Allocation.Preserved());
@@ -159,7 +159,7 @@ sealed interface PathMessage {
             default -> Optional.empty();
         };
         int last = numbers[10] == 0 ? 0 : port(numbers[10]);
-        return new Facing(new NatBehavior(mapping, Filtering.ADDRESS_AND_PORT_DEPENDENT), allocation, last);
+        return new NatProfile(new NatBehavior(mapping, Filtering.ADDRESS_AND_PORT_DEPENDENT), allocation, last);
     }
 
     private static int step(long number) {

@@ -5,7 +5,7 @@
  * <pre>
  *   LOOKING ──► each side queries STUN reflectors from one socket, and from sixteen more if the mapping is hard
  *      │        the sides exchange the results
- *   TRYING  ──► both probe the other's endpoint, and send the probes of a {@link dev.starling.nat.traversal.Spray}
+ *   TRYING  ──► both probe the other's endpoint, and send the probes of a {@link dev.starling.nat.traversal.PortSpray}
  *      │        each probe gets a response, which validates the path
  *   FOUND   ──► one side selects the path and announces it over the relay; both hand the two ports to QUIC
  * </pre>

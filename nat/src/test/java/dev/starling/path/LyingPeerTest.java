@@ -10,7 +10,7 @@ import dev.starling.nat.Allocation;
 import dev.starling.nat.Filtering;
 import dev.starling.nat.Mapping;
 import dev.starling.nat.NatBehavior;
-import dev.starling.nat.traversal.Facing;
+import dev.starling.nat.traversal.NatProfile;
 import dev.starling.stun.Bench;
 import dev.starling.stun.StunServerMachine;
 import java.util.ArrayList;
@@ -105,7 +105,7 @@ class LyingPeerTest {
         pass(100);
         PathMessage.Facts own = (PathMessage.Facts) PathMessage.of(((PathEvent.Say) told.getFirst()).message());
         NatBehavior hard = new NatBehavior(Mapping.ADDRESS_AND_PORT_DEPENDENT, Filtering.ADDRESS_AND_PORT_DEPENDENT);
-        Facing facing = new Facing(hard, Optional.of(ports), 0);
+        NatProfile facing = new NatProfile(hard, Optional.of(ports), 0);
         handle(new DatagramInput.Command<>(new PathCommand.Vouched(VICTIM.ip())));
         say(new PathMessage.Facts(66, VICTIM, facing, /* doubtful= */ false));
         return own.tag();

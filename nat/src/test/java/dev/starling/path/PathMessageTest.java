@@ -10,7 +10,7 @@ import dev.starling.nat.Allocation;
 import dev.starling.nat.Filtering;
 import dev.starling.nat.Mapping;
 import dev.starling.nat.NatBehavior;
-import dev.starling.nat.traversal.Facing;
+import dev.starling.nat.traversal.NatProfile;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +22,7 @@ class PathMessageTest {
 
     private static PathMessage.Facts facts(Mapping mapping, Optional<Allocation> allocation, int last) {
         NatBehavior nat = new NatBehavior(mapping, Filtering.ADDRESS_AND_PORT_DEPENDENT);
-        return new PathMessage.Facts(-7, SEEN, new Facing(nat, allocation, last), /* doubtful= */ true);
+        return new PathMessage.Facts(-7, SEEN, new NatProfile(nat, allocation, last), /* doubtful= */ true);
     }
 
     @Test

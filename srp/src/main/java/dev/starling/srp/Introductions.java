@@ -2,7 +2,7 @@ package dev.starling.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
-import dev.starling.nat.traversal.Approach;
+import dev.starling.nat.traversal.TraversalStrategy;
 import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.group.GroupId;
 import dev.starling.srp.peers.KnownPeer;
@@ -141,7 +141,7 @@ final class Introductions {
         List<KnownPeer> chosen = new ArrayList<>();
         Predicate<KnownPeer> fits = fit(joiner.peer()).and(wantedToo).and(peer -> !chosen.contains(peer));
         Predicate<KnownPeer> easy =
-                fits.and(peer -> anyNat || NatType.approach(joiner.natBits(), peer.natBits) == Approach.DIRECT);
+                fits.and(peer -> anyNat || NatType.approach(joiner.natBits(), peer.natBits) == TraversalStrategy.DIRECT);
         int usual = context.config.relay().introsPerJoin();
         int wanted = reach.equals(ENOUGH) && !few ? Math.min(1, usual) : usual;
         if (areScarce()) {

@@ -3,7 +3,7 @@ package dev.starling.srp;
 import dev.starling.nat.Filtering;
 import dev.starling.nat.Mapping;
 import dev.starling.nat.NatBehavior;
-import dev.starling.nat.traversal.Approach;
+import dev.starling.nat.traversal.TraversalStrategy;
 import dev.starling.srp.body.SrpBodies;
 import org.jspecify.annotations.Nullable;
 
@@ -92,14 +92,14 @@ public enum NatType {
      * Returns the strategy for connecting to an introduced peer (§6), given both wire values. An unrestricted peer is
      * always reached directly; any other pair with an unknown type is relayed by the introducer.
      */
-    static Approach approach(int own, int remote) {
+    static TraversalStrategy approach(int own, int remote) {
         if (remote == UNRESTRICTED.bits) {
-            return Approach.DIRECT;
+            return TraversalStrategy.DIRECT;
         }
         NatType a = of(own);
         NatType b = of(remote);
         NatBehavior ours = a == null ? null : a.behavior();
         NatBehavior theirs = b == null ? null : b.behavior();
-        return ours == null || theirs == null ? Approach.RELAY : Approach.of(ours, theirs);
+        return ours == null || theirs == null ? TraversalStrategy.RELAY : TraversalStrategy.of(ours, theirs);
     }
 }

@@ -4,8 +4,8 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
-import dev.starling.nat.traversal.Approach;
-import dev.starling.nat.traversal.Attempt;
+import dev.starling.nat.traversal.TraversalStrategy;
+import dev.starling.nat.traversal.PunchSchedule;
 import dev.starling.nat.traversal.RandomPorts;
 import dev.starling.nat.traversal.SocketPool;
 import dev.starling.srp.group.GroupId;
@@ -16,7 +16,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects to introduced peers (§6). It executes the steps of an {@link Attempt} with SRP's packets, uses the
+ * Connects to introduced peers (§6). It executes the steps of an {@link PunchSchedule} with SRP's packets, uses the
  * introducer as the relay, and stops as soon as a direct path is validated. Bursts start immediately and are paced by
  * the send queue's budget for port openers. An attempt continues after the fallback to the relay, because the direct
  * path may still succeed.
@@ -38,7 +38,7 @@ final class Traversal {
             int natBits,
             Bytes introducerId,
             @Nullable GroupId group,
-            Attempt attempt) {}
+            PunchSchedule attempt) {}
 
     private final SrpContext context;
     private final Contacts contacts;
@@ -71,12 +71,12 @@ final class Traversal {
             context.reject(SrpRejection.TABLE_FULL, "attempts");
             return;
         }
-        Approach approach = NatType.approach(context.natBits, natBits);
+        TraversalStrategy approach = NatType.approach(context.natBits, natBits);
         boolean burst = approach.isBurst() && context.budget.openBurst(to.ip(), context.now());
-        if (burst && approach == Approach.MANY_SOCKETS) {
+        if (burst && approach == TraversalStrategy.MANY_SOCKETS) {
             pool.fill(context.now(), context::out);
         }
-        Attempt attempt = new Attempt(approach, burst, context.config.timers().introFallback(), context.now());
+        PunchSchedule attempt = new PunchSchedule(approach, burst, context.config.timers().introFallback(), context.now());
         Introduced peer = new Introduced(peerId, to, natBits, introducer.id, group, attempt);
         attempts.put(peerId, peer);
         advance(peer);
@@ -102,7 +102,7 @@ final class Traversal {
     }
 
     private void advance(Introduced peer) {
-        for (Attempt.Step step : peer.attempt().due(context.now())) {
+        for (PunchSchedule.Step step : peer.attempt().due(context.now())) {
             switch (step) {
                 case PING -> context.probe(peer.to(), SrpMachine.MAIN, ping(peer));
                 case OPEN_PORTS -> openPorts(peer.to().ip());

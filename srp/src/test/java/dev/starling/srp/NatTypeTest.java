@@ -1,14 +1,14 @@
 package dev.starling.srp;
 
-import static dev.starling.nat.traversal.Approach.DIRECT;
-import static dev.starling.nat.traversal.Approach.MANY_SOCKETS;
-import static dev.starling.nat.traversal.Approach.OPEN_PORTS;
-import static dev.starling.nat.traversal.Approach.RELAY;
+import static dev.starling.nat.traversal.TraversalStrategy.DIRECT;
+import static dev.starling.nat.traversal.TraversalStrategy.MANY_SOCKETS;
+import static dev.starling.nat.traversal.TraversalStrategy.OPEN_PORTS;
+import static dev.starling.nat.traversal.TraversalStrategy.RELAY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.nat.Filtering;
 import dev.starling.nat.Mapping;
-import dev.starling.nat.traversal.Approach;
+import dev.starling.nat.traversal.TraversalStrategy;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ class NatTypeTest {
     private static final int UNRESTRICTED = 31;
     private static final List<Integer> COMMON = List.of(UNRESTRICTED, 15, 7, 5);
 
-    private static List<Approach> towards(int remote) {
+    private static List<TraversalStrategy> towards(int remote) {
         return COMMON.stream().map(own -> NatType.approach(own, remote)).toList();
     }
 

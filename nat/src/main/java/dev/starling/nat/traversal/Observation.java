@@ -7,6 +7,6 @@ import dev.starling.core.Endpoint;
  * datagrams.
  *
  * @param reflector the endpoint that was queried
- * @param seen our endpoint as the reflector observed it
+ * @param observed our endpoint as the reflector observed it
  */
-public record Observation(Endpoint reflector, Endpoint seen) {}
+public record Observation(Endpoint reflector, Endpoint observed) {}

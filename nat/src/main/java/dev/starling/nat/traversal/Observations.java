@@ -25,7 +25,7 @@ public final class Observations {
             throw new IllegalArgumentException("there are no observations, because no reflector has responded");
         }
         Map<Endpoint, Integer> votes = votes(observations);
-        Endpoint best = observations.getFirst().seen();
+        Endpoint best = observations.getFirst().observed();
         for (Map.Entry<Endpoint, Integer> each : votes.entrySet()) {
             best = each.getValue() > votes.getOrDefault(best, 0) ? each.getKey() : best;
         }
@@ -48,14 +48,14 @@ public final class Observations {
     /**
      * Guesses the mapping behaviour from a single observation. A preserved port suggests endpoint-independent mapping.
      */
-    public static Mapping mapping(int localPort, Endpoint seen) {
-        return localPort == seen.port() ? Mapping.ENDPOINT_INDEPENDENT : Mapping.ADDRESS_AND_PORT_DEPENDENT;
+    public static Mapping mapping(int localPort, Endpoint observed) {
+        return localPort == observed.port() ? Mapping.ENDPOINT_INDEPENDENT : Mapping.ADDRESS_AND_PORT_DEPENDENT;
     }
 
     private static Map<Endpoint, Integer> votes(List<Observation> observations) {
         Map<Endpoint, Integer> votes = new LinkedHashMap<>();
         for (Observation observation : observations) {
-            votes.merge(observation.seen(), 1, Integer::sum);
+            votes.merge(observation.observed(), 1, Integer::sum);
         }
         return votes;
     }
@@ -68,8 +68,8 @@ public final class Observations {
         Map<IpAddress, Endpoint> seenBy = new HashMap<>();
         boolean compared = false;
         for (Observation observation : observations) {
-            Endpoint before = seenBy.putIfAbsent(observation.reflector().ip(), observation.seen());
-            if (before != null && !before.equals(observation.seen())) {
+            Endpoint before = seenBy.putIfAbsent(observation.reflector().ip(), observation.observed());
+            if (before != null && !before.equals(observation.observed())) {
                 return false;
             }
             compared |= before != null;

@@ -6,23 +6,23 @@ import dev.starling.nat.NatBehavior;
 import java.util.Optional;
 
 /**
- * The properties of a peer's NAT that the remote peer needs in order to choose an {@link Approach}.
+ * The properties of a peer's NAT that the remote peer needs in order to choose an {@link TraversalStrategy}.
  *
  * @param allocation the port assignment behaviour, or empty if it was not measured
  * @param lastPort the external port of the latest flow, from which later ones are predicted; 0 if it was not measured
  */
-public record Facing(NatBehavior nat, Optional<Allocation> allocation, int lastPort) {
+public record NatProfile(NatBehavior nat, Optional<Allocation> allocation, int lastPort) {
     /** The number of ports from which a NAT with random assignment chooses. */
     static final int ALL_PORTS = 65_536 - RandomPorts.MIN;
 
     /** Returns a profile without information about port assignment. */
-    public static Facing of(NatBehavior nat) {
-        return new Facing(nat, Optional.empty(), 0);
+    public static NatProfile of(NatBehavior nat) {
+        return new NatProfile(nat, Optional.empty(), 0);
     }
 
     /** Returns the profile under the assumption that the mapping is address-dependent, contrary to the observations. */
-    public Facing suspected() {
-        return Facing.of(new NatBehavior(Mapping.ADDRESS_DEPENDENT, nat.filtering()));
+    public NatProfile assumingAddressDependent() {
+        return NatProfile.of(new NatBehavior(Mapping.ADDRESS_DEPENDENT, nat.filtering()));
     }
 
     /** Returns the step of sequential port assignment, or 0 if the assignment is not sequential or is unknown. */

@@ -4,7 +4,7 @@ import dev.starling.nat.Filtering;
 import dev.starling.nat.NatBehavior;
 
 /** The strategy by which a peer reaches another one, given the NAT behaviour of both. */
-public enum Approach {
+public enum TraversalStrategy {
     /** Both peers send to the endpoint that the reflectors have observed. */
     DIRECT,
     /**
@@ -35,10 +35,10 @@ public enum Approach {
     private static final long PAIRS_MAX = 2_200L * 2_200L;
 
     /** Returns the strategy of a peer behind the NAT {@code own} towards a peer behind the NAT {@code remote}. */
-    public static Approach of(NatBehavior own, NatBehavior remote) {
+    public static TraversalStrategy of(NatBehavior own, NatBehavior remote) {
         boolean ownHard = own.mapping().isHard();
         boolean remoteHard = remote.mapping().isHard();
-        if (letsAnybodyIn(own) || letsAnybodyIn(remote) || (!ownHard && !remoteHard)) {
+        if (hasOpenFiltering(own) || hasOpenFiltering(remote) || (!ownHard && !remoteHard)) {
             return DIRECT;
         }
         if (ownHard && remoteHard) {
@@ -53,8 +53,8 @@ public enum Approach {
     }
 
     /** Returns the strategy when the port assignment behaviour of both NATs may be known too. */
-    public static Approach of(Facing own, Facing remote) {
-        Approach byBehavior = of(own.nat(), remote.nat());
+    public static TraversalStrategy of(NatProfile own, NatProfile remote) {
+        TraversalStrategy byBehavior = of(own.nat(), remote.nat());
         if (byBehavior != RELAY) {
             return byBehavior;
         }
@@ -64,7 +64,7 @@ public enum Approach {
         return (long) own.choices() * remote.choices() <= PAIRS_MAX ? SMALL_BLOCKS : RELAY;
     }
 
-    private static boolean letsAnybodyIn(NatBehavior nat) {
+    private static boolean hasOpenFiltering(NatBehavior nat) {
         return nat.filtering() == Filtering.ENDPOINT_INDEPENDENT;
     }
 

@@ -15,7 +15,7 @@ import java.util.List;
  *   MANY_SOCKETS          pool        pool  pool          pool
  * </pre>
  */
-public final class Attempt {
+public final class PunchSchedule {
     /** An action for the caller to perform. */
     public enum Step {
         /** Ping the peer's endpoint from the main socket. */
@@ -29,13 +29,13 @@ public final class Attempt {
     }
 
     private static final long MS = 1_000_000L;
-    private static final long LASTS_NS = 6_000 * MS;
+    private static final long DURATION_NS = 6_000 * MS;
     private static final long[] PINGS_NS = {0, 500 * MS, 2000 * MS};
 
     /** The pool sends several times, because the remote peer may open only one port per millisecond. */
     private static final long[] POOL_NS = {100 * MS, 700 * MS, 1300 * MS, 2200 * MS};
 
-    private final Approach approach;
+    private final TraversalStrategy strategy;
     private final boolean burst;
     private final long relayNs;
     private final long startedNs;
@@ -47,25 +47,25 @@ public final class Attempt {
     /**
      * Starts an attempt.
      *
-     * @param burst whether the additional datagrams of {@link Approach#OPEN_PORTS} and {@link Approach#MANY_SOCKETS}
+     * @param burst whether the additional datagrams of {@link TraversalStrategy#OPEN_PORTS} and {@link TraversalStrategy#MANY_SOCKETS}
      *     may be sent
-     * @param relayAfterNs the time to wait for a direct path; {@link Approach#RELAY} does not wait
+     * @param relayAfterNs the time to wait for a direct path; {@link TraversalStrategy#RELAY} does not wait
      */
-    public Attempt(Approach approach, boolean burst, long relayAfterNs, long nowNs) {
-        this.approach = approach;
+    public PunchSchedule(TraversalStrategy strategy, boolean burst, long relayAfterNs, long nowNs) {
+        this.strategy = strategy;
         this.burst = burst;
         startedNs = nowNs;
-        relayNs = approach == Approach.RELAY ? 0 : relayAfterNs;
+        relayNs = strategy == TraversalStrategy.RELAY ? 0 : relayAfterNs;
     }
 
     /** Returns whether the attempt has ended. */
     public boolean isOver(long nowNs) {
-        return nowNs - startedNs >= LASTS_NS;
+        return nowNs - startedNs >= DURATION_NS;
     }
 
     /** Returns the time of the next step, or of the end of the attempt. */
     public long nextNs() {
-        long next = LASTS_NS;
+        long next = DURATION_NS;
         if (!relayed) {
             next = Math.min(next, relayNs);
         }
@@ -79,7 +79,7 @@ public final class Attempt {
     }
 
     private boolean hasRounds() {
-        return burst && approach == Approach.MANY_SOCKETS && rounds < POOL_NS.length;
+        return burst && strategy == TraversalStrategy.MANY_SOCKETS && rounds < POOL_NS.length;
     }
 
     /** Returns the steps that are due, in order, and marks them as done. */
@@ -89,7 +89,7 @@ public final class Attempt {
         }
         long age = nowNs - startedNs;
         List<Step> steps = new ArrayList<>(2);
-        if (approach == Approach.RELAY && !relayed) {
+        if (strategy == TraversalStrategy.RELAY && !relayed) {
             relayed = true;
             steps.add(Step.RELAY);
         }
@@ -97,7 +97,7 @@ public final class Attempt {
             pings++;
             steps.add(Step.PING);
         }
-        if (burst && approach == Approach.OPEN_PORTS && !opened) {
+        if (burst && strategy == TraversalStrategy.OPEN_PORTS && !opened) {
             opened = true;
             steps.add(Step.OPEN_PORTS);
         }

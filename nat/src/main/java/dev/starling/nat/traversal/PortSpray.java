@@ -5,7 +5,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * The probes that one side sends when at least one external port is unknown, each given by a local socket and a remote
- * port. Both sides derive their probes from the same two {@link Facing}s, so that they match. The caller chooses the
+ * port. Both sides derive their probes from the same two {@link NatProfile}s, so that they match. The caller chooses the
  * content and the pacing.
  *
  * <pre>
@@ -18,37 +18,37 @@ import java.util.random.RandomGenerator;
  *   both in a block of 2,048               2 each, 1,536 ports for each                            89 %
  * </pre>
  */
-public final class Spray {
+public final class PortSpray {
     /** One probe: the index of the local socket within the spray, and the remote port. */
-    public record Shot(int socket, int port) {}
+    public record Probe(int socket, int port) {}
 
     private static final int MANY = 535;
-    private static final int IN_ORDER_SOCKETS = 16;
-    private static final int IN_ORDER_PORTS = 64;
+    private static final int SEQUENTIAL_SOCKETS = 16;
+    private static final int SEQUENTIAL_PORTS = 64;
     /**
      * The target lies in the middle of the ports that both sides will use, because other flows behind the NAT advance
      * the sequence.
      */
-    private static final int IN_ORDER_AIM = 32;
+    private static final int SEQUENTIAL_OFFSET = 32;
 
     private static final int BLOCK_SOCKETS = 2;
     /**
      * The number of probes as a multiple of the geometric mean of both block sizes. The success rate is 1 − e^(−1.5²),
      * or 89 %.
      */
-    private static final double BLOCK_SHARE = 1.5;
+    private static final double BLOCK_PROBE_FACTOR = 1.5;
 
     private final int sockets;
-    private final int shots;
+    private final int probes;
     private final int knownPort;
     private final int next;
     private final int step;
     private final RandomPorts[] random;
-    private int fired;
+    private int sent;
 
-    private Spray(int sockets, int shots, int knownPort, int next, int step, RandomPorts... random) {
+    private PortSpray(int sockets, int probes, int knownPort, int next, int step, RandomPorts... random) {
         this.sockets = sockets;
-        this.shots = shots;
+        this.probes = probes;
         this.knownPort = knownPort;
         this.next = next;
         this.step = step;
@@ -60,30 +60,30 @@ public final class Spray {
      *
      * @param remotePort the remote peer's port as the reflectors observed it
      */
-    public static Spray of(Approach approach, Facing own, Facing remote, int remotePort) {
-        return switch (approach) {
-            case DIRECT, RELAY -> new Spray(0, 0, 0, 0, 0);
+    public static PortSpray of(TraversalStrategy strategy, NatProfile own, NatProfile remote, int remotePort) {
+        return switch (strategy) {
+            case DIRECT, RELAY -> new PortSpray(0, 0, 0, 0, 0);
             case MANY_SOCKETS -> {
-                int sockets = own.step() != 0 ? IN_ORDER_SOCKETS : sockets(own.choices());
-                yield new Spray(sockets, sockets, remotePort, 0, 0);
+                int sockets = own.step() != 0 ? SEQUENTIAL_SOCKETS : sockets(own.choices());
+                yield new PortSpray(sockets, sockets, remotePort, 0, 0);
             }
             case OPEN_PORTS ->
                 remote.step() != 0
-                        ? new Spray(1, IN_ORDER_PORTS, 0, remote.lastPort(), remote.step())
-                        : new Spray(1, ports(remote.choices()), 0, 0, 0, range(remote));
+                        ? new PortSpray(1, SEQUENTIAL_PORTS, 0, remote.lastPort(), remote.step())
+                        : new PortSpray(1, ports(remote.choices()), 0, 0, 0, range(remote));
             case NEXT_PORTS -> {
-                int aim = wrapped(remote.lastPort() + IN_ORDER_AIM * remote.step());
-                yield new Spray(IN_ORDER_PORTS, IN_ORDER_PORTS, aim, 0, 0);
+                int targetPort = clampPort(remote.lastPort() + SEQUENTIAL_OFFSET * remote.step());
+                yield new PortSpray(SEQUENTIAL_PORTS, SEQUENTIAL_PORTS, targetPort, 0, 0);
             }
             case SMALL_BLOCKS -> {
                 double mean = Math.sqrt((double) own.choices() * remote.choices());
-                int shots = (int) Math.min(BLOCK_SHARE * mean, BLOCK_SOCKETS * (double) remote.choices());
-                yield new Spray(BLOCK_SOCKETS, shots, 0, 0, 0, range(remote), range(remote));
+                int probes = (int) Math.min(BLOCK_PROBE_FACTOR * mean, BLOCK_SOCKETS * (double) remote.choices());
+                yield new PortSpray(BLOCK_SOCKETS, probes, 0, 0, 0, range(remote), range(remote));
             }
         };
     }
 
-    private static RandomPorts range(Facing remote) {
+    private static RandomPorts range(NatProfile remote) {
         return remote.allocation().orElse(null) instanceof Allocation.Block(int low, int high)
                 ? new RandomPorts(low, high)
                 : new RandomPorts();
@@ -99,7 +99,7 @@ public final class Spray {
         return choices > Allocation.BLOCK_MAX ? MANY : Math.min(choices, choices > 4096 ? 512 : 256);
     }
 
-    private static int wrapped(int port) {
+    private static int clampPort(int port) {
         return Math.clamp(port, 1, 65_535);
     }
 
@@ -109,13 +109,13 @@ public final class Spray {
     }
 
     /** Returns the maximum number of probes. */
-    public int shots() {
-        return shots;
+    public int probes() {
+        return probes;
     }
 
     /** Returns whether all probes have been sent. */
     public boolean isOver() {
-        return fired == shots;
+        return sent == probes;
     }
 
     /**
@@ -123,14 +123,14 @@ public final class Spray {
      *
      * @throws IllegalStateException if the spray {@link #isOver}
      */
-    public Shot next(RandomGenerator chance) {
+    public Probe next(RandomGenerator generator) {
         if (isOver()) {
-            throw new IllegalStateException("all " + shots + " probes have already been sent");
+            throw new IllegalStateException("all " + probes + " probes have already been sent");
         }
-        int socket = fired++ % sockets;
+        int socket = sent++ % sockets;
         if (random.length > 0) {
-            return new Shot(socket, random[socket].next(chance));
+            return new Probe(socket, random[socket].next(generator));
         }
-        return new Shot(socket, knownPort != 0 ? knownPort : wrapped(next + fired * step));
+        return new Probe(socket, knownPort != 0 ? knownPort : clampPort(next + sent * step));
     }
 }

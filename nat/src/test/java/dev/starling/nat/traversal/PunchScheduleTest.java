@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-class AttemptTest {
+class PunchScheduleTest {
     private static final long MS = 1_000_000L;
     private static final long START_NS = 42_000 * MS;
 
     /** Everything that an attempt does, each with its time in milliseconds; the relay's turn comes after two seconds. */
-    private static List<String> course(Approach approach, boolean burst) {
-        Attempt attempt = new Attempt(approach, burst, 2048 * MS, START_NS);
+    private static List<String> course(TraversalStrategy approach, boolean burst) {
+        PunchSchedule attempt = new PunchSchedule(approach, burst, 2048 * MS, START_NS);
         List<String> course = new ArrayList<>();
         long now = START_NS;
         while (!attempt.isOver(now)) {
-            for (Attempt.Step step : attempt.due(now)) {
+            for (PunchSchedule.Step step : attempt.due(now)) {
                 course.add((now - START_NS) / MS + " " + step);
             }
             assertThat(attempt.nextNs()).isGreaterThan(now);
@@ -29,19 +29,19 @@ class AttemptTest {
 
     @Test
     void a_direct_attempt_pings_three_times() {
-        assertThat(course(Approach.DIRECT, false))
+        assertThat(course(TraversalStrategy.DIRECT, false))
                 .containsExactly("0 PING", "500 PING", "2000 PING", "2048 RELAY", "6000 over");
     }
 
     @Test
     void towards_a_hard_nat_ports_are_opened_at_once() {
-        assertThat(course(Approach.OPEN_PORTS, true))
+        assertThat(course(TraversalStrategy.OPEN_PORTS, true))
                 .containsExactly("0 PING", "0 OPEN_PORTS", "500 PING", "2000 PING", "2048 RELAY", "6000 over");
     }
 
     @Test
     void from_behind_a_hard_nat_the_whole_pool_pings_four_times() {
-        assertThat(course(Approach.MANY_SOCKETS, true))
+        assertThat(course(TraversalStrategy.MANY_SOCKETS, true))
                 .containsExactly(
                         "0 PING",
                         "100 PING_FROM_POOL",
@@ -56,23 +56,23 @@ class AttemptTest {
 
     @Test
     void between_two_hard_nats_the_relay_comes_first_and_pings_are_tried_all_the_same() {
-        assertThat(course(Approach.RELAY, false))
+        assertThat(course(TraversalStrategy.RELAY, false))
                 .containsExactly("0 RELAY", "0 PING", "500 PING", "2000 PING", "6000 over");
     }
 
     @Test
     void without_leave_to_send_hundreds_of_datagrams_only_pings_go() {
-        assertThat(course(Approach.OPEN_PORTS, false)).isEqualTo(course(Approach.DIRECT, false));
-        assertThat(course(Approach.MANY_SOCKETS, false)).isEqualTo(course(Approach.DIRECT, false));
+        assertThat(course(TraversalStrategy.OPEN_PORTS, false)).isEqualTo(course(TraversalStrategy.DIRECT, false));
+        assertThat(course(TraversalStrategy.MANY_SOCKETS, false)).isEqualTo(course(TraversalStrategy.DIRECT, false));
     }
 
     @Test
     void what_is_late_is_caught_up_with_one_at_a_time() {
-        Attempt attempt = new Attempt(Approach.DIRECT, false, 2048 * MS, START_NS);
+        PunchSchedule attempt = new PunchSchedule(TraversalStrategy.DIRECT, false, 2048 * MS, START_NS);
         long late = START_NS + 2100 * MS;
-        assertThat(attempt.due(late)).containsExactly(Attempt.Step.PING, Attempt.Step.RELAY);
-        assertThat(attempt.due(late)).containsExactly(Attempt.Step.PING);
-        assertThat(attempt.due(late)).containsExactly(Attempt.Step.PING);
+        assertThat(attempt.due(late)).containsExactly(PunchSchedule.Step.PING, PunchSchedule.Step.RELAY);
+        assertThat(attempt.due(late)).containsExactly(PunchSchedule.Step.PING);
+        assertThat(attempt.due(late)).containsExactly(PunchSchedule.Step.PING);
         assertThat(attempt.due(late)).isEmpty();
     }
 
