@@ -37,8 +37,8 @@ final class RealPeerDriver implements WorldDriver {
 
     private final UdpDatagrams datagrams;
     private final Listeners listeners;
-    private final Handlers handlers;
-    private final Waits waits;
+    private final HandlerThreads handlers;
+    private final WaitPoints waits;
     private final Supplier<? extends LinkDriver> newLinks;
     private @Nullable LinkDriver links;
     private boolean closed;
@@ -52,8 +52,8 @@ final class RealPeerDriver implements WorldDriver {
         datagrams = new UdpDatagrams(clock, Networks.DEFAULT);
         this.newLinks = newLinks;
         this.listeners = listeners;
-        handlers = new Handlers(listeners.threw());
-        waits = new Waits(this::inLoop);
+        handlers = new HandlerThreads(listeners.threw());
+        waits = new WaitPoints(this::inLoop);
     }
 
     /** Returns whether the calling thread is one of the peer's event loops, on which waiting would deadlock. */

@@ -47,13 +47,13 @@ public final class RealWorld implements World {
     private static final Duration FOR_EVER = Duration.ofDays(36_500);
 
     static {
-        ChaCha20Poly1305.processor(Processor.multipliesVectors());
+        ChaCha20Poly1305.processor(CpuFeatures.hasVectorPoly1305());
     }
 
     private final WorldClock clock = WorldClock.system();
     private final BiConsumer<? super String, ? super Throwable> failures;
-    private final Waits waits = new Waits(() -> false);
-    private final Handlers handlers;
+    private final WaitPoints waits = new WaitPoints(() -> false);
+    private final HandlerThreads handlers;
     private final Set<Peer> peers = ConcurrentHashMap.newKeySet();
     /** The datagram drivers that belong to no peer. */
     private final Set<UdpDatagrams> datagrams = ConcurrentHashMap.newKeySet();
@@ -65,13 +65,13 @@ public final class RealWorld implements World {
     private volatile Consumer<? super Peer> broken = any -> {};
     private volatile boolean closed;
     /** The wait points of {@link #awaitClose}, which are released last. */
-    private final Waits ending = new Waits(() -> false);
+    private final WaitPoints ending = new WaitPoints(() -> false);
 
     private volatile boolean ended;
 
     private RealWorld(BiConsumer<? super String, ? super Throwable> failures) {
         this.failures = failures;
-        handlers = new Handlers(this::handlerFailed);
+        handlers = new HandlerThreads(this::handlerFailed);
     }
 
     /** Opens a world that logs failures to the system logger {@code dev.starling.net}. */
@@ -151,7 +151,7 @@ public final class RealWorld implements World {
         AtomicReference<PeerHost> made = new AtomicReference<>();
         RealPeerDriver driver = new RealPeerDriver(
                 clock,
-                () -> new RealLinks(ioLoops().driver(), identity),
+                () -> new RealLinkDriver(ioLoops().driver(), identity),
                 new RealPeerDriver.Listeners(
                         this::handlerFailed,
                         this::warn,

@@ -98,10 +98,10 @@ public final class RunningPeers {
 
     private static void serve(ServerSocketChannel server, Supplier<String> status) {
         while (server.isOpen()) {
-            try (SocketChannel asker = server.accept()) {
+            try (SocketChannel client = server.accept()) {
                 ByteBuffer answer = StandardCharsets.UTF_8.encode(status.get() + "\n");
                 while (answer.hasRemaining()) {
-                    asker.write(answer);
+                    client.write(answer);
                 }
             } catch (IOException | RuntimeException goneOrClosed) {
                 // Continue with the next client. The loop ends when the server is closed.
@@ -180,7 +180,7 @@ public final class RunningPeers {
                 all.forEach(found::add);
             } catch (AccessDeniedException e) {
                 problems.add("no permission to read " + folder.get() + "; run this as its owner or as root");
-            } catch (IOException nobodyEverRan) {
+            } catch (IOException noFolder) {
                 return List.of();
             }
         }

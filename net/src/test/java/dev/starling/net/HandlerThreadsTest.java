@@ -9,9 +9,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class HandlersTest {
+class HandlerThreadsTest {
     private final BlockingQueue<String> said = new LinkedBlockingQueue<>();
-    private final Handlers handlers = new Handlers((name, thrown) -> said.add(name + " threw " + thrown.getMessage()));
+    private final HandlerThreads handlers = new HandlerThreads((name, thrown) -> said.add(name + " threw " + thrown.getMessage()));
 
     private String next() throws InterruptedException {
         String next = said.poll(20, TimeUnit.SECONDS);

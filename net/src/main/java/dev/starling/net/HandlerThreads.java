@@ -8,7 +8,7 @@ import java.util.function.BiConsumer;
  * Runs the application code of one peer or world, each task on its own virtual thread. Closing it interrupts the
  * running tasks and rejects new ones.
  */
-final class Handlers {
+final class HandlerThreads {
     private final Set<Thread> running = ConcurrentHashMap.newKeySet();
     private final BiConsumer<? super String, ? super Throwable> failed;
     private volatile boolean closed;
@@ -18,7 +18,7 @@ final class Handlers {
      *
      * @param failed called with the name and the exception of a task that throws
      */
-    Handlers(BiConsumer<? super String, ? super Throwable> failed) {
+    HandlerThreads(BiConsumer<? super String, ? super Throwable> failed) {
         this.failed = failed;
     }
 

@@ -8,18 +8,18 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /** Detects the CPU features that decide which cipher implementation is faster. */
-final class Processor {
+final class CpuFeatures {
     private static final Path LINUX = Path.of("/proc/cpuinfo");
     /** The number of bytes that covers the first processor's entry. A machine may list hundreds. */
     private static final int BYTES = 8192;
 
-    private Processor() {}
+    private CpuFeatures() {}
 
     /**
      * Returns whether the JDK computes Poly1305 with vector instructions. It does on ARM, and on x86 with one of the
      * two IFMA extensions. Few x86 laptops have one, so the answer is false if the features are unknown.
      */
-    static boolean multipliesVectors() {
+    static boolean hasVectorPoly1305() {
         String architecture = System.getProperty("os.arch", "").toLowerCase(Locale.ROOT);
         boolean x86 = architecture.equals("amd64") || architecture.equals("x86_64");
         return !x86 || hasVectors(firstOf(LINUX));

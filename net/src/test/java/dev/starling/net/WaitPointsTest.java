@@ -13,10 +13,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-class WaitsTest {
+class WaitPointsTest {
     private static final Duration LONG = Duration.ofSeconds(Long.MAX_VALUE);
 
-    private final Waits waits = new Waits(() -> false);
+    private final WaitPoints waits = new WaitPoints(() -> false);
     private final BlockingQueue<Boolean> results = new LinkedBlockingQueue<>();
 
     private Thread waiter(WaitPoint point, AtomicBoolean done) {
@@ -121,7 +121,7 @@ class WaitsTest {
 
     @Test
     void waiting_where_others_wait_for_the_waiter_is_refused() {
-        WaitPoint point = new Waits(() -> true).point();
+        WaitPoint point = new WaitPoints(() -> true).point();
         assertThat(point.await(() -> true, LONG)).isTrue();
         assertThatIllegalStateException()
                 .isThrownBy(() -> point.await(() -> false, LONG))

@@ -6,7 +6,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Lines of /proc/cpuinfo, shortened. */
-class ProcessorTest {
+class CpuFeaturesTest {
     @ParameterizedTest
     @CsvSource({
         "flags : fpu avx avx2 avx512f avx512dq avx512ifma vaes, true",
@@ -16,6 +16,6 @@ class ProcessorTest {
         "'', false"
     })
     void the_two_extensions_that_multiply_are_recognised(String processor, boolean multiplies) {
-        assertThat(Processor.hasVectors(processor)).isEqualTo(multiplies);
+        assertThat(CpuFeatures.hasVectors(processor)).isEqualTo(multiplies);
     }
 }

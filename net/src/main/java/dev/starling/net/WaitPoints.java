@@ -11,28 +11,28 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The wait points of one peer or world. Closing it wakes all waiting threads, and later waits return at once. */
-final class Waits {
+final class WaitPoints {
     /** A timeout of at least this length is treated as infinite. */
     private static final long FOR_EVER_NS = Duration.ofDays(365).toNanos();
 
     /** The number of waits that an interrupted thread may attempt after closing. It is more than any cleanup needs. */
-    private static final int IN_VAIN_MAX = 1_000;
+    private static final int FUTILE_WAITS_MAX = 1_000;
 
     /** The number of times that an interrupted thread has waited since closing. */
     @SuppressWarnings("ThreadLocalUsage") // The count belongs to this world only.
-    private final ThreadLocal<int[]> inVain = ThreadLocal.withInitial(() -> new int[1]);
+    private final ThreadLocal<int[]> futileWaits = ThreadLocal.withInitial(() -> new int[1]);
 
-    private final BooleanSupplier wouldNeverEnd;
+    private final BooleanSupplier onEventLoop;
     private final Set<Point> waiting = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     /**
      * Creates an instance.
      *
-     * @param wouldNeverEnd returns whether the calling thread is an event loop, which must not wait
+     * @param onEventLoop returns whether the calling thread is an event loop, which must not wait
      */
-    Waits(BooleanSupplier wouldNeverEnd) {
-        this.wouldNeverEnd = wouldNeverEnd;
+    WaitPoints(BooleanSupplier onEventLoop) {
+        this.onEventLoop = onEventLoop;
     }
 
     WaitPoint point() {
@@ -52,8 +52,8 @@ final class Waits {
      * Throws if a thread keeps waiting in a closed world. A handler that mistakes the immediate return for a timeout
      * would otherwise spin forever.
      */
-    private void endWhoGoesOn() {
-        if (closed && Thread.currentThread().isInterrupted() && ++inVain.get()[0] > IN_VAIN_MAX) {
+    private void failIfSpinning() {
+        if (closed && Thread.currentThread().isInterrupted() && ++futileWaits.get()[0] > FUTILE_WAITS_MAX) {
             throw new PeerException(PeerException.Code.CLOSED, "the world is closed");
         }
     }
@@ -90,10 +90,10 @@ final class Waits {
                     }
                     long leftNs = timeoutNs - (System.nanoTime() - beganNs);
                     if (closed || leftNs <= 0) {
-                        endWhoGoesOn();
+                        failIfSpinning();
                         return false;
                     }
-                    if (wouldNeverEnd.getAsBoolean()) {
+                    if (onEventLoop.getAsBoolean()) {
                         throw new IllegalStateException(
                                 "waiting on a peer's own loop would never end; spawn a handler and wait there");
                     }

@@ -33,14 +33,14 @@ import org.jspecify.annotations.Nullable;
  * All transports of a peer in the real world: TCP, WebSocket and QUIC. QUIC is loaded only for its first address. If it
  * is not available on this machine, that is logged once and the peer continues without it.
  */
-final class RealLinks implements LinkDriver, ProxyDialer {
+final class RealLinkDriver implements LinkDriver, ProxyDialer {
     private final SocketLinks sockets;
     private final Identity identity;
     private @Nullable QuicTransport quic;
-    private @Nullable PeerException without;
+    private @Nullable PeerException quicFailure;
     private boolean closed;
 
-    RealLinks(SocketLinks sockets, Identity identity) {
+    RealLinkDriver(SocketLinks sockets, Identity identity) {
         this.sockets = sockets;
         this.identity = identity;
     }
@@ -54,15 +54,15 @@ final class RealLinks implements LinkDriver, ProxyDialer {
         if (closed) {
             throw new PeerException(PeerException.Code.CLOSED, "the peer is closed; open another");
         }
-        if (without != null) {
-            throw without;
+        if (quicFailure != null) {
+            throw quicFailure;
         }
         QuicTransport made = quic;
         if (made == null) {
             try {
                 made = QuicTransport.open(sockets, identity);
             } catch (PeerException missing) {
-                without = missing;
+                quicFailure = missing;
                 log().log(System.Logger.Level.INFO, "QUIC addresses are left out: " + missing.getMessage());
                 throw missing;
             }
@@ -110,13 +110,13 @@ final class RealLinks implements LinkDriver, ProxyDialer {
     }
 
     /** One of a transport's dial methods. */
-    private interface Way {
+    private interface DialMethod {
         Dialing begin(Transport through, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure);
     }
 
-    private Dialing begin(Way way, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
+    private Dialing begin(DialMethod method, Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
         try {
-            return way.begin(QuicTransport.isQuic(address) ? quic() : sockets, address, connected, failure);
+            return method.begin(QuicTransport.isQuic(address) ? quic() : sockets, address, connected, failure);
         } catch (PeerException missing) {
             home().execute(() ->
                     failure.failed("unsupported", "cannot connect to " + address + ": " + missing.getMessage()));
