@@ -38,7 +38,7 @@ final class DnsLookups implements AutoCloseable {
      * The system's resolver, which is used for addresses unless servers are configured. It cannot query other record
      * types.
      */
-    private final @Nullable SystemNames system;
+    private final @Nullable SystemResolver system;
 
     DnsLookups(EventLoop loop, DnsSettings settings) {
         this.loop = loop;
@@ -58,7 +58,7 @@ final class DnsLookups implements AutoCloseable {
                     settings.servers().stream().map(DnsLookups::address).toList()));
         }
         resolver = builder.build();
-        system = settings.servers().isEmpty() ? new SystemNames(loop) : null;
+        system = settings.servers().isEmpty() ? new SystemResolver(loop) : null;
     }
 
     private static InetSocketAddress address(Endpoint server) {
@@ -75,9 +75,9 @@ final class DnsLookups implements AutoCloseable {
      * @param answer called on the event loop, possibly before this method returns, unless the future is cancelled first
      * @return a future by which the query can be cancelled
      */
-    Future<?> ask(DnsaddrOutput.Lookup lookup, Consumer<? super DnsaddrInput> answer) {
+    Future<?> query(DnsaddrOutput.Lookup lookup, Consumer<? super DnsaddrInput> answer) {
         if (system != null && lookup.kind() != DnsaddrOutput.Kind.TXT) {
-            return system.ask(lookup, answer);
+            return system.query(lookup, answer);
         }
         DnsRecordType type = switch (lookup.kind()) {
             case TXT -> DnsRecordType.TXT;

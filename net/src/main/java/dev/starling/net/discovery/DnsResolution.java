@@ -29,7 +29,7 @@ final class DnsResolution implements Env<DnsaddrOutput> {
     private final DnsaddrMachine machine;
     private final CompletableFuture<DnsaddrOutput.Done> result;
     private final WorldClock clock = WorldClock.system();
-    private final Map<Integer, Future<?>> asked = new LinkedHashMap<>();
+    private final Map<Integer, Future<?>> queries = new LinkedHashMap<>();
     private final List<DnsaddrOutput> outputs = new ArrayList<>();
     private @Nullable Future<?> tick;
 
@@ -41,7 +41,7 @@ final class DnsResolution implements Env<DnsaddrOutput> {
         machine = new DnsaddrMachine(limits);
     }
 
-    void ask(Multiaddr address) {
+    void start(Multiaddr address) {
         feed(new DnsaddrInput.Ask(address));
         long deadlineNs = machine.deadlineNs();
         if (deadlineNs != NEVER) {
@@ -69,11 +69,11 @@ final class DnsResolution implements Env<DnsaddrOutput> {
         outputs.clear();
         for (DnsaddrOutput output : now) {
             switch (output) {
-                case DnsaddrOutput.Lookup lookup -> look(lookup);
+                case DnsaddrOutput.Lookup lookup -> query(lookup);
                 case DnsaddrOutput.Abandon(int lookup) -> {
-                    Future<?> question = asked.remove(lookup);
-                    if (question != null) {
-                        question.cancel(false);
+                    Future<?> pending = queries.remove(lookup);
+                    if (pending != null) {
+                        pending.cancel(false);
                     }
                 }
                 case DnsaddrOutput.Done done -> result.complete(done);
@@ -81,16 +81,16 @@ final class DnsResolution implements Env<DnsaddrOutput> {
         }
     }
 
-    private void look(DnsaddrOutput.Lookup lookup) {
+    private void query(DnsaddrOutput.Lookup lookup) {
         // The response is queued, because a cached one would otherwise reach the machine while its outputs are being
         // performed.
-        Future<?> question = lookups.ask(
+        Future<?> pending = lookups.query(
                 lookup,
                 answer -> loop.execute(() -> {
-                    asked.remove(lookup.lookup());
+                    queries.remove(lookup.lookup());
                     feed(answer);
                 }));
-        asked.put(lookup.lookup(), question);
+        queries.put(lookup.lookup(), pending);
     }
 
     @Override

@@ -86,7 +86,7 @@ public final class DnsResolver implements AutoCloseable {
                 loop.execute(() -> end(resolution));
             }
         });
-        resolution.ask(address);
+        resolution.start(address);
     }
 
     private void end(DnsResolution resolution) {

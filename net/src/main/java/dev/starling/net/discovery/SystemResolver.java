@@ -20,14 +20,14 @@ import java.util.function.Consumer;
  * Resolves names with the system's resolver, so that the hosts file, search domains and container names work as they do
  * for other programs. That call blocks, so it runs in a thread pool.
  */
-final class SystemNames implements AutoCloseable {
+final class SystemResolver implements AutoCloseable {
     private static final int THREADS_MAX = 8;
     private static final int WAITING_MAX = 256;
 
     private final EventLoop loop;
     private final ThreadPoolExecutor threads;
 
-    SystemNames(EventLoop loop) {
+    SystemResolver(EventLoop loop) {
         this.loop = loop;
         threads = new ThreadPoolExecutor(
                 THREADS_MAX, THREADS_MAX, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), task -> {
@@ -43,7 +43,7 @@ final class SystemNames implements AutoCloseable {
      *
      * @param answer called on the event loop, unless the future is cancelled first
      */
-    Future<?> ask(DnsaddrOutput.Lookup lookup, Consumer<? super DnsaddrInput> answer) {
+    Future<?> query(DnsaddrOutput.Lookup lookup, Consumer<? super DnsaddrInput> answer) {
         Promise<DnsaddrInput> asked = loop.newPromise();
         asked.addListener((Future<DnsaddrInput> done) -> {
             if (done.isSuccess()) {
@@ -51,14 +51,14 @@ final class SystemNames implements AutoCloseable {
             }
         });
         try {
-            threads.execute(() -> asked.trySuccess(look(lookup)));
+            threads.execute(() -> asked.trySuccess(resolve(lookup)));
         } catch (RejectedExecutionException tooMany) {
             asked.trySuccess(new DnsaddrInput.NoAnswer(lookup.lookup(), "too many names are looked up at once"));
         }
         return asked;
     }
 
-    private static DnsaddrInput look(DnsaddrOutput.Lookup lookup) {
+    private static DnsaddrInput resolve(DnsaddrOutput.Lookup lookup) {
         boolean v4 = lookup.kind() == DnsaddrOutput.Kind.A;
         try {
             List<IpAddress> found = Arrays.stream(InetAddress.getAllByName(lookup.name()))
