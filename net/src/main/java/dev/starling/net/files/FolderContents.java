@@ -30,13 +30,13 @@ import java.util.TreeMap;
 public final class FolderContents implements Contents {
     private final Listing listing;
     /** The local file of each entry. Its name differs from the entry's if it is not valid text. */
-    private final Map<Listing.Entry, Source> places;
+    private final Map<Listing.Entry, Source> sources;
 
     private final int folderMode;
 
-    private final Row row;
+    private final FileIndex index;
     private final List<String> leftOut;
-    private final OpenChannels files = new OpenChannels(Set.of(StandardOpenOption.READ));
+    private final FileChannelCache files = new FileChannelCache(Set.of(StandardOpenOption.READ));
 
     /** A file, and its state when it was listed. */
     private record Source(Path path, FileStamp stamp) {
@@ -45,12 +45,12 @@ public final class FolderContents implements Contents {
         }
     }
 
-    private FolderContents(Listing listing, int folderMode, Map<Listing.Entry, Source> places, List<String> leftOut) {
+    private FolderContents(Listing listing, int folderMode, Map<Listing.Entry, Source> sources, List<String> leftOut) {
         this.folderMode = folderMode;
         this.listing = listing;
-        this.places = places;
+        this.sources = sources;
         this.leftOut = List.copyOf(leftOut);
-        row = new Row(listing);
+        index = new FileIndex(listing);
     }
 
     /**
@@ -59,7 +59,7 @@ public final class FolderContents implements Contents {
      * @throws PeerException with {@code STORAGE} if anything cannot be read
      */
     public static FolderContents of(Path path) {
-        return of(path, new Walk(false));
+        return of(path, new ListingVisitor(false));
     }
 
     /**
@@ -68,22 +68,22 @@ public final class FolderContents implements Contents {
      * @throws PeerException with {@code STORAGE} if the path itself cannot be read
      */
     public static FolderContents readable(Path path) {
-        return of(path, new Walk(true));
+        return of(path, new ListingVisitor(true));
     }
 
-    private static FolderContents of(Path path, Walk walk) {
+    private static FolderContents of(Path path, ListingVisitor walk) {
         Path root = UserPaths.absolute(path);
         try {
             BasicFileAttributes attributes = Files.readAttributes(root, BasicFileAttributes.class);
             if (attributes.isDirectory()) {
-                return walk.inside(root).contents(name(root), Modes.of(root));
+                return walk.inside(root).contents(name(root), FilePermissions.of(root));
             }
             if (!attributes.isRegularFile()) {
                 throw new PeerException(PeerException.Code.STORAGE, path + " is neither a file nor a folder");
             }
             checkReadable(root);
             long modifiedMs = attributes.lastModifiedTime().toMillis();
-            Listing one = Listing.file(name(root), attributes.size(), Modes.of(root), modifiedMs);
+            Listing one = Listing.file(name(root), attributes.size(), FilePermissions.of(root), modifiedMs);
             return new FolderContents(one, 0, Map.of(one.entries().getFirst(), Source.of(root)), List.of());
         } catch (IOException e) {
             throw cannotRead(path, e);
@@ -99,7 +99,7 @@ public final class FolderContents implements Contents {
         if (paths.size() == 1) {
             return of(paths.getFirst());
         }
-        Walk walk = new Walk(false);
+        ListingVisitor walk = new ListingVisitor(false);
         Path common = UserPaths.absolute(paths.getFirst()).getParent();
         for (Path path :
                 new LinkedHashSet<>(paths.stream().map(UserPaths::absolute).toList())) {
@@ -131,7 +131,7 @@ public final class FolderContents implements Contents {
     }
 
     /** Collects files, folders, and the files that symbolic links point to. */
-    private static final class Walk extends SimpleFileVisitor<Path> {
+    private static final class ListingVisitor extends SimpleFileVisitor<Path> {
         private final Map<String, Map.Entry<Listing.Entry, Source>> found = new TreeMap<>();
         private final Map<Path, String> folders = new HashMap<>();
         private final List<String> leftOut = new ArrayList<>();
@@ -142,16 +142,16 @@ public final class FolderContents implements Contents {
          *
          * @param leavesOut whether to skip unreadable entries instead of failing
          */
-        Walk(boolean leavesOut) {
+        ListingVisitor(boolean leavesOut) {
             this.leavesOut = leavesOut;
         }
 
         /** Adds the contents of a folder. */
-        Walk inside(Path folder) throws IOException {
+        ListingVisitor inside(Path folder) throws IOException {
             return inside(folder, "");
         }
 
-        private Walk inside(Path folder, String path) throws IOException {
+        private ListingVisitor inside(Path folder, String path) throws IOException {
             // If the user named a link, walk its target. Links within the folder are not followed.
             Path real = folder.toRealPath();
             folders.put(real, path);
@@ -171,11 +171,11 @@ public final class FolderContents implements Contents {
         }
 
         FolderContents contents(String name, int folderMode) {
-            Map<Listing.Entry, Source> places = new HashMap<>();
-            found.values().forEach(one -> places.put(one.getKey(), one.getValue()));
+            Map<Listing.Entry, Source> sources = new HashMap<>();
+            found.values().forEach(one -> sources.put(one.getKey(), one.getValue()));
             List<Listing.Entry> entries =
                     found.values().stream().map(Map.Entry::getKey).toList();
-            return new FolderContents(new Listing(name, true, entries), folderMode, places, leftOut);
+            return new FolderContents(new Listing(name, true, entries), folderMode, sources, leftOut);
         }
 
         /**
@@ -197,7 +197,7 @@ public final class FolderContents implements Contents {
             found.put(
                     path,
                     Map.entry(
-                            new Listing.Entry(path, folder, folder ? 0 : attributes.size(), Modes.of(file), modifiedMs),
+                            new Listing.Entry(path, folder, folder ? 0 : attributes.size(), FilePermissions.of(file), modifiedMs),
                             Source.of(file)));
             return path;
         }
@@ -245,9 +245,9 @@ public final class FolderContents implements Contents {
     /** Returns the local paths of the files whose names contain undecodable bytes, by their paths in the listing. */
     Map<String, Path> renamed() {
         Map<String, Path> renamed = new HashMap<>();
-        places.forEach((entry, place) -> {
+        sources.forEach((entry, source) -> {
             if (isRenamed(entry)) {
-                renamed.put(entry.path(), place.path());
+                renamed.put(entry.path(), source.path());
             }
         });
         return renamed;
@@ -273,12 +273,12 @@ public final class FolderContents implements Contents {
     }
 
     private Source source(Listing.Entry entry) {
-        return Objects.requireNonNull(places.get(entry));
+        return Objects.requireNonNull(sources.get(entry));
     }
 
     @Override
     public void read(long position, byte[] into, int offset, int length) {
-        row.of(position, length, (entry, at, from, count) -> {
+        index.forEachSlice(position, length, (entry, at, from, count) -> {
             Path path = source(listing.entries().get(entry)).path();
             try {
                 files.use(path, channel -> {

@@ -24,17 +24,17 @@ public final class GivenPart implements Store.Part {
     /** The path of each entry of the listing. */
     private final List<Path> paths;
 
-    private final Row row;
-    private final OpenChannels files = new OpenChannels(Set.of(StandardOpenOption.READ));
+    private final FileIndex index;
+    private final FileChannelCache files = new FileChannelCache(Set.of(StandardOpenOption.READ));
 
-    private final Unchanged unchanged;
+    private final ChangeDetector unchanged;
 
     private GivenPart(Path root, Listing listing, int pieces, List<Path> paths) throws IOException {
         this.root = root;
         this.pieces = pieces;
         this.paths = paths;
-        row = new Row(listing);
-        unchanged = new Unchanged(paths, System::nanoTime);
+        index = new FileIndex(listing);
+        unchanged = new ChangeDetector(paths, System::nanoTime);
     }
 
     /**
@@ -87,7 +87,7 @@ public final class GivenPart implements Store.Part {
         }
         List<Path> paths = new ArrayList<>();
         for (NameRules rules : NameRules.all()) {
-            Layout layout = new Layout(listing, Map.of(), rules);
+            LocalPaths layout = new LocalPaths(listing, Map.of(), rules);
             paths.clear();
             for (int entry = 0; entry < listing.entries().size(); entry++) {
                 paths.add(undecodable.getOrDefault(listing.entries().get(entry).path(), layout.resolve(root, entry)));
@@ -118,7 +118,7 @@ public final class GivenPart implements Store.Part {
 
     @Override
     public void read(long position, ByteBuffer into) {
-        row.of(position, into.remaining(), (entry, at, first, count) -> {
+        index.forEachSlice(position, into.remaining(), (entry, at, first, count) -> {
             Path path = paths.get(entry);
             unchanged.check(path);
             try {

@@ -5,7 +5,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/** Turns one name that a remote peer chose into a valid local name. {@link Layout} does the same for a whole tree. */
+/** Turns one name that a remote peer chose into a valid local name. {@link LocalPaths} does the same for a whole tree. */
 final class SafeNames {
     /** The limit of common file systems for one name. */
     static final int LENGTH_MAX = 255;

@@ -110,7 +110,7 @@ final class WorkingFiles implements Closeable {
             // Reads until the buffer is full.
         }
         all.flip();
-        byte[] shape = shape(listing, pieceBytes);
+        byte[] shape = listingHash(listing, pieceBytes);
         boolean same = all.limit() >= HEAD_BYTES && all.slice(0, HEAD_BYTES).equals(ByteBuffer.wrap(shape));
         boolean begun = Files.exists(part);
         if (same && begun) {
@@ -154,7 +154,7 @@ final class WorkingFiles implements Closeable {
     }
 
     /** Pieces keep their positions as long as this hash stays the same. */
-    private static byte[] shape(Listing listing, int pieceBytes) {
+    private static byte[] listingHash(Listing listing, int pieceBytes) {
         StringBuilder shape = new StringBuilder();
         if (pieceBytes != listing.pieceBytes()) {
             shape.append(pieceBytes).append('\n');
@@ -176,7 +176,7 @@ final class WorkingFiles implements Closeable {
             return false;
         }
         try (InputStream in = Files.newInputStream(record(target))) {
-            return Arrays.equals(in.readNBytes(HEAD_BYTES), shape(listing, pieceBytes));
+            return Arrays.equals(in.readNBytes(HEAD_BYTES), listingHash(listing, pieceBytes));
         } catch (IOException unreadable) {
             return false;
         }

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 final class ZippedPart implements Store.Part {
     private static final int FILES_MAX = 1_000_000;
     /** Files may grow a little between being counted and being packed. */
-    private static final long MORE_BYTES = 16 << 20;
+    private static final long SIZE_TOLERANCE_BYTES = 16 << 20;
 
     private static final int BLOCK_BYTES = 256 << 10;
 
@@ -38,7 +38,7 @@ final class ZippedPart implements Store.Part {
 
     private final Path target;
     private final long contentBytes;
-    private final Modes modes;
+    private final FilePermissions modes;
     private final WorkingFiles working;
     private final Path packed;
     private final FileChannel zip;
@@ -56,7 +56,7 @@ final class ZippedPart implements Store.Part {
         this.target = target;
         this.contentBytes = contentBytes;
         this.notes = new ArrayList<>(notes);
-        modes = Modes.in(target.resolveSibling("."));
+        modes = FilePermissions.in(target.resolveSibling("."));
         Listing listing = Listing.file(ZIP, zipBytes, 0, 0);
         working = new WorkingFiles(target, listing, listing.pieceBytes());
         packed = working.data().resolve(ZIP);
@@ -142,14 +142,14 @@ final class ZippedPart implements Store.Part {
         List<Listing.Entry> entries = new ArrayList<>();
         for (Path one : all) {
             PosixFileAttributes attributes = Files.readAttributes(one, PosixFileAttributes.class);
-            int mode = Modes.bits(attributes.permissions());
+            int mode = FilePermissions.bits(attributes.permissions());
             // An entry that its owner could not read comes from a system without modes.
             entries.add(new Listing.Entry(
                     one.toString().substring(1), attributes.isDirectory(), 0, (mode & 0400) == 0 ? 0 : mode, 0));
         }
-        Layout layout = Layout.in(into, new Listing("", true, entries), Map.of());
+        LocalPaths layout = LocalPaths.in(into, new Listing("", true, entries), Map.of());
         notes.addAll(layout.renames());
-        long left = contentBytes + contentBytes / 10 + MORE_BYTES;
+        long left = contentBytes + contentBytes / 10 + SIZE_TOLERANCE_BYTES;
         for (int number = 0; number < all.size(); number++) {
             Listing.Entry entry = entries.get(number);
             Path to = layout.resolve(into, number);

@@ -55,7 +55,7 @@ class GivenPartTest {
     @Test
     void what_changes_meanwhile_is_given_to_nobody() throws IOException {
         AtomicLong nowNs = new AtomicLong();
-        Unchanged unchanged = new Unchanged(List.of(film), nowNs::get);
+        ChangeDetector unchanged = new ChangeDetector(List.of(film), nowNs::get);
         unchanged.check(film);
         Files.write(film, new byte[] {1, 2, 3, 5});
         Files.setLastModifiedTime(film, FileTime.fromMillis(2_000));

@@ -77,7 +77,7 @@ class LocalFilesTest {
         assertThat(saveZip("x".repeat(300))).singleElement().asString().contains("is saved as");
         Path saved = folder.resolve("photos/" + "x".repeat(255));
         assertThat(saved).hasContent("theirs");
-        assertThat(Modes.of(saved)).isEqualTo(Modes.of(mine));
+        assertThat(FilePermissions.of(saved)).isEqualTo(FilePermissions.of(mine));
         assertThat(mine).hasContent("mine");
     }
 
@@ -148,18 +148,18 @@ class LocalFilesTest {
 
     @Test
     void a_download_is_private_until_it_gets_the_senders_modes_less_the_umask() throws IOException {
-        int allowed = Modes.of(Files.createDirectory(folder.resolve("default")));
+        int allowed = FilePermissions.of(Files.createDirectory(folder.resolve("default")));
         try (Store.Part part =
                 DownloadFolder.of(folder, "d").part(new Listing("d", true, List.of(file("a", 0, 0777))))) {
             part.folderMode(0750);
-            assertThat(Modes.of(folder.resolve("d.part"))).isEqualTo(0700);
+            assertThat(FilePermissions.of(folder.resolve("d.part"))).isEqualTo(0700);
             part.finish();
         }
-        assertThat(Modes.of(folder.resolve("d"))).isEqualTo(0750 & allowed);
-        assertThat(Modes.of(folder.resolve("d/a"))).isEqualTo(allowed);
+        assertThat(FilePermissions.of(folder.resolve("d"))).isEqualTo(0750 & allowed);
+        assertThat(FilePermissions.of(folder.resolve("d/a"))).isEqualTo(allowed);
         try (Store.Part part = DownloadFolder.of(folder, "key").part(Listing.file("key", 1, 0600, 0))) {
             part.write(0, new byte[1], 0, 1);
-            assertThat(Modes.of(folder.resolve("key.part"))).isEqualTo(0600);
+            assertThat(FilePermissions.of(folder.resolve("key.part"))).isEqualTo(0600);
         }
     }
 
@@ -220,7 +220,7 @@ class LocalFilesTest {
         Path file = Files.writeString(folder.resolve("source"), "old");
         FileTime modified = Files.getLastModifiedTime(file);
         Object changed = Files.getAttribute(file, "unix:ctime");
-        Unchanged seeded = new Unchanged(List.of(file), () -> 0);
+        ChangeDetector seeded = new ChangeDetector(List.of(file), () -> 0);
         try (FolderContents sent = FolderContents.of(file)) {
             // The kernel's clock for files advances in steps of some milliseconds.
             while (Files.getAttribute(file, "unix:ctime").equals(changed)) {
@@ -235,7 +235,7 @@ class LocalFilesTest {
     void a_new_hard_link_does_not_stop_seeding() throws IOException {
         Path file = Files.writeString(folder.resolve("source"), "old");
         AtomicLong nowNs = new AtomicLong();
-        Unchanged seeded = new Unchanged(List.of(file), () -> nowNs.addAndGet(1_000_000_000));
+        ChangeDetector seeded = new ChangeDetector(List.of(file), () -> nowNs.addAndGet(1_000_000_000));
         Files.createLink(folder.resolve("library"), file);
         seeded.check(file);
         Files.writeString(file, "longer");

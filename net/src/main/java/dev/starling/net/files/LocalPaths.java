@@ -13,7 +13,7 @@ import java.util.Optional;
  * Maps the paths of a remote peer's listing to local paths. Every path stays inside the folder, is valid on the file system and belongs to
  * one entry. The result depends only on the listing and the {@link NameRules}, so a resumed download finds its files again.
  */
-final class Layout {
+final class LocalPaths {
     /** A file, link or folder under its local name. */
     private static class Node {
         final String name;
@@ -53,7 +53,7 @@ final class Layout {
      * @param links the target of each empty entry that is a symbolic link, by the entry's path
      * @throws PeerException with STORAGE for a path with an empty element, {@code .} or {@code ..}
      */
-    Layout(Listing listing, Map<String, String> links, NameRules rules) {
+    LocalPaths(Listing listing, Map<String, String> links, NameRules rules) {
         entries = listing.entries();
         this.links = links;
         this.rules = rules;
@@ -69,9 +69,9 @@ final class Layout {
     }
 
     /** Returns the layout for the file system of a folder, which is probed only if some file system would need a rename. */
-    static Layout in(Path folder, Listing listing, Map<String, String> links) {
-        Layout portable = new Layout(listing, links, NameRules.STRICTEST);
-        return portable.renames.isEmpty() ? portable : new Layout(listing, links, NameRules.probe(folder));
+    static LocalPaths in(Path folder, Listing listing, Map<String, String> links) {
+        LocalPaths portable = new LocalPaths(listing, links, NameRules.STRICTEST);
+        return portable.renames.isEmpty() ? portable : new LocalPaths(listing, links, NameRules.probe(folder));
     }
 
     private String add(Listing.Entry entry, boolean link) {

@@ -4,16 +4,16 @@ import dev.starling.transfer.Listing;
 import java.util.Arrays;
 
 /** Maps a byte range of a listing to the files that contain it. */
-final class Row {
+final class FileIndex {
     /** Receives one file's part of a range. The file is given by its index in the listing. */
-    interface Each<X extends Exception> {
+    interface SliceConsumer<X extends Exception> {
         void part(int entry, long at, int from, int length) throws X;
     }
 
     private final Listing listing;
     private final long[] starts;
 
-    Row(Listing listing) {
+    FileIndex(Listing listing) {
         this.listing = listing;
         starts = new long[listing.entries().size()];
         long at = 0;
@@ -26,7 +26,7 @@ final class Row {
     /**
      * Calls the consumer for each file that overlaps the range. Its {@code from} is relative to the start of the range.
      */
-    <X extends Exception> void of(long position, int length, Each<X> each) throws X {
+    <X extends Exception> void forEachSlice(long position, int length, SliceConsumer<X> each) throws X {
         int found = Arrays.binarySearch(starts, position);
         int number = found >= 0 ? found : -found - 2;
         int done = 0;

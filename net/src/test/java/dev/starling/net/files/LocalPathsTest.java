@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The local paths of foreign names under the rules of different file systems. */
-class LayoutTest {
+class LocalPathsTest {
     private static final NameRules EXT4 = new NameRules(false, false, true);
     private static final NameRules APFS = new NameRules(true, false, false);
     private static final NameRules NTFS = new NameRules(true, true, false);
@@ -29,7 +29,7 @@ class LayoutTest {
     }
 
     private static List<String> local(NameRules rules, String... paths) {
-        Layout layout = new Layout(listing(paths), Map.of(), rules);
+        LocalPaths layout = new LocalPaths(listing(paths), Map.of(), rules);
         return IntStream.range(0, paths.length)
                 .mapToObj(entry -> layout.resolve(Path.of(""), entry).toString())
                 .toList();
@@ -77,7 +77,7 @@ class LayoutTest {
     void every_entry_gets_its_own_path_and_each_rename_is_reported_once() {
         String[] paths = {"a", "a", "a/b", "a/c", "a (2)"};
         assertThat(local(EXT4, paths)).containsExactly("a", "a (2)", "a (3)/b", "a (3)/c", "a (2) (2)");
-        assertThat(new Layout(listing(paths), Map.of(), EXT4).renames())
+        assertThat(new LocalPaths(listing(paths), Map.of(), EXT4).renames())
                 .containsExactly(
                         "\"a\" is saved as \"a (2)\"",
                         "\"a\" is saved as \"a (3)\"",
@@ -89,20 +89,20 @@ class LayoutTest {
     @ParameterizedTest
     @CsvSource({"top.bin,../top.bin", "lib/v2.bin,v2.bin", "v2.bin,v2.bin", "../top.bin,../top.bin", "lib,."})
     void a_link_is_relative_to_its_folder(String target, String expected) {
-        Layout layout = new Layout(listing("lib/latest", "lib/v2.bin", "top.bin"), Map.of("lib/latest", target), EXT4);
+        LocalPaths layout = new LocalPaths(listing("lib/latest", "lib/v2.bin", "top.bin"), Map.of("lib/latest", target), EXT4);
         assertThat(layout.linkTarget(0)).contains(expected);
     }
 
     @ParameterizedTest
     @CsvSource({"/etc/passwd", "..", "../a", "here/..//../a", "missing"})
     void a_link_that_leaves_the_listing_has_no_target(String target) {
-        Layout layout = new Layout(listing("link", "here", "a"), Map.of("link", target, "here", "."), EXT4);
+        LocalPaths layout = new LocalPaths(listing("link", "here", "a"), Map.of("link", target, "here", "."), EXT4);
         assertThat(layout.linkTarget(0)).isEmpty();
     }
 
     @Test
     void no_path_passes_through_a_link() {
-        Layout layout = new Layout(listing("x", "x/file"), Map.of("x", "."), EXT4);
+        LocalPaths layout = new LocalPaths(listing("x", "x/file"), Map.of("x", "."), EXT4);
         assertThat(layout.resolve(Path.of(""), 0)).hasToString("x (2)");
         assertThat(layout.resolve(Path.of(""), 1)).hasToString("x/file");
     }

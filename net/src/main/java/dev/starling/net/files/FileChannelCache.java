@@ -14,45 +14,45 @@ import java.util.Set;
  * A bounded cache of open file channels, so that a large file is opened once and many small files are not all open at
  * the same time. Thread-safe.
  */
-final class OpenChannels implements AutoCloseable {
+final class FileChannelCache implements AutoCloseable {
     private static final int OPEN_MAX = 32;
-    private static final long TURN_NS = 100_000_000;
+    private static final long YIELD_INTERVAL_NS = 100_000_000;
 
     /** An operation on a file. The channel stays open while it runs. */
-    interface Use {
+    interface Operation {
         void with(FileChannel channel) throws IOException;
     }
 
-    private static final class Open {
+    private static final class CachedChannel {
         final FileChannel channel;
         int users;
 
-        Open(FileChannel channel) {
+        CachedChannel(FileChannel channel) {
             this.channel = channel;
         }
     }
 
     private final Set<? extends OpenOption> options;
     private final FileAttribute<?>[] attributes;
-    private final Map<Path, Open> open = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Path, CachedChannel> open = new LinkedHashMap<>(16, 0.75f, true);
     private boolean closed;
-    private volatile long gaveWayNs = System.nanoTime();
+    private volatile long yieldedNs = System.nanoTime();
 
-    OpenChannels(Set<? extends OpenOption> options, FileAttribute<?>... attributes) {
+    FileChannelCache(Set<? extends OpenOption> options, FileAttribute<?>... attributes) {
         this.options = options;
         this.attributes = attributes;
     }
 
-    void use(Path file, Use use) throws IOException {
-        Open one;
+    void use(Path file, Operation use) throws IOException {
+        CachedChannel one;
         synchronized (this) {
             if (closed) {
                 throw new IOException("closed");
             }
             one = open.get(file);
             if (one == null) {
-                makeRoom();
-                one = new Open(FileChannel.open(file, options, attributes));
+                evictIdle();
+                one = new CachedChannel(FileChannel.open(file, options, attributes));
                 open.put(file, one);
             }
             one.users++;
@@ -67,7 +67,7 @@ final class OpenChannels implements AutoCloseable {
                 }
             }
         }
-        giveWay();
+        yieldPeriodically();
     }
 
     /**
@@ -75,18 +75,18 @@ final class OpenChannels implements AutoCloseable {
      * block all other threads.
      */
     @SuppressWarnings("ThreadPriorityCheck") // Yielding is the only means by which busy virtual threads take turns.
-    private void giveWay() {
+    private void yieldPeriodically() {
         long nowNs = System.nanoTime();
-        if (nowNs - gaveWayNs > TURN_NS) {
-            gaveWayNs = nowNs;
+        if (nowNs - yieldedNs > YIELD_INTERVAL_NS) {
+            yieldedNs = nowNs;
             Thread.yield();
         }
     }
 
-    private void makeRoom() throws IOException {
-        Iterator<Open> oldest = open.values().iterator();
+    private void evictIdle() throws IOException {
+        Iterator<CachedChannel> oldest = open.values().iterator();
         while (open.size() >= OPEN_MAX && oldest.hasNext()) {
-            Open one = oldest.next();
+            CachedChannel one = oldest.next();
             if (one.users == 0) {
                 oldest.remove();
                 one.channel.close();
@@ -97,7 +97,7 @@ final class OpenChannels implements AutoCloseable {
     @Override
     public synchronized void close() throws IOException {
         closed = true;
-        for (Open one : open.values()) {
+        for (CachedChannel one : open.values()) {
             if (one.users == 0) {
                 one.channel.close();
             }

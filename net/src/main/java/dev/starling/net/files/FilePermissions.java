@@ -10,9 +10,9 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /** Applies a sender's POSIX permissions, less the receiver's umask. Does nothing on a file system that has no permissions. */
-final class Modes {
+final class FilePermissions {
     /** Leaves every file with its default permissions. */
-    static final Modes NONE = new Modes(0);
+    static final FilePermissions NONE = new FilePermissions(0);
 
     private static final int ALL = 0777;
     private static final int OWNER = 0700;
@@ -20,12 +20,12 @@ final class Modes {
 
     private final int allowed;
 
-    private Modes(int allowed) {
+    private FilePermissions(int allowed) {
         this.allowed = allowed;
     }
 
     /** Java cannot read the umask, so this creates a file with all permissions in the folder and sees which of them remain. */
-    static Modes in(Path folder) throws IOException {
+    static FilePermissions in(Path folder) throws IOException {
         if (!isPosix(folder)) {
             return NONE;
         }
@@ -33,7 +33,7 @@ final class Modes {
                 folder.toAbsolutePath(), ".starling-", "", PosixFilePermissions.asFileAttribute(permissions(ALL)));
         try {
             int allowed = of(probe);
-            return isChangeable(probe) ? new Modes(allowed) : NONE;
+            return isChangeable(probe) ? new FilePermissions(allowed) : NONE;
         } finally {
             Files.delete(probe);
         }

@@ -24,32 +24,32 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A file or a folder that is being downloaded in pieces. If the sender's permissions are known, only the owner can read it until it is complete. */
-final class FolderPart implements Store.Part {
+final class PartialDownload implements Store.Part {
     private final Path target;
     private final Listing listing;
-    private final Layout layout;
-    private final Modes modes;
+    private final LocalPaths layout;
+    private final FilePermissions modes;
     private final WorkingFiles working;
-    private final Row row;
+    private final FileIndex index;
     /** Keeps readers out while the files move to the target. */
-    private final ReadWriteLock place = new ReentrantReadWriteLock();
+    private final ReadWriteLock moveLock = new ReentrantReadWriteLock();
 
     private final List<String> notes;
     private Path top;
-    private OpenChannels files;
+    private FileChannelCache files;
     private volatile int folderMode;
     private volatile boolean hasHoles;
     /** Set once the files are at the target, where the user may change them while others still read them. */
-    private @Nullable Unchanged unchanged;
+    private @Nullable ChangeDetector unchanged;
 
     /**
      * Opens a download.
      *
      * @param workingName the path from which the names of the working files are derived
-     * @param links as for {@link Layout}
+     * @param links as for {@link LocalPaths}
      * @param notes the known differences from the sender's version
      */
-    FolderPart(
+    PartialDownload(
             Path target,
             Path workingName,
             Listing listing,
@@ -60,12 +60,12 @@ final class FolderPart implements Store.Part {
         this.target = target;
         this.listing = listing;
         Path folder = target.resolveSibling(".");
-        layout = Layout.in(folder, listing, links);
+        layout = LocalPaths.in(folder, listing, links);
         this.notes = new ArrayList<>(notes);
         this.notes.addAll(layout.renames());
-        modes = listing.entries().stream().anyMatch(entry -> entry.mode() != 0) ? Modes.in(folder) : Modes.NONE;
-        row = new Row(listing);
-        files = new OpenChannels(
+        modes = listing.entries().stream().anyMatch(entry -> entry.mode() != 0) ? FilePermissions.in(folder) : FilePermissions.NONE;
+        index = new FileIndex(listing);
+        files = new FileChannelCache(
                 Set.of(
                         StandardOpenOption.READ,
                         StandardOpenOption.WRITE,
@@ -117,7 +117,7 @@ final class FolderPart implements Store.Part {
 
     @Override
     public void write(long position, ByteBuffer from) {
-        row.of(position, from.remaining(), (entry, at, first, count) -> {
+        index.forEachSlice(position, from.remaining(), (entry, at, first, count) -> {
             Path path = file(entry);
             try {
                 files.use(path, channel -> {
@@ -138,16 +138,16 @@ final class FolderPart implements Store.Part {
 
     @Override
     public void read(long position, ByteBuffer into) {
-        place.readLock().lock();
+        moveLock.readLock().lock();
         try {
             readNow(position, into);
         } finally {
-            place.readLock().unlock();
+            moveLock.readLock().unlock();
         }
     }
 
     private void readNow(long position, ByteBuffer into) {
-        row.of(position, into.remaining(), (entry, at, first, count) -> {
+        index.forEachSlice(position, into.remaining(), (entry, at, first, count) -> {
             Path path = file(entry);
             if (unchanged != null) {
                 unchanged.check(path);
@@ -172,7 +172,7 @@ final class FolderPart implements Store.Part {
 
     @Override
     public String finish() {
-        place.writeLock().lock();
+        moveLock.writeLock().lock();
         try {
             List<Integer> regular = IntStream.range(0, listing.entries().size())
                     .filter(entry -> !listing.entries().get(entry).folder() && !layout.isLink(entry))
@@ -200,13 +200,13 @@ final class FolderPart implements Store.Part {
             }
             working.publish(top, target);
             top = target;
-            files = new OpenChannels(Set.of(StandardOpenOption.READ));
-            unchanged = new Unchanged(regular.stream().map(this::file).toList(), System::nanoTime);
+            files = new FileChannelCache(Set.of(StandardOpenOption.READ));
+            unchanged = new ChangeDetector(regular.stream().map(this::file).toList(), System::nanoTime);
             return target.toString();
         } catch (IOException e) {
             throw DownloadFolder.cannotWrite(target, e);
         } finally {
-            place.writeLock().unlock();
+            moveLock.writeLock().unlock();
         }
     }
 
@@ -255,11 +255,11 @@ final class FolderPart implements Store.Part {
 
     @Override
     public void reportChanges(Consumer<String> to) {
-        place.readLock().lock();
+        moveLock.readLock().lock();
         try {
             notes.forEach(to);
         } finally {
-            place.readLock().unlock();
+            moveLock.readLock().unlock();
         }
     }
 

@@ -11,17 +11,17 @@ import java.util.function.LongSupplier;
 /**
  * Detects changes to files that are being served, which would otherwise make the peer send corrupt pieces. Thread-safe.
  */
-final class Unchanged {
+final class ChangeDetector {
     /** The interval between checks of one file. A check costs a tenth as much as sending a block. */
-    private static final long EVERY_NS = 100_000_000;
+    private static final long CHECK_INTERVAL_NS = 100_000_000;
 
     private static final class State {
         volatile FileStamp stamp;
-        volatile long lookedNs;
+        volatile long checkedNs;
 
         State(FileStamp stamp, long nowNs) {
             this.stamp = stamp;
-            lookedNs = nowNs;
+            checkedNs = nowNs;
         }
     }
 
@@ -33,10 +33,10 @@ final class Unchanged {
      *
      * @param clockNs the monotonic clock that spaces the checks
      */
-    Unchanged(Iterable<Path> files, LongSupplier clockNs) throws IOException {
+    ChangeDetector(Iterable<Path> files, LongSupplier clockNs) throws IOException {
         this.clockNs = clockNs;
         for (Path file : files) {
-            states.put(file, new State(FileStamp.of(file), clockNs.getAsLong() - EVERY_NS));
+            states.put(file, new State(FileStamp.of(file), clockNs.getAsLong() - CHECK_INTERVAL_NS));
         }
     }
 
@@ -48,7 +48,7 @@ final class Unchanged {
     void check(Path file) {
         State state = states.get(file);
         long nowNs = clockNs.getAsLong();
-        if (state == null || nowNs - state.lookedNs < EVERY_NS) {
+        if (state == null || nowNs - state.checkedNs < CHECK_INTERVAL_NS) {
             return;
         }
         try {
@@ -57,7 +57,7 @@ final class Unchanged {
                 throw new PeerException(PeerException.Code.STORAGE, file + " has changed meanwhile");
             }
             state.stamp = now;
-            state.lookedNs = nowNs;
+            state.checkedNs = nowNs;
         } catch (IOException e) {
             throw new PeerException(PeerException.Code.STORAGE, "cannot read " + file + ": " + FileProblems.text(e), e);
         }
