@@ -16,7 +16,7 @@ public final class DriverLoop implements LinkLoop {
     /** The driver whose tasks run on the loop. */
     public interface Owner {
         /** Tests whether the driver is closed, so that its tasks and timers must not run. */
-        boolean isSilent();
+        boolean isClosed();
 
         /** Reports an exception that a task has thrown. */
         void failed(String text, Throwable cause);
@@ -56,7 +56,7 @@ public final class DriverLoop implements LinkLoop {
     }
 
     private void run(Runnable task) {
-        if (driver.isSilent()) {
+        if (driver.isClosed()) {
             return;
         }
         try {
@@ -70,7 +70,7 @@ public final class DriverLoop implements LinkLoop {
      * Counts the latch down after the queued tasks have run and the loop has polled for I/O again. The JDK releases a
      * closed socket only then.
      */
-    public void round(CountDownLatch done) {
+    public void afterNextPoll(CountDownLatch done) {
         // A scheduled task, even one without delay, runs in a later iteration of the loop.
         if (!submit(() -> io.schedule(done::countDown, 0, TimeUnit.NANOSECONDS))) {
             done.countDown();
@@ -125,14 +125,14 @@ public final class DriverLoop implements LinkLoop {
         public void at(long deadline) {
             deadlineNs = deadline;
             if (deadline == Env.NEVER) {
-                forget();
+                cancelEntry();
             } else if (entry == null || deadline < entryNs) {
-                forget();
-                enter();
+                cancelEntry();
+                schedule();
             }
         }
 
-        private void enter() {
+        private void schedule() {
             entryNs = deadlineNs;
             long nowNs = clock.nowNs();
             long delayNs = entryNs <= nowNs ? 0 : entryNs - nowNs;
@@ -143,7 +143,7 @@ public final class DriverLoop implements LinkLoop {
             }
         }
 
-        private void forget() {
+        private void cancelEntry() {
             Future<?> waiting = entry;
             if (waiting != null) {
                 waiting.cancel(false);
@@ -154,11 +154,11 @@ public final class DriverLoop implements LinkLoop {
         @Override
         public void run() {
             entry = null;
-            if (deadlineNs == Env.NEVER || driver.isSilent()) {
+            if (deadlineNs == Env.NEVER || driver.isClosed()) {
                 return;
             }
             if (clock.nowNs() < deadlineNs) {
-                enter();
+                schedule();
                 return;
             }
             deadlineNs = Env.NEVER;

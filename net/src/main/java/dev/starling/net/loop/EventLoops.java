@@ -24,7 +24,7 @@ public final class EventLoops implements AutoCloseable {
 
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
 
-    private final Transport transport;
+    private final NettyTransport transport;
     private final @Nullable Loop[] loops;
     private final Queue<Thread> threads = new ConcurrentLinkedQueue<>();
     private boolean closed;
@@ -33,7 +33,7 @@ public final class EventLoops implements AutoCloseable {
     public record Loop(int number, EventLoop io, RandomGenerator random) {}
 
     /** Creates the pool without starting a thread. */
-    public EventLoops(Transport transport, int count) {
+    public EventLoops(NettyTransport transport, int count) {
         this.transport = transport;
         loops = new @Nullable Loop[count];
     }

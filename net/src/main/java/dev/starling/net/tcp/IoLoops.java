@@ -4,7 +4,7 @@ import dev.starling.net.discovery.DnsResolver;
 import dev.starling.net.discovery.DnsSettings;
 import dev.starling.net.discovery.MdnsOptions;
 import dev.starling.net.loop.EventLoops;
-import dev.starling.net.loop.Transport;
+import dev.starling.net.loop.NettyTransport;
 import dev.starling.net.tls.WebTls;
 import dev.starling.net.tls.WebTlsOptions;
 import dev.starling.net.udp.WorldClock;
@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 public final class IoLoops implements AutoCloseable {
     final LinkOptions options;
     final WorldClock clock;
-    final Transport transport;
+    final NettyTransport transport;
     private final BiConsumer<? super String, ? super Throwable> failures;
     private final EventLoops loops;
     /** An epoll loop cannot take over a socket of the JDK. This thread starts only if that is needed. */
-    private final EventLoops nio = new EventLoops(Transport.NIO, 1);
+    private final EventLoops nio = new EventLoops(NettyTransport.NIO, 1);
 
     private volatile MdnsOptions mdns = MdnsOptions.DEFAULT;
     private DnsSettings nameSettings = DnsSettings.DEFAULT;
@@ -35,7 +35,7 @@ public final class IoLoops implements AutoCloseable {
         this.options = options;
         this.clock = clock;
         this.failures = failures;
-        transport = Transport.best(options.epoll());
+        transport = NettyTransport.best(options.epoll());
         loops = new EventLoops(transport, options.loops());
     }
 

@@ -1,7 +1,7 @@
 package dev.starling.net.tcp;
 
 import dev.starling.core.IpAddress;
-import dev.starling.net.loop.Transport;
+import dev.starling.net.loop.NettyTransport;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketProtocolFamily;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class ListeningPorts {
-    private final Transport transport;
+    private final NettyTransport transport;
     /** The time for which the interface addresses are cached. */
     private static final long LOOK_NS = 2_000_000_000L;
 
@@ -29,7 +29,7 @@ final class ListeningPorts {
     private List<IpAddress> own = List.of();
     private long lookedNs = Long.MIN_VALUE / 2;
 
-    ListeningPorts(Transport transport) {
+    ListeningPorts(NettyTransport transport) {
         this.transport = transport;
     }
 
@@ -38,13 +38,13 @@ final class ListeningPorts {
         return wanted.kind() == LinkAddress.Kind.PLAIN
                 && !wanted.ip().isLoopback()
                 && wanted.zone().isEmpty()
-                && Transport.SHARES_PORTS;
+                && NettyTransport.SUPPORTS_REUSE_PORT;
     }
 
     /** Enables port reuse. It must be called before the socket is bound. */
     void share(Channel socket) {
         socket.config().setOption(ChannelOption.SO_REUSEADDR, true);
-        transport.share(socket);
+        transport.enableReusePort(socket);
     }
 
     /** Registers a listener whose port can be reused. */

@@ -12,7 +12,7 @@ import dev.starling.net.http.HttpFetcher;
 import dev.starling.net.http.ProxySettings;
 import dev.starling.net.loop.DriverLoop;
 import dev.starling.net.loop.EventLoops;
-import dev.starling.net.loop.Transport;
+import dev.starling.net.loop.NettyTransport;
 import dev.starling.net.socket.BindErrors;
 import dev.starling.net.tls.WebTls;
 import dev.starling.peer.PeerException;
@@ -119,7 +119,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
         return loops.tls();
     }
 
-    Transport transport() {
+    NettyTransport transport() {
         return loops.transport;
     }
 
@@ -145,7 +145,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
 
     /** Tests whether the driver is closed, so that no callback may run. */
     @Override
-    public boolean isSilent() {
+    public boolean isClosed() {
         return silent;
     }
 
@@ -252,7 +252,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
             Dialing.Failure failure) {
         return ProxyTunnel.to(host, port, proxies).map(tunnel -> {
             DriverLoop loop =
-                    closing ? home : transport() == Transport.NIO ? next() : view(loops.nioLoop(), views.length - 1);
+                    closing ? home : transport() == NettyTransport.NIO ? next() : view(loops.nioLoop(), views.length - 1);
             TcpDialing dialing = new TcpDialing(this, loop, host + ", port " + port, connected, failure);
             tunnel.open(allowed, dialing);
             return dialing;
@@ -385,7 +385,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
      * would get half of the connections.
      */
     private @Nullable Throwable taken(DriverLoop loop, LinkAddress wanted) {
-        if (loops.transport == Transport.NIO) {
+        if (loops.transport == NettyTransport.NIO) {
             // A registered channel holds its port after closing until its selector runs again, so the probe is not
             // registered.
             try (java.nio.channels.ServerSocketChannel probe = java.nio.channels.ServerSocketChannel.open(
@@ -502,7 +502,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
 
     private static void round(List<DriverLoop> all) {
         CountDownLatch done = new CountDownLatch(all.size());
-        all.forEach(loop -> loop.round(done));
+        all.forEach(loop -> loop.afterNextPoll(done));
         await(done, all);
     }
 

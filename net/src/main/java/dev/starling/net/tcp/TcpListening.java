@@ -116,7 +116,7 @@ final class TcpListening extends ChannelInboundHandlerAdapter implements Listeni
         forget();
         channel.close().awaitUninterruptibly();
         CountDownLatch done = new CountDownLatch(1);
-        loop.round(done);
+        loop.afterNextPoll(done);
         SocketLinks.await(done, List.of(loop));
     }
 

@@ -2,7 +2,7 @@ package dev.starling.net.tcp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.net.loop.Transport;
+import dev.starling.net.loop.NettyTransport;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("system")
 class FewSocketsTest {
     @ParameterizedTest
-    @EnumSource(Transport.class)
-    void a_listener_without_descriptors_rests_and_takes_up_again(Transport transport) throws Exception {
+    @EnumSource(NettyTransport.class)
+    void a_listener_without_descriptors_rests_and_takes_up_again(NettyTransport transport) throws Exception {
         Process process = new ProcessBuilder(
                         "sh",
                         "-c",

@@ -7,7 +7,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.linktesting.Recorder;
 import dev.starling.net.HostAddresses;
-import dev.starling.net.loop.Transport;
+import dev.starling.net.loop.NettyTransport;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.DetachedLink;
 import dev.starling.peer.link.Link;
@@ -68,8 +68,8 @@ class SocketLinksTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void epoll_is_used_where_native_code_is_permitted() {
-        assertThat(ground.loops.transport).isEqualTo(Transport.EPOLL);
-        assertThat(Transport.best(false)).isEqualTo(Transport.NIO);
+        assertThat(ground.loops.transport).isEqualTo(NettyTransport.EPOLL);
+        assertThat(NettyTransport.best(false)).isEqualTo(NettyTransport.NIO);
     }
 
     @Test

@@ -23,7 +23,7 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.spi.SelectorProvider;
 
 /** The socket implementations of Netty that Starling uses. */
-public enum Transport {
+public enum NettyTransport {
     NIO {
         @Override
         public DatagramChannel datagrams(SocketProtocolFamily family) {
@@ -46,7 +46,7 @@ public enum Transport {
         }
 
         @Override
-        public void share(Channel socket) {
+        public void enableReusePort(Channel socket) {
             socket.config().setOption(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true);
         }
     },
@@ -81,13 +81,13 @@ public enum Transport {
         }
 
         @Override
-        public void share(Channel socket) {
+        public void enableReusePort(Channel socket) {
             socket.config().setOption(SO_REUSEPORT, 1);
         }
     };
 
     /** Whether SO_REUSEPORT is available, as on Linux and macOS. */
-    public static final boolean SHARES_PORTS = sharesPorts();
+    public static final boolean SUPPORTS_REUSE_PORT = supportsReusePort();
 
     /** Linux: level IPPROTO_IPV6, option 26. */
     private static final IntegerUnixChannelOption IPV6_V6ONLY = new IntegerUnixChannelOption("IPV6_V6ONLY", 41, 26);
@@ -106,9 +106,9 @@ public enum Transport {
     public abstract DatagramChannel datagrams(SocketProtocolFamily family);
 
     /** Sets SO_REUSEPORT on a socket. */
-    public abstract void share(Channel socket);
+    public abstract void enableReusePort(Channel socket);
 
-    private static boolean sharesPorts() {
+    private static boolean supportsReusePort() {
         try (java.nio.channels.SocketChannel any = java.nio.channels.SocketChannel.open()) {
             return any.supportedOptions().contains(StandardSocketOptions.SO_REUSEPORT);
         } catch (IOException none) {
@@ -120,7 +120,7 @@ public enum Transport {
      * Returns epoll if it is available and the process may load native code ({@code --enable-native-access}). Without
      * that permission, loading it would make the JVM warn on stderr.
      */
-    public static Transport best(boolean epollWanted) {
+    public static NettyTransport best(boolean epollWanted) {
         boolean permitted = epollWanted && NativeAccess.isEnabledFor(Epoll.class);
         return permitted && Epoll.isAvailable() ? EPOLL : NIO;
     }
