@@ -260,7 +260,7 @@ public final class RealEnvironment implements CommandEnvironment {
     private record OpenFilePage(FilePage page) implements FilePageServer {
         @Override
         public boolean isUploading() {
-            return page.isTaking();
+            return page.isUploading();
         }
 
         @Override
@@ -274,14 +274,14 @@ public final class RealEnvironment implements CommandEnvironment {
         }
     }
 
-    private record ListenerAdapter(FilePageServer.Listener watch) implements FilePage.Watch {
+    private record ListenerAdapter(FilePageServer.Listener watch) implements FilePage.Listener {
         @Override
         public void entered(String who) {
             watch.onEntered(who);
         }
 
         @Override
-        public void gave(String what, long bytes, String who) {
+        public void downloaded(String what, long bytes, String who) {
             watch.onDownloaded(what, bytes, who);
         }
 
@@ -291,7 +291,7 @@ public final class RealEnvironment implements CommandEnvironment {
         }
 
         @Override
-        public void took(String where, long bytes, String who) {
+        public void uploaded(String where, long bytes, String who) {
             watch.onUploaded(where, bytes, who);
         }
 

@@ -42,7 +42,7 @@ public final class FilePage implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 256;
     private static final int CONNECTIONS_FROM_ONE_MAX = 32;
     private static final int CODE_BYTES_MAX = 1000;
-    private static final int PEOPLE_MAX = 1000;
+    private static final int VISITORS_MAX = 1000;
     private static final int PARTS_MAX = 100;
     /** The limits on wrong codes, for one address and in total. A code of two words has 65,536 possibilities. */
     private static final int GUESSES_OF_ONE_MAX = 10;
@@ -57,18 +57,18 @@ public final class FilePage implements AutoCloseable {
             "svg", "image/svg+xml");
 
     /** Receives the page's events, on many threads. */
-    public interface Watch {
+    public interface Listener {
         /** Called when a visitor has entered the right code. */
         void entered(String who);
 
         /** Called when a visitor has downloaded a file or the zip archive. */
-        void gave(String what, long bytes, String who);
+        void downloaded(String what, long bytes, String who);
 
         /** Called when a visitor has downloaded everything. */
         void hasAll(String who);
 
         /** Called when a visitor has uploaded a file. */
-        void took(String where, long bytes, String who);
+        void uploaded(String where, long bytes, String who);
 
         /** Reports a problem in human-readable form. */
         void problem(String what);
@@ -82,17 +82,17 @@ public final class FilePage implements AutoCloseable {
      * @param from the name of this machine, which the page shows
      * @param into the folder for uploads
      */
-    public record Settings(String host, int port, String code, String from, Path into, Watch watch) {}
+    public record Settings(String host, int port, String code, String from, Path into, Listener watch) {}
 
     private final HttpServer server;
     private final RequestGuard guard;
     private final Settings settings;
     private final String text;
-    private final GivenFiles given;
-    private final LeftFiles left;
+    private final PageDownloads downloads;
+    private final PageUploads uploads;
     private final AtomicInteger refused = new AtomicInteger();
 
-    private final Map<String, Person> people = new ConcurrentHashMap<>();
+    private final Map<String, Visitor> visitors = new ConcurrentHashMap<>();
     private final Map<InetAddress, Integer> guesses = new HashMap<>();
     private int allGuesses;
 
@@ -106,8 +106,8 @@ public final class FilePage implements AutoCloseable {
         server = new HttpServer(List.of(listening), ServerLimits.forNetwork(CONNECTIONS_MAX, CONNECTIONS_FROM_ONE_MAX));
         this.settings = settings;
         this.text = text;
-        given = new GivenFiles(contents, settings.watch());
-        left = new LeftFiles(settings.into(), settings.watch());
+        downloads = new PageDownloads(contents, settings.watch());
+        uploads = new PageUploads(settings.into(), settings.watch());
     }
 
     /**
@@ -137,8 +137,8 @@ public final class FilePage implements AutoCloseable {
     }
 
     /** Tests whether an upload is in progress. */
-    public boolean isTaking() {
-        return left.isTaking();
+    public boolean isUploading() {
+        return uploads.isUploading();
     }
 
     /** Reports refused connections in batches, so that a flood does not fill the terminal. */
@@ -176,7 +176,7 @@ public final class FilePage implements AutoCloseable {
         String host = exchange.header("host").orElse("");
         // HTTP/1.0 has no Host header, and no browser uses it.
         if (!host.isEmpty() && !guard.allowsHost(host)) {
-            say(
+            respondText(
                     exchange,
                     403,
                     "This page is not served under that name. Open it by the address that the sender shows, or ask the sender to allow the name with --allow-host.");
@@ -185,7 +185,7 @@ public final class FilePage implements AutoCloseable {
         if (exchange.header("origin")
                 .filter(origin -> !guard.allowsOrigin(origin, host) && !origin.equals("https://" + host))
                 .isPresent()) {
-            say(exchange, 403, "Requests from other pages are not answered.");
+            respondText(exchange, 403, "Requests from other pages are not answered.");
             return;
         }
         RequestTarget target = RequestTarget.parse(exchange.target());
@@ -195,28 +195,28 @@ public final class FilePage implements AutoCloseable {
             enter(exchange);
         } else if (path.startsWith("/k/")) {
             String[] names = path.split("/", -1);
-            Person person = people.get(names[2]);
-            if (person == null || names.length < 4) {
-                say(exchange, 403, "The page was restarted. Enter the code again.");
+            Visitor visitor = visitors.get(names[2]);
+            if (visitor == null || names.length < 4) {
+                respondText(exchange, 403, "The page was restarted. Enter the code again.");
             } else if (names[3].equals("leave")) {
-                left.answer(exchange, target.query(), person);
+                uploads.answer(exchange, target.query(), visitor);
             } else if (reads) {
-                given.answer(exchange, names[3], person);
+                downloads.answer(exchange, names[3], visitor);
             } else {
-                onlyRead(exchange);
+                rejectMethod(exchange);
             }
         } else if (reads) {
             file(exchange, path.equals("/") ? "index.html" : path.substring(1));
         } else {
-            onlyRead(exchange);
+            rejectMethod(exchange);
         }
     }
 
-    static void say(HttpExchange exchange, int status, String text) throws IOException {
+    static void respondText(HttpExchange exchange, int status, String text) throws IOException {
         exchange.respond(status, headers("text/plain; charset=utf-8"), text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static void onlyRead(HttpExchange exchange) throws IOException {
+    private static void rejectMethod(HttpExchange exchange) throws IOException {
         Map<String, String> headers = headers("text/plain; charset=utf-8");
         headers.put("Allow", "GET, HEAD");
         exchange.respond(
@@ -246,7 +246,7 @@ public final class FilePage implements AutoCloseable {
             }
         }
         if (file == null) {
-            say(exchange, 404, "not found");
+            respondText(exchange, 404, "not found");
         } else {
             exchange.respond(
                     200, headers(TYPES.getOrDefault(name.substring(name.lastIndexOf('.') + 1), "text/plain")), file);
@@ -259,46 +259,46 @@ public final class FilePage implements AutoCloseable {
      */
     private void enter(HttpExchange exchange) throws IOException {
         if (!exchange.method().equals("POST") || exchange.header("x-starling").isEmpty()) {
-            say(exchange, 400, "enter the code on the page");
+            respondText(exchange, 400, "enter the code on the page");
             return;
         }
         if (exchange.bodyBytes() > CODE_BYTES_MAX) {
-            say(exchange, 413, "the code is too long");
+            respondText(exchange, 413, "the code is too long");
             return;
         }
         InetAddress address = exchange.remote().getAddress();
         int status = guess(address, new String(exchange.body().readAllBytes(), StandardCharsets.UTF_8));
         if (status == 429) {
-            say(exchange, 429, "Too many wrong codes came from this address. Ask the sender to restart the page.");
+            respondText(exchange, 429, "Too many wrong codes came from this address. Ask the sender to restart the page.");
             return;
         }
         if (status == 403) {
-            say(exchange, 403, "That is not the code.");
+            respondText(exchange, 403, "That is not the code.");
             return;
         }
         // After a reload, the browser sends its earlier key, so that the visitor keeps the download progress.
-        Person person = people.get(exchange.header("x-starling").orElse(""));
-        if (person == null) {
-            if (people.size() >= PEOPLE_MAX) {
-                say(exchange, 503, "the page has too many visitors");
+        Visitor visitor = visitors.get(exchange.header("x-starling").orElse(""));
+        if (visitor == null) {
+            if (visitors.size() >= VISITORS_MAX) {
+                respondText(exchange, 503, "the page has too many visitors");
                 return;
             }
-            person = new Person(Token.random(), address.getHostAddress(), given.files());
-            people.put(person.key, person);
-            settings.watch().entered(person.who);
+            visitor = new Visitor(Token.random(), address.getHostAddress(), downloads.files());
+            visitors.put(visitor.key, visitor);
+            settings.watch().entered(visitor.address);
         }
-        say(exchange, 200, given.list(person, settings.from(), text));
-        if (given.files() == 0 && !text.isEmpty() && person.tellsAll()) {
-            settings.watch().hasAll(person.who);
+        respondText(exchange, 200, downloads.list(visitor, settings.from(), text));
+        if (downloads.files() == 0 && !text.isEmpty() && visitor.hasJustCompleted()) {
+            settings.watch().hasAll(visitor.address);
         }
     }
 
     /** Checks one guess. Guesses are serialized, so parallel requests cannot exceed the limits. */
-    private synchronized int guess(InetAddress address, String said) {
+    private synchronized int guess(InetAddress address, String typed) {
         if (guesses.getOrDefault(address, 0) >= GUESSES_OF_ONE_MAX || allGuesses >= GUESSES_MAX) {
             return 429;
         }
-        if (RequestGuard.tokenMatches(plain(said), plain(settings.code()))) {
+        if (RequestGuard.tokenMatches(normalize(typed), normalize(settings.code()))) {
             return 200;
         }
         if (guesses.merge(address, 1, Integer::sum) == GUESSES_OF_ONE_MAX) {
@@ -313,7 +313,7 @@ public final class FilePage implements AutoCloseable {
     }
 
     /** Normalizes case, spaces and dashes. */
-    private static String plain(String code) {
+    private static String normalize(String code) {
         return Texts.pasted(code).toLowerCase(Locale.ROOT).replaceAll("[\\s\u2010-\u2015_-]+", "-");
     }
 
@@ -321,31 +321,31 @@ public final class FilePage implements AutoCloseable {
     @Override
     public void close() {
         server.close();
-        left.close();
+        uploads.close();
     }
 
     /** One browser that has entered the code. */
-    static final class Person {
+    static final class Visitor {
         final String key;
-        final String who;
+        final String address;
         private final int files;
-        private final BitSet whole = new BitSet();
+        private final BitSet completeFiles = new BitSet();
         /**
          * The downloaded ranges of each incomplete file, from start to end. Some browsers fetch several ranges at once.
          */
         private final Map<Integer, NavigableMap<Long, Long>> parts = new HashMap<>();
 
-        private boolean told;
+        private boolean completionReported;
 
-        Person(String key, String who, int files) {
+        Visitor(String key, String address, int files) {
             this.key = key;
-            this.who = who;
+            this.address = address;
             this.files = files;
         }
 
         /** Records a downloaded range, and returns whether it completes the file. */
         synchronized boolean has(int file, long from, long to, long bytes) {
-            if (whole.get(file)) {
+            if (completeFiles.get(file)) {
                 return false;
             }
             NavigableMap<Long, Long> own = parts.computeIfAbsent(file, unused -> new TreeMap<>());
@@ -361,7 +361,7 @@ public final class FilePage implements AutoCloseable {
             own.put(first, last);
             if (first == 0 && last == bytes) {
                 parts.remove(file);
-                whole.set(file);
+                completeFiles.set(file);
                 return true;
             }
             if (own.size() > PARTS_MAX) {
@@ -371,14 +371,14 @@ public final class FilePage implements AutoCloseable {
         }
 
         synchronized void hasAll() {
-            whole.set(0, files);
+            completeFiles.set(0, files);
             parts.clear();
         }
 
         /** Returns true once, when the visitor has downloaded all files. */
-        synchronized boolean tellsAll() {
-            boolean first = !told && whole.cardinality() == files;
-            told |= first;
+        synchronized boolean hasJustCompleted() {
+            boolean first = !completionReported && completeFiles.cardinality() == files;
+            completionReported |= first;
             return first;
         }
     }

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A page for people of the same network, as a browser speaks to it. */
 @Timeout(60)
 @Tag("system")
-class FilePageTest implements FilePage.Watch {
+class FilePageTest implements FilePage.Listener {
     private static final String CODE = "7-crossover-clockwork";
 
     @TempDir
@@ -75,7 +75,7 @@ class FilePageTest implements FilePage.Watch {
     }
 
     @Override
-    public void gave(String what, long bytes, String who) {
+    public void downloaded(String what, long bytes, String who) {
         told.add("gave " + what + " " + bytes);
     }
 
@@ -85,7 +85,7 @@ class FilePageTest implements FilePage.Watch {
     }
 
     @Override
-    public void took(String where, long bytes, String who) {
+    public void uploaded(String where, long bytes, String who) {
         told.add("took " + where + " " + bytes);
     }
 
@@ -247,7 +247,7 @@ class FilePageTest implements FilePage.Watch {
                     .getBytes(StandardCharsets.ISO_8859_1));
             out.write(song, 0, 1_234_567);
             Eventually.passes(() -> assertThat(has(path)).isNotEqualTo("0"));
-            assertThat(page.isTaking()).isTrue();
+            assertThat(page.isUploading()).isTrue();
         }
         Eventually.passes(() -> assertThat(has(path)).isEqualTo("1234567"));
         HttpResponse<String> rest = ask(
@@ -258,7 +258,7 @@ class FilePageTest implements FilePage.Watch {
         assertThat(rest.body()).isEqualTo("song ä.ogg");
         isTold("took " + into.resolve("song ä.ogg") + " 3000000");
         assertThat(into.resolve("song ä.ogg")).hasBinaryContent(song);
-        assertThat(page.isTaking()).isFalse();
+        assertThat(page.isUploading()).isFalse();
         assertThat(has(path)).as("who has not heard the answer asks again").isEqualTo("3000000");
     }
 

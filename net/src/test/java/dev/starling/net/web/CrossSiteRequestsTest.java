@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The requests that a page of another site can make a browser send. */
 @Tag("system")
 @Timeout(60)
-class CrossSiteRequestsTest implements FilePage.Watch {
+class CrossSiteRequestsTest implements FilePage.Listener {
     private static final String CODE = "7-crossover-clockwork";
 
     private final List<String> problems = new CopyOnWriteArrayList<>();
@@ -81,13 +81,13 @@ class CrossSiteRequestsTest implements FilePage.Watch {
     public void entered(String who) {}
 
     @Override
-    public void gave(String what, long bytes, String who) {}
+    public void downloaded(String what, long bytes, String who) {}
 
     @Override
     public void hasAll(String who) {}
 
     @Override
-    public void took(String where, long bytes, String who) {}
+    public void uploaded(String where, long bytes, String who) {}
 
     @Override
     public void problem(String what) {

@@ -32,12 +32,12 @@ final class FilesTest {
         Path holiday = Files.createDirectories(folder.resolve("holiday"));
         Files.writeString(holiday.resolve("<img src=x onerror=alert(1)>.txt"), "still text");
         Files.write(holiday.resolve("song.ogg"), new byte[3_000_000]);
-        FilePage.Watch watch = new FilePage.Watch() {
+        FilePage.Listener watch = new FilePage.Listener() {
             @Override
             public void entered(String who) {}
 
             @Override
-            public void gave(String what, long bytes, String who) {
+            public void downloaded(String what, long bytes, String who) {
                 told.add("gave " + what);
             }
 
@@ -45,7 +45,7 @@ final class FilesTest {
             public void hasAll(String who) {}
 
             @Override
-            public void took(String where, long bytes, String who) {
+            public void uploaded(String where, long bytes, String who) {
                 told.add("took " + bytes);
             }
 

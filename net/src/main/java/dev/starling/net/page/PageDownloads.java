@@ -1,8 +1,8 @@
 package dev.starling.net.page;
 
 import dev.starling.net.http.HttpExchange;
-import dev.starling.net.page.FilePage.Person;
-import dev.starling.net.page.FilePage.Watch;
+import dev.starling.net.page.FilePage.Visitor;
+import dev.starling.net.page.FilePage.Listener;
 import dev.starling.peer.PeerException;
 import dev.starling.transfer.Contents;
 import dev.starling.transfer.Listing;
@@ -25,7 +25,7 @@ import java.util.zip.ZipOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the downloads of a {@link FilePage}: single files with range requests, or all files as one zip archive. */
-final class GivenFiles {
+final class PageDownloads {
     private static final int BUFFER_BYTES = 256 << 10;
     /** The number of files that the page lists. The zip archive contains all of them. */
     private static final int SHOWN_MAX = 1000;
@@ -35,13 +35,13 @@ final class GivenFiles {
 
     private record File(Listing.Entry entry, long at) {}
 
-    private record Part(long from, long to) {}
+    private record ByteRange(long from, long to) {}
 
     private final @Nullable Contents contents;
-    private final Watch watch;
+    private final Listener watch;
     private final List<File> files = new ArrayList<>();
 
-    GivenFiles(@Nullable Contents contents, Watch watch) {
+    PageDownloads(@Nullable Contents contents, Listener watch) {
         this.contents = contents;
         this.watch = watch;
         long at = 0;
@@ -61,7 +61,7 @@ final class GivenFiles {
     /**
      * Returns the listing for the page's script: a summary line, then one line per file, each encoded as a URL query.
      */
-    String list(Person person, String from, String text) {
+    String list(Visitor person, String from, String text) {
         StringBuilder lines = new StringBuilder();
         Listing all = contents == null ? null : contents.listing();
         lines.append("key=").append(person.key);
@@ -81,14 +81,14 @@ final class GivenFiles {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
-    void answer(HttpExchange exchange, String which, Person person) throws IOException {
+    void answer(HttpExchange exchange, String which, Visitor person) throws IOException {
         Contents all = contents;
         if (all != null && which.equals(ZIP)) {
             zip(exchange, all, person);
         } else if (all != null && which.matches("[0-9]{1,7}") && Integer.parseInt(which) < files.size()) {
             file(exchange, all, Integer.parseInt(which), person);
         } else {
-            FilePage.say(exchange, 404, "not found");
+            FilePage.respondText(exchange, 404, "not found");
         }
     }
 
@@ -102,7 +102,7 @@ final class GivenFiles {
         return headers;
     }
 
-    private void file(HttpExchange exchange, Contents all, int number, Person person) throws IOException {
+    private void file(HttpExchange exchange, Contents all, int number, Visitor person) throws IOException {
         File file = files.get(number);
         long bytes = file.entry.bytes();
         Map<String, String> headers = headers(file.entry.path());
@@ -112,7 +112,7 @@ final class GivenFiles {
         // Ranges are for GET alone (RFC 9110 §14.2).
         boolean same = exchange.method().equals("GET")
                 && exchange.header("if-range").map(version::equals).orElse(true);
-        Part part = same ? part(exchange.header("range").orElse(""), bytes) : new Part(0, bytes);
+        ByteRange part = same ? parseRange(exchange.header("range").orElse(""), bytes) : new ByteRange(0, bytes);
         if (part == null) {
             headers.put("Content-Range", "bytes */" + bytes);
             exchange.respond(416, headers, new byte[0]);
@@ -136,8 +136,8 @@ final class GivenFiles {
                 out,
                 done -> person.has(number, part.from, Math.min(part.from + done, part.to - 1), bytes));
         if (exchange.awaitDelivery() && person.has(number, part.from, part.to, bytes)) {
-            watch.gave(file.entry.path(), bytes, person.who);
-            tellAll(person);
+            watch.downloaded(file.entry.path(), bytes, person.address);
+            reportIfComplete(person);
         }
     }
 
@@ -145,18 +145,18 @@ final class GivenFiles {
      * Parses a Range header. Returns null if the range is unsatisfiable, and the whole file if the header is invalid or
      * has several ranges.
      */
-    private static @Nullable Part part(String range, long bytes) {
+    private static @Nullable ByteRange parseRange(String range, long bytes) {
         Matcher wanted = RANGE.matcher(range);
         if (!wanted.matches() || (wanted.group(1).isEmpty() && wanted.group(2).isEmpty())) {
-            return new Part(0, bytes);
+            return new ByteRange(0, bytes);
         }
         if (wanted.group(1).isEmpty()) {
             long last = Long.parseLong(wanted.group(2));
-            return last == 0 ? null : new Part(Math.max(0, bytes - last), bytes);
+            return last == 0 ? null : new ByteRange(Math.max(0, bytes - last), bytes);
         }
         long from = Long.parseLong(wanted.group(1));
         long to = wanted.group(2).isEmpty() ? bytes : Math.min(bytes, Long.parseLong(wanted.group(2)) + 1);
-        return from >= to ? null : new Part(from, to);
+        return from >= to ? null : new ByteRange(from, to);
     }
 
     /**
@@ -179,7 +179,7 @@ final class GivenFiles {
         }
     }
 
-    private void zip(HttpExchange exchange, Contents all, Person person) throws IOException {
+    private void zip(HttpExchange exchange, Contents all, Visitor person) throws IOException {
         Listing listing = all.listing();
         // The stream is closed only on success, because a browser treats a clean end as a complete download.
         ZipOutputStream zip = new ZipOutputStream(
@@ -198,15 +198,15 @@ final class GivenFiles {
         }
         zip.close();
         if (exchange.awaitDelivery() && !exchange.method().equals("HEAD")) {
-            watch.gave(listing.name() + ".zip", listing.bytes(), person.who);
+            watch.downloaded(listing.name() + ".zip", listing.bytes(), person.address);
             person.hasAll();
-            tellAll(person);
+            reportIfComplete(person);
         }
     }
 
-    private void tellAll(Person person) {
-        if (person.tellsAll()) {
-            watch.hasAll(person.who);
+    private void reportIfComplete(Visitor person) {
+        if (person.hasJustCompleted()) {
+            watch.hasAll(person.address);
         }
     }
 }
