@@ -21,11 +21,11 @@ import java.time.Duration;
  * libp2p ping. The dialer pings earlier than the listener, so normally only one side pings.
  */
 final class KeepAlive {
-    private static final String ASKING = "\u0013/multistream/1.0.0\n\u0011/ipfs/ping/1.0.0\n";
+    private static final String PING_PROPOSAL = "\u0013/multistream/1.0.0\n\u0011/ipfs/ping/1.0.0\n";
     private static final int PING_BYTES = 32;
 
     /** The number of checks per idle timeout. */
-    private static final int LOOKS = 6;
+    private static final int CHECKS_PER_TIMEOUT = 6;
 
     private final LinkLoop loop;
     private final QuicChannel channel;
@@ -48,13 +48,13 @@ final class KeepAlive {
     KeepAlive(LinkLoop loop, QuicChannel channel, Duration idle, boolean dialed) {
         this.loop = loop;
         this.channel = channel;
-        periodNs = idle.toNanos() / LOOKS;
-        quietMax = dialed ? 2 : LOOKS - 2;
-        timer = loop.timer(this::look);
+        periodNs = idle.toNanos() / CHECKS_PER_TIMEOUT;
+        quietMax = dialed ? 2 : CHECKS_PER_TIMEOUT - 2;
+        timer = loop.timer(this::check);
         timer.at(loop.nowNs() + periodNs);
     }
 
-    private void look() {
+    private void check() {
         QuicConnectionPathStats now =
                 channel.isActive() ? channel.collectPathStats(0).getNow() : null;
         if (now == null) {
@@ -63,20 +63,20 @@ final class KeepAlive {
         quiet = now.recv() == received ? quiet + 1 : 0;
         if (quiet >= quietMax && channel.peerAllowedStreams(QuicStreamType.BIDIRECTIONAL) > 0) {
             quiet = 0;
-            ask();
+            ping();
         }
         received = now.recv();
         timer.at(loop.nowNs() + periodNs);
     }
 
-    private void ask() {
+    private void ping() {
         QuicStreamChannel stream =
-                channel.createStream(QuicStreamType.BIDIRECTIONAL, new Answer()).getNow();
+                channel.createStream(QuicStreamType.BIDIRECTIONAL, new ResponseHandler()).getNow();
         if (stream != null) {
             byte[] noise = new byte[PING_BYTES];
             loop.random().nextBytes(noise);
             ByteBuf out = Unpooled.directBuffer();
-            out.writeCharSequence(ASKING, StandardCharsets.US_ASCII);
+            out.writeCharSequence(PING_PROPOSAL, StandardCharsets.US_ASCII);
             stream.write(out.writeBytes(noise));
         }
     }
@@ -86,8 +86,8 @@ final class KeepAlive {
     }
 
     /** Discards the response. js-libp2p requires that the response is read before the request's FIN arrives. */
-    private static final class Answer extends ChannelInboundHandlerAdapter {
-        private static final int WHOLE_BYTES = ASKING.length() + PING_BYTES;
+    private static final class ResponseHandler extends ChannelInboundHandlerAdapter {
+        private static final int WHOLE_BYTES = PING_PROPOSAL.length() + PING_BYTES;
         private int bytes;
 
         @Override

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last outbound handler before the socket. Packets sent within {@link #together} share one system call.
+ * The last outbound handler before the socket. Packets sent within {@link #batching} share one system call.
  *
  * <p>It also works around a retransmission bug in quiche: a FIN in a packet of its own is not retransmitted if that
  * packet is lost and all the stream's data has been acknowledged. Such a packet is therefore sent {@link #COPIES} more
@@ -35,23 +35,23 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
 
     private static final int GAP_GROWTH = 3;
     /** The size limit of a packet with a bare FIN, which contains little more than an ACK frame besides. */
-    private static final int END_BYTES_MAX = 300;
+    private static final int FIN_PACKET_BYTES_MAX = 300;
     /** The number of ACK-only packets, which look the same, that may precede a delayed FIN. */
     private static final int ACKNOWLEDGEMENTS = 4;
 
     private final QuicSocket socket;
-    private boolean together;
+    private boolean batching;
     private boolean flushAsked;
-    private boolean saying;
+    private boolean writingFin;
     private long bytes;
     /** The pending bare FINs by destination. */
-    private final Map<InetSocketAddress, Ends> ends = new HashMap<>();
+    private final Map<InetSocketAddress, PendingFins> pendingFins = new HashMap<>();
 
     /**
      * The bare FINs pending for one destination. They are sent before other data, so a large packet shows that they
      * have been sent.
      */
-    static final class Ends {
+    static final class PendingFins {
         private int expected;
         private long gapNs;
         private int small;
@@ -62,7 +62,7 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
          *
          * @param more whether the congestion window is holding back other data
          */
-        boolean haveLeft(boolean more) {
+        boolean areSent(boolean more) {
             return past || (small > 0 && !more);
         }
     }
@@ -79,16 +79,16 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
     }
 
     /** Runs an action and flushes its packets once, at the end. */
-    void together(Runnable sending) {
-        if (together) {
+    void batch(Runnable sending) {
+        if (batching) {
             sending.run();
             return;
         }
-        together = true;
+        batching = true;
         try {
             sending.run();
         } finally {
-            together = false;
+            batching = false;
             if (flushAsked) {
                 flushAsked = false;
                 socket.channel.pipeline().context(this).flush();
@@ -98,25 +98,25 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
 
     /** Runs an action that sends a FIN, and repeats the resulting packet. Returns null if the FIN was sent at once. */
     @Nullable
-    Ends repeatedly(InetSocketAddress to, long rttNs, Runnable end) {
-        Ends leaving = ends.computeIfAbsent(to, from -> new Ends());
-        leaving.expected++;
-        leaving.gapNs = Math.max(rttNs / GAPS_A_ROUND_TRIP, GAP_NS_MIN);
+    PendingFins sendFinRepeatedly(InetSocketAddress to, long rttNs, Runnable end) {
+        PendingFins pending = pendingFins.computeIfAbsent(to, from -> new PendingFins());
+        pending.expected++;
+        pending.gapNs = Math.max(rttNs / GAPS_A_ROUND_TRIP, GAP_NS_MIN);
         long before = bytes;
-        saying = true;
+        writingFin = true;
         end.run();
-        saying = false;
+        writingFin = false;
         if (bytes > before) {
             // Earlier pending FINs have been sent too. Their streams are not read until they learn this.
-            leaving.past = true;
-            ends.remove(to);
+            pending.past = true;
+            pendingFins.remove(to);
             return null;
         }
-        return leaving;
+        return pending;
     }
 
     void forget(InetSocketAddress to) {
-        ends.remove(to);
+        pendingFins.remove(to);
     }
 
     @Override
@@ -124,37 +124,37 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
         DatagramPacket packet = (DatagramPacket) message;
         bytes += packet.content().readableBytes();
         socket.transport.counts().bytesOut.add(packet.content().readableBytes());
-        if (!ends.isEmpty()) {
+        if (!pendingFins.isEmpty()) {
             copy(packet);
         }
         context.write(message, promise);
     }
 
     private void copy(DatagramPacket packet) {
-        Ends leaving = ends.get(packet.recipient());
+        PendingFins pending = pendingFins.get(packet.recipient());
         int size = packet.content().readableBytes();
         // With UDP segmentation offload, the kernel splits this buffer into packets of equal size.
         int each = packet instanceof SegmentedDatagramPacket several ? several.segmentSize() : size;
-        if (leaving == null || size == 0) {
+        if (pending == null || size == 0) {
             return;
         }
-        if (each > END_BYTES_MAX) {
+        if (each > FIN_PACKET_BYTES_MAX) {
             // While the FIN is being written, retransmissions can precede it.
-            if (!saying) {
-                leaving.past = true;
-                ends.remove(packet.recipient());
+            if (!writingFin) {
+                pending.past = true;
+                pendingFins.remove(packet.recipient());
             }
             return;
         }
         byte[] all = ByteBufUtil.getBytes(packet.content());
         for (int at = 0; at < size; at += each) {
             Copy copy = new Copy(Arrays.copyOfRange(all, at, Math.min(size, at + each)), packet.recipient());
-            again(copy, COPIES, 0, leaving.gapNs);
-            leaving.small++;
+            scheduleCopies(copy, COPIES, 0, pending.gapNs);
+            pending.small++;
         }
-        if (leaving.small >= leaving.expected + ACKNOWLEDGEMENTS) {
-            leaving.past = true;
-            ends.remove(packet.recipient());
+        if (pending.small >= pending.expected + ACKNOWLEDGEMENTS) {
+            pending.past = true;
+            pendingFins.remove(packet.recipient());
         }
     }
 
@@ -163,7 +163,7 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
      *
      * @param afterNs the delay before the next copy
      */
-    private void again(Copy copy, int times, long afterNs, long gapNs) {
+    private void scheduleCopies(Copy copy, int times, long afterNs, long gapNs) {
         if (times == 0) {
             return;
         }
@@ -172,7 +172,7 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
                 ByteBuf content =
                         socket.channel.alloc().directBuffer(copy.bytes().length).writeBytes(copy.bytes());
                 socket.channel.pipeline().context(this).writeAndFlush(new DatagramPacket(content, copy.to()));
-                again(copy, times - 1, gapNs, GAP_GROWTH * gapNs);
+                scheduleCopies(copy, times - 1, gapNs, GAP_GROWTH * gapNs);
             }
         };
         try {
@@ -184,7 +184,7 @@ final class PacketSender extends ChannelOutboundHandlerAdapter {
 
     @Override
     public void flush(ChannelHandlerContext context) {
-        if (together) {
+        if (batching) {
             flushAsked = true;
         } else {
             context.flush();

@@ -34,7 +34,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     /** The value of {@code Connection.muxer}. libp2p has no protocol id for a transport's native multiplexing. */
     private static final String MUXER = "/quic-v1";
 
-    private static final ByteBuffer LOOK = ByteBuffer.allocate(1).asReadOnlyBuffer();
+    private static final ByteBuffer POLL_SIGNAL = ByteBuffer.allocate(1).asReadOnlyBuffer();
 
     private final QuicSocket socket;
     private final QuicChannel channel;
@@ -45,11 +45,11 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     private @Nullable QuicStreams streams;
     private @Nullable KeepAlive keepAlive;
     private boolean dialed;
-    /** Whether the remote peer has opened its stream of {@link EndNotices}. */
-    private boolean noticing;
+    /** Whether the remote peer has opened its stream of {@link FinNotices}. */
+    private boolean noticeStreamOpen;
 
     private boolean reading = true;
-    private boolean announced;
+    private boolean notificationScheduled;
     private boolean inactive;
     private @Nullable Fault ending;
     private String endReason = "";
@@ -119,12 +119,12 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     }
 
     /** Registers this link as blocked by congestion or flow control. */
-    void hold() {
-        socket.hold(this);
+    void markBlocked() {
+        socket.markBlocked(this);
     }
 
     /** Resumes sending, because the window may have opened. */
-    void push() {
+    void resumeSending() {
         QuicStreams present = streams;
         if (present != null && !inactive) {
             present.push(socket.loop.nowNs());
@@ -132,8 +132,8 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     }
 
     /** Runs an action after the socket's current burst of input, so that its packets are batched with the responses. */
-    void afterwards(Runnable sending) {
-        socket.afterwards(() -> {
+    void afterBurst(Runnable sending) {
+        socket.afterBurst(() -> {
             if (!inactive) {
                 sending.run();
             }
@@ -156,28 +156,28 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         return remoteSocket;
     }
 
-    void thirsty(QuicStream stream) {
-        socket.thirsty(stream);
+    void requestRead(QuicStream stream) {
+        socket.requestRead(stream);
     }
 
     /** Schedules a notification of the handler. It never runs within the current call. */
-    void announce() {
-        if (!announced && !inactive) {
-            announced = true;
-            socket.announce(this);
+    void scheduleNotification() {
+        if (!notificationScheduled && !inactive) {
+            notificationScheduled = true;
+            socket.scheduleNotification(this);
         }
     }
 
-    void tell() {
-        announced = false;
-        LinkHandler told = handler;
+    void notifyHandler() {
+        notificationScheduled = false;
+        LinkHandler current = handler;
         QuicStreams present = streams;
-        if (told == null || present == null || !reading || inactive || ending == Fault.ABORTED) {
+        if (current == null || present == null || !reading || inactive || ending == Fault.ABORTED) {
             return;
         }
         try {
-            told.received(LOOK.duplicate());
-            told.pause();
+            current.received(POLL_SIGNAL.duplicate());
+            current.pause();
         } catch (RuntimeException | Error e) {
             broken(e);
         }
@@ -191,13 +191,13 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
             return;
         }
         if (stream.type() == QuicStreamType.UNIDIRECTIONAL) {
-            if (noticing) {
+            if (noticeStreamOpen) {
                 // quiche retains state for each closed stream and would then allow another one.
                 end(Fault.ABORTED, "the other side has opened a second unidirectional stream", "one is allowed");
                 return;
             }
-            noticing = true;
-            EndNotices.read(stream, present::endsAt);
+            noticeStreamOpen = true;
+            FinNotices.read(stream, present::endsAt);
         } else {
             present.accepted(stream);
         }
@@ -212,10 +212,10 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
             return;
         }
         if (event instanceof QuicConnectionCloseEvent close) {
-            present.closedByOther(new QuicStreams.RemoteClose(
+            present.closedByRemote(new QuicStreams.RemoteClose(
                     close.isApplicationClose(), Integer.toUnsignedLong(close.error()), reason(close)));
         } else if (event instanceof QuicStreamLimitChangedEvent) {
-            announce();
+            scheduleNotification();
         }
     }
 
@@ -247,7 +247,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     public void flush() {
         QuicStreams present = streams;
         if (present != null && !inactive) {
-            socket.sender.together(() -> present.flush(socket.loop.nowNs()));
+            socket.sender.batch(() -> present.flush(socket.loop.nowNs()));
         }
     }
 
@@ -255,7 +255,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     public void reading(boolean wanted) {
         reading = wanted;
         if (wanted) {
-            announce();
+            scheduleNotification();
         }
     }
 
@@ -274,11 +274,11 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         end(Fault.BROKEN_HANDLER, "its handler threw " + cause, "gone");
     }
 
-    private void end(Fault fault, String reason, String told) {
+    private void end(Fault fault, String reason, String closeReason) {
         if (ending == null) {
             ending = fault;
             endReason = reason;
-            ByteBuf text = told.isEmpty() ? Unpooled.EMPTY_BUFFER : Unpooled.copiedBuffer(told, StandardCharsets.UTF_8);
+            ByteBuf text = closeReason.isEmpty() ? Unpooled.EMPTY_BUFFER : Unpooled.copiedBuffer(closeReason, StandardCharsets.UTF_8);
             socket.close(channel, text);
         }
     }
@@ -286,7 +286,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         if (ending == null) {
-            tell();
+            notifyHandler();
             boolean late = channel.isTimedOut();
             ending = late ? Fault.TIMEOUT : Fault.RESET;
             String closed = "the connection was closed" + (endReason.isEmpty() ? "" : " after " + endReason);
@@ -297,21 +297,21 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         if (timer != null) {
             timer.stop();
         }
-        socket.gone(this);
+        socket.remove(this);
         QuicStreams present = streams;
         if (present != null) {
             present.release();
         }
         counts().open.decrement();
-        LinkHandler told = handler;
+        LinkHandler current = handler;
         Fault fault = ending;
         handler = null;
-        if (told == null || fault == null) {
+        if (current == null || fault == null) {
             return;
         }
         counts().closed(fault);
         try {
-            told.closed(fault.code, endReason);
+            current.closed(fault.code, endReason);
         } catch (RuntimeException | Error e) {
             socket.transport.failed("the handler of a link threw when it was closed", e);
         }

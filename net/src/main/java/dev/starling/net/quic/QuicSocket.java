@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QuicSocket {
     /** The read buffers of streams, which stay small for streams with little data. */
-    static final RecvByteBufAllocator PIECES = new AdaptiveRecvByteBufAllocator(512, 2048, 64 << 10);
+    static final RecvByteBufAllocator READ_BUFFERS = new AdaptiveRecvByteBufAllocator(512, 2048, 64 << 10);
 
     /**
      * The UDP payload that every IPv6 path carries: 1280 bytes minus the IPv6 and UDP headers (RFC 8200 §5). quiche can
@@ -72,24 +72,24 @@ final class QuicSocket {
     final DriverLoop loop;
     final DatagramChannel channel;
     private final RetryTokens tokens;
-    private final PacketSorter sorter;
+    private final PacketDemultiplexer demultiplexer;
     final PacketSender sender;
-    private final Doorkeeper doorkeeper;
+    private final HandshakeLimiter handshakeLimiter;
     private final @Nullable LinkAcceptor acceptor;
     private final SegmentedDatagramPacketAllocator segments;
     private final Set<QuicLink> links = new LinkedHashSet<>();
-    private final ArrayDeque<QuicStream> thirsty = new ArrayDeque<>();
-    private final ArrayDeque<QuicLink> untold = new ArrayDeque<>();
+    private final ArrayDeque<QuicStream> pendingReads = new ArrayDeque<>();
+    private final ArrayDeque<QuicLink> pendingNotifications = new ArrayDeque<>();
     /** The links that are blocked by congestion or flow control. */
-    private final Set<QuicLink> held = new LinkedHashSet<>();
+    private final Set<QuicLink> blocked = new LinkedHashSet<>();
 
-    private final List<Runnable> afterwards = new ArrayList<>();
+    private final List<Runnable> deferred = new ArrayList<>();
 
     private int bursts;
     private boolean inBurst;
     private long sentBefore;
     private boolean answering;
-    private boolean telling;
+    private boolean flushScheduled;
     private volatile boolean accepting;
     private volatile boolean closesWithLast;
 
@@ -104,9 +104,9 @@ final class QuicSocket {
         this.channel = channel;
         this.acceptor = acceptor;
         tokens = new RetryTokens(loop.random());
-        sorter = new PacketSorter(this, tokens);
+        demultiplexer = new PacketDemultiplexer(this, tokens);
         sender = new PacketSender(this);
-        doorkeeper = new Doorkeeper(transport.options(), tokens, loop::nowNs);
+        handshakeLimiter = new HandshakeLimiter(transport.options(), tokens, loop::nowNs);
         accepting = acceptor != null;
         channel.config().setAllocator(EventLoops.buffers());
         channel.config().setOption(ChannelOption.SO_RCVBUF, SOCKET_BUFFER_BYTES);
@@ -137,34 +137,34 @@ final class QuicSocket {
     private void addCodecs() {
         QuicTls tls = transport.tls();
         ChannelHandler dialing = limited(new QuicClientCodecBuilder())
-                .sslEngineProvider(to -> tls.dialing(to.alloc()))
+                .sslEngineProvider(to -> tls.clientEngine(to.alloc()))
                 .build();
         ChannelHandler listening = acceptor == null
                 ? null
                 : limited(new QuicServerCodecBuilder())
-                        .sslEngineProvider(from -> tls.accepting(from.alloc(), loop.random()))
-                        .tokenHandler(doorkeeper)
+                        .sslEngineProvider(from -> tls.serverEngine(from.alloc(), loop.random()))
+                        .tokenHandler(handshakeLimiter)
                         .handler(new ChannelInitializer<QuicChannel>() {
                             @Override
                             protected void initChannel(QuicChannel from) {
                                 prepare(from);
-                                from.pipeline().addLast(new Accepting(acceptor));
+                                from.pipeline().addLast(new InboundHandshake(acceptor));
                             }
                         })
                         .build();
-        sorter.lead(dialing, listening);
+        demultiplexer.install(dialing, listening);
     }
 
     private <B extends QuicCodecBuilder<B>> B limited(B codec) {
         QuicOptions options = transport.options();
-        return codec.localConnectionIdLength(PacketSorter.ID_BYTES)
+        return codec.localConnectionIdLength(PacketDemultiplexer.ID_BYTES)
                 .maxIdleTimeout(options.idle().toMillis(), TimeUnit.MILLISECONDS)
                 .initialMaxData(options.connectionBytes())
                 .initialMaxStreamDataBidirectionalLocal(options.streamBytes())
                 .initialMaxStreamDataBidirectionalRemote(options.streamBytes())
                 .initialMaxStreamsBidirectional(options.inboundStreams())
-                .initialMaxStreamsUnidirectional(EndNotices.STREAMS)
-                .initialMaxStreamDataUnidirectional(EndNotices.WINDOW_BYTES)
+                .initialMaxStreamsUnidirectional(FinNotices.STREAMS)
+                .initialMaxStreamDataUnidirectional(FinNotices.WINDOW_BYTES)
                 .maxRecvUdpPayloadSize(RECEIVED_BYTES_MAX)
                 .maxSendUdpPayloadSize(PACKET_BYTES)
                 .activeMigration(false);
@@ -177,26 +177,26 @@ final class QuicSocket {
 
     // ---- outbound connections
 
-    void dial(QuicDialing dialing, InetSocketAddress to) {
-        long id = sorter.newId();
+    void dial(QuicDialAttempt dialing, InetSocketAddress to) {
+        long id = demultiplexer.newId();
         Future<QuicChannel> connecting = QuicChannel.newBootstrap(channel)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
                         transport.options().handshake().toMillis())
                 .handler(new ChannelInitializer<QuicChannel>() {
                     @Override
-                    protected void initChannel(QuicChannel there) {
-                        prepare(there);
-                        there.closeFuture().addListener(closed -> {
-                            sorter.forget(id, to);
-                            transport.tls().forget(there.sslEngine());
-                            closeIfUseless();
+                    protected void initChannel(QuicChannel connection) {
+                        prepare(connection);
+                        connection.closeFuture().addListener(closed -> {
+                            demultiplexer.forget(id, to);
+                            transport.tls().forget(connection.sslEngine());
+                            closeIfUnused();
                         });
-                        there.pipeline().addLast(new Dialed(dialing, to, id));
-                        dialing.under(there);
+                        connection.pipeline().addLast(new OutboundHandshake(dialing, to, id));
+                        dialing.setChannel(connection);
                     }
                 })
                 .localConnectionAddress(new QuicConnectionAddress(
-                        ByteBuffer.allocate(PacketSorter.ID_BYTES).putLong(id).flip()))
+                        ByteBuffer.allocate(PacketDemultiplexer.ID_BYTES).putLong(id).flip()))
                 .remoteAddress(to)
                 .connect();
         connecting.addListener(done -> {
@@ -207,12 +207,12 @@ final class QuicSocket {
     }
 
     /** The handler of an outbound connection during its handshake. */
-    private final class Dialed extends ChannelInboundHandlerAdapter {
-        private final QuicDialing dialing;
+    private final class OutboundHandshake extends ChannelInboundHandlerAdapter {
+        private final QuicDialAttempt dialing;
         private final InetSocketAddress to;
         private final long id;
 
-        Dialed(QuicDialing dialing, InetSocketAddress to, long id) {
+        OutboundHandshake(QuicDialAttempt dialing, InetSocketAddress to, long id) {
             this.id = id;
             this.dialing = dialing;
             this.to = to;
@@ -220,17 +220,17 @@ final class QuicSocket {
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            QuicChannel there = (QuicChannel) context.channel();
-            Optional<Secured> remote = transport.tls().proven(there.sslEngine());
+            QuicChannel connection = (QuicChannel) context.channel();
+            Optional<Secured> remote = transport.tls().authenticatedPeer(connection.sslEngine());
             if (remote.isEmpty()) {
                 dialing.failed(Fault.TLS, "the remote peer presented no certificate");
-                close(there, Unpooled.EMPTY_BUFFER);
+                close(connection, Unpooled.EMPTY_BUFFER);
             } else if (dialing.connected()) {
                 transport.counts().dialed.increment();
-                sorter.stands(id, to);
-                established(context, there, remote.get(), to).begin(dialing.acceptor(), true);
+                demultiplexer.markEstablished(id, to);
+                established(context, connection, remote.get(), to).begin(dialing.acceptor(), true);
             } else {
-                close(there, Unpooled.EMPTY_BUFFER);
+                close(connection, Unpooled.EMPTY_BUFFER);
             }
         }
 
@@ -249,17 +249,17 @@ final class QuicSocket {
      * Closes a connection after the responses to the current burst have been sent. Without the final handshake flight,
      * the remote peer could not decrypt CONNECTION_CLOSE and would wait for its idle timeout.
      */
-    void close(QuicChannel there, ByteBuf reason) {
+    void close(QuicChannel connection, ByteBuf reason) {
         if (inBurst) {
-            loop.io().execute(() -> there.close(true, 0, reason));
+            loop.io().execute(() -> connection.close(true, 0, reason));
         } else {
-            there.close(true, 0, reason);
+            connection.close(true, 0, reason);
         }
     }
 
     private QuicLink established(
-            ChannelHandlerContext context, QuicChannel there, Secured remote, InetSocketAddress at) {
-        QuicLink link = new QuicLink(this, there, remote, at);
+            ChannelHandlerContext context, QuicChannel connection, Secured remote, InetSocketAddress at) {
+        QuicLink link = new QuicLink(this, connection, remote, at);
         links.add(link);
         context.pipeline().replace(context.handler(), null, link);
         return link;
@@ -268,34 +268,34 @@ final class QuicSocket {
     // ---- inbound connections
 
     /** The handler of an inbound connection during its handshake. */
-    private final class Accepting extends ChannelInboundHandlerAdapter {
+    private final class InboundHandshake extends ChannelInboundHandlerAdapter {
         private final LinkAcceptor served;
         private @Nullable IpAddress counted;
         private @Nullable InetSocketAddress from;
         private @Nullable Future<?> end;
 
-        Accepting(LinkAcceptor served) {
+        InboundHandshake(LinkAcceptor served) {
             this.served = served;
         }
 
         @Override
         public void channelRegistered(ChannelHandlerContext context) {
-            QuicChannel there = (QuicChannel) context.channel();
-            if (!(there.remoteSocketAddress() instanceof InetSocketAddress address)) {
-                there.close();
+            QuicChannel connection = (QuicChannel) context.channel();
+            if (!(connection.remoteSocketAddress() instanceof InetSocketAddress address)) {
+                connection.close();
                 return;
             }
             from = address;
-            there.closeFuture().addListener(closed -> closed(there));
+            connection.closeFuture().addListener(closed -> closed(connection));
             IpAddress ip = IpAddress.of(address.getAddress().getAddress());
-            if (!accepting || !doorkeeper.admits(ip)) {
+            if (!accepting || !handshakeLimiter.tryAdmit(ip)) {
                 transport.refused();
-                there.close(false, REFUSED, Unpooled.EMPTY_BUFFER);
+                connection.close(false, REFUSED, Unpooled.EMPTY_BUFFER);
                 return;
             }
             counted = ip;
             long ms = transport.options().handshake().toMillis();
-            end = loop.io().schedule(() -> there.close(false, 0, text("too slow")), ms, TimeUnit.MILLISECONDS);
+            end = loop.io().schedule(() -> connection.close(false, 0, text("too slow")), ms, TimeUnit.MILLISECONDS);
         }
 
         private static ByteBuf text(String reason) {
@@ -304,22 +304,22 @@ final class QuicSocket {
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            QuicChannel there = (QuicChannel) context.channel();
+            QuicChannel connection = (QuicChannel) context.channel();
             InetSocketAddress at = from;
-            over();
-            Optional<Secured> remote = transport.tls().proven(there.sslEngine());
+            endHandshake();
+            Optional<Secured> remote = transport.tls().authenticatedPeer(connection.sslEngine());
             if (remote.isEmpty() || at == null) {
-                there.close(true, 0, text("no certificate"));
+                connection.close(true, 0, text("no certificate"));
                 return;
             }
             transport.counts().accepted.increment();
-            established(context, there, remote.get(), at).begin(served, false);
+            established(context, connection, remote.get(), at).begin(served, false);
         }
 
-        private void over() {
+        private void endHandshake() {
             IpAddress ip = counted;
             if (ip != null) {
-                doorkeeper.over(ip);
+                handshakeLimiter.release(ip);
                 counted = null;
             }
             Future<?> timer = end;
@@ -334,12 +334,12 @@ final class QuicSocket {
         }
 
         /** Cleans up after the channel. A channel that never became active fires no inactive event. */
-        private void closed(QuicChannel there) {
-            transport.tls().forget(there.sslEngine());
+        private void closed(QuicChannel connection) {
+            transport.tls().forget(connection.sslEngine());
             if (counted != null) {
                 transport.refused();
             }
-            over();
+            endHandshake();
         }
     }
 
@@ -356,10 +356,10 @@ final class QuicSocket {
         return sender.bytes() - sentBefore;
     }
 
-    void thirsty(QuicStream stream) {
-        thirsty.add(stream);
+    void requestRead(QuicStream stream) {
+        pendingReads.add(stream);
         if (!inBurst) {
-            soon();
+            scheduleEndOfBurst();
         }
     }
 
@@ -367,13 +367,13 @@ final class QuicSocket {
         return bursts;
     }
 
-    void afterwards(Runnable sending) {
-        afterwards.add(sending);
-        if (afterwards.size() == 1) {
+    void afterBurst(Runnable sending) {
+        deferred.add(sending);
+        if (deferred.size() == 1) {
             loop.io().execute(() -> {
-                List<Runnable> all = List.copyOf(afterwards);
-                afterwards.clear();
-                sender.together(() -> all.forEach(Runnable::run));
+                List<Runnable> all = List.copyOf(deferred);
+                deferred.clear();
+                sender.batch(() -> all.forEach(Runnable::run));
             });
         }
     }
@@ -388,45 +388,45 @@ final class QuicSocket {
     }
 
     /** Registers a link to be resumed when a packet arrives. */
-    void hold(QuicLink link) {
-        held.add(link);
+    void markBlocked(QuicLink link) {
+        blocked.add(link);
     }
 
-    void announce(QuicLink link) {
-        untold.add(link);
+    void scheduleNotification(QuicLink link) {
+        pendingNotifications.add(link);
         if (!inBurst) {
-            soon();
+            scheduleEndOfBurst();
         }
     }
 
-    private void soon() {
-        if (!telling) {
-            telling = true;
+    private void scheduleEndOfBurst() {
+        if (!flushScheduled) {
+            flushScheduled = true;
             loop.io().execute(this::endOfBurst);
         }
     }
 
     /** Ends a burst of input: reads the streams that have data, and notifies the links' handlers. */
     void endOfBurst() {
-        telling = false;
-        for (QuicStream next = thirsty.poll(); next != null; next = thirsty.poll()) {
-            next.readOn();
+        flushScheduled = false;
+        for (QuicStream next = pendingReads.poll(); next != null; next = pendingReads.poll()) {
+            next.continueReading();
         }
         if (inBurst) {
             inBurst = false;
             bursts++;
-            pushHeld();
+            resumeBlocked();
         }
-        for (int left = untold.size(); left > 0; left--) {
-            untold.remove().tell();
+        for (int left = pendingNotifications.size(); left > 0; left--) {
+            pendingNotifications.remove().notifyHandler();
         }
     }
 
-    private void pushHeld() {
-        if (!held.isEmpty()) {
-            List<QuicLink> again = List.copyOf(held);
-            held.clear();
-            again.forEach(QuicLink::push);
+    private void resumeBlocked() {
+        if (!blocked.isEmpty()) {
+            List<QuicLink> again = List.copyOf(blocked);
+            blocked.clear();
+            again.forEach(QuicLink::resumeSending);
         }
     }
 
@@ -448,7 +448,7 @@ final class QuicSocket {
         }
         QuicAddress own = QuicAddress.of(bound);
         return own.family() == to.family()
-                && (own.ip().isAny() || Exits.OF_THIS_MACHINE.leadsFrom(bound.getAddress(), to.socket()));
+                && (own.ip().isAny() || SourceRoutes.OF_THIS_MACHINE.canReach(bound.getAddress(), to.socket()));
     }
 
     /** Returns the local address of a connection. For a wildcard socket, it is the source address of the route. */
@@ -457,23 +457,23 @@ final class QuicSocket {
         if (!bound.getAddress().isAnyLocalAddress()) {
             return QuicAddress.of(bound).multiaddr();
         }
-        InetAddress own = Exits.OF_THIS_MACHINE.source().apply(remote).orElse(bound.getAddress());
+        InetAddress own = SourceRoutes.OF_THIS_MACHINE.source().apply(remote).orElse(bound.getAddress());
         return QuicAddress.of(new InetSocketAddress(own, bound.getPort())).multiaddr();
     }
 
     // ---- closing
 
-    void gone(QuicLink link) {
+    void remove(QuicLink link) {
         links.remove(link);
         sender.forget(link.remote());
-        held.remove(link);
-        closeIfUseless();
+        blocked.remove(link);
+        closeIfUnused();
     }
 
     /** Stops accepting. The socket stays open for its existing connections. */
-    void refuse() {
+    void stopAccepting() {
         accepting = false;
-        closeIfUseless();
+        closeIfUnused();
     }
 
     /** Makes this a single-use dialing socket, which closes with its connection. */
@@ -481,7 +481,7 @@ final class QuicSocket {
         closesWithLast = true;
     }
 
-    void closeIfUseless() {
+    void closeIfUnused() {
         if ((acceptor != null || closesWithLast) && !accepting && links.isEmpty()) {
             transport.forget(this);
             channel.close();

@@ -39,23 +39,23 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     private static final long NO_CODE = -1;
 
     final long number;
-    private final QuicStreams all;
+    private final QuicStreams streams;
     private final QuicStreamChannel channel;
-    private final ArrayDeque<ByteBuf> came = new ArrayDeque<>(2);
+    private final ArrayDeque<ByteBuf> inbound = new ArrayDeque<>(2);
     /** The received bytes that the application has not consumed. */
     private int unread;
 
     private boolean unwanted;
-    private int thrownAway;
+    private int discardedBytes;
     private long received;
     /** The final size from the remote peer's notice, or -1. */
-    private long length = -1;
+    private long finalSize = -1;
 
     private boolean ended;
     /** Whether the FIN has arrived through QUIC itself, and not only through a notice. */
-    private boolean endRead;
+    private boolean finRead;
 
-    private boolean endTold;
+    private boolean finEmitted;
     private long resetCode = NO_CODE;
 
     /** The bytes that quiche has accepted since the last Writable event. */
@@ -64,40 +64,40 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     /** The written data that has not been passed to quiche. */
     private final ArrayDeque<ByteBuf> out = new ArrayDeque<>(2);
 
-    private PacketSender.@Nullable Ends leaving;
+    private PacketSender.@Nullable PendingFins pendingFin;
     private long sent;
     private long handedAt;
     private final long lostBefore;
     private boolean finishing;
-    private boolean endSaid;
+    private boolean finWritten;
     /**
      * Whether the FIN has certainly arrived. Until then the quiche stream stays open, so that the FIN can be repeated.
      */
-    private boolean endSure;
+    private boolean finConfirmed;
 
-    private int timesSaid;
+    private int finWrites;
     /** Whether the FIN is still queued in quiche. */
-    private boolean endWaits;
+    private boolean finQueued;
 
     private boolean finished;
     private boolean resetHere;
     private boolean over;
     /** Whether the current read has returned data. */
-    private boolean got;
+    private boolean readReturnedData;
 
     /** Whether the stream is in the queue of streams with events. */
-    boolean hasNews;
+    boolean hasEvents;
     /** Whether the stream is in the queue of streams with output. */
     boolean hasOutput;
     /** Whether the stream will be read at the end of the current burst. */
-    boolean thirsty;
+    boolean readRequested;
 
-    QuicStream(QuicStreams all, QuicStreamChannel channel) {
-        this.all = all;
+    QuicStream(QuicStreams streams, QuicStreamChannel channel) {
+        this.streams = streams;
         this.channel = channel;
         number = channel.streamId();
-        handedAt = all.handed();
-        lostBefore = all.lostPackets();
+        handedAt = streams.handed();
+        lostBefore = streams.lostPackets();
     }
 
     boolean isOurs() {
@@ -109,125 +109,125 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
-        got = true;
+        readReturnedData = true;
         received += in.readableBytes();
-        if (length >= 0 && received > length) {
+        if (finalSize >= 0 && received > finalSize) {
             in.release();
             resetCode = Math.max(0, resetCode);
-            all.news(this);
+            streams.markEvents(this);
         } else if (unwanted || over) {
-            throwAway(in);
+            discard(in);
         } else {
             unread += in.readableBytes();
-            came.add(in);
-            all.news(this);
+            inbound.add(in);
+            streams.markEvents(this);
         }
         endByNotice();
     }
 
     /** Records the final size from the remote peer's notice. */
     void endsAt(long bytes) {
-        if (length < 0) {
-            length = bytes;
+        if (finalSize < 0) {
+            finalSize = bytes;
             endByNotice();
         }
     }
 
     private void endByNotice() {
-        if (!ended && received == length) {
+        if (!ended && received == finalSize) {
             ended = true;
-            all.news(this);
+            streams.markEvents(this);
         }
     }
 
-    private void throwAway(ByteBuf in) {
-        thrownAway += in.readableBytes();
+    private void discard(ByteBuf in) {
+        discardedBytes += in.readableBytes();
         in.release();
-        if (thrownAway > UNWANTED_BYTES_MAX && !over && resetCode == NO_CODE) {
+        if (discardedBytes > UNWANTED_BYTES_MAX && !over && resetCode == NO_CODE) {
             resetCode = 0;
-            all.news(this);
+            streams.markEvents(this);
         }
     }
 
     /** Defers the next read to the end of the burst, which yields a few large buffers instead of one per packet. */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        if (!thirsty && wants()) {
-            all.thirsty(this);
+        if (!readRequested && wantsData()) {
+            streams.requestRead(this);
         }
     }
 
-    private boolean wants() {
-        return unread < all.options().unreadBytes() && !endRead && resetCode == NO_CODE;
+    private boolean wantsData() {
+        return unread < streams.options().unreadBytes() && !finRead && resetCode == NO_CODE;
     }
 
-    void readOn() {
-        thirsty = true;
+    void continueReading() {
+        readRequested = true;
         do {
-            got = false;
+            readReturnedData = false;
             channel.read();
-        } while (got && wants());
-        thirsty = false;
+        } while (readReturnedData && wantsData());
+        readRequested = false;
     }
 
     /** Reads all remaining data at once, because the connection has closed. */
     void readAll() {
         do {
-            got = false;
+            readReturnedData = false;
             channel.read();
-        } while (got);
+        } while (readReturnedData);
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event == ChannelInputShutdownReadComplete.INSTANCE) {
             ended = true;
-            endRead = true;
+            finRead = true;
             if (over) {
                 closeIfDone();
             } else {
-                all.news(this);
+                streams.markEvents(this);
             }
         }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (resetCode == NO_CODE && !(cause instanceof EndFirst.NotYet)) {
+        if (resetCode == NO_CODE && !(cause instanceof ReadDeferringAllocator.ReadDeferred)) {
             resetCode = cause instanceof QuicStreamResetException reset ? reset.applicationProtocolCode() : 0;
-            all.news(this);
+            streams.markEvents(this);
         }
     }
 
     void consumed(int bytes) {
-        boolean full = !wants();
+        boolean full = !wantsData();
         unread -= Math.min(bytes, unread);
-        if (full && wants() && !over) {
-            readOn();
+        if (full && wantsData() && !over) {
+            continueReading();
         }
         if (unread == 0) {
-            all.news(this);
+            streams.markEvents(this);
         }
     }
 
     void stopReading() {
         unwanted = true;
         drop();
-        if (wants()) {
-            readOn();
+        if (wantsData()) {
+            continueReading();
         }
-        all.news(this);
+        streams.markEvents(this);
     }
 
     private void drop() {
-        came.forEach(ByteBuf::release);
-        came.clear();
+        inbound.forEach(ByteBuf::release);
+        inbound.clear();
         unread = 0;
     }
 
     private void dropUnsent() {
         for (ByteBuf next = out.poll(); next != null; next = out.poll()) {
-            all.taken(next.readableBytes(), resetHere);
+            streams.taken(next.readableBytes(), resetHere);
             next.release();
         }
     }
@@ -241,7 +241,7 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
             data.position(data.limit());
             return;
         }
-        all.written(bytes);
+        streams.written(bytes);
         ByteBuf last = out.peekLast();
         if (last != null && last.writableBytes() >= bytes) {
             last.writeBytes(data);
@@ -250,13 +250,13 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
                     .directBuffer(Math.max(bytes, PIECE_BYTES))
                     .writeBytes(data));
         }
-        all.pushSoon(this);
+        streams.pushSoon(this);
     }
 
     void finish() {
         if (!finishing && !over) {
             finishing = true;
-            all.pushSoon(this);
+            streams.pushSoon(this);
         }
     }
 
@@ -265,18 +265,18 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         for (ByteBuf next = out.peek(); next != null && !over; next = out.peek()) {
             long room = room();
             if (room <= 0) {
-                all.hold(this, nowNs);
+                streams.markBlocked(this, nowNs);
                 return;
             }
             if (next.readableBytes() > room) {
-                hand(next.readRetainedSlice((int) room), false);
+                writeToChannel(next.readRetainedSlice((int) room), false);
             } else {
                 out.remove();
-                hand(next, finishing && out.isEmpty());
+                writeToChannel(next, finishing && out.isEmpty());
             }
         }
-        if (finishing && !endSaid && !over) {
-            all.endAlone(this);
+        if (finishing && !finWritten && !over) {
+            streams.sendBareFin(this);
         }
     }
 
@@ -286,32 +286,32 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
      *
      * @return whether the FIN has certainly been sent
      */
-    boolean sayEnd() {
-        if (!endSaid && !over) {
-            endSaid = true;
+    boolean sendFin() {
+        if (!finWritten && !over) {
+            finWritten = true;
             channel.updatePriority(FIRST);
         }
-        timesSaid++;
-        boolean left = sayTwice();
+        finWrites++;
+        boolean left = writeFinTwice();
         holdReading(!left);
         return left;
     }
 
     /** Suspends or resumes reading. quiche drops a pending FIN when the remote peer's FIN is read. */
     private void holdReading(boolean held) {
-        boolean goesOn = endWaits && !held;
-        endWaits = held;
-        if (goesOn && wants() && !over) {
-            readOn();
+        boolean resume = finQueued && !held;
+        finQueued = held;
+        if (resume && wantsData() && !over) {
+            continueReading();
         }
     }
 
-    private boolean sayTwice() {
-        for (int i = 0; i < 2 && sayOnce(); i++) {
-            if (!all.hasSentAll(told())) {
+    private boolean writeFinTwice() {
+        for (int i = 0; i < 2 && writeFin(); i++) {
+            if (!streams.hasSentAll(reportedCapacity())) {
                 return false;
             }
-            if (all.lostPackets() == lostBefore) {
+            if (streams.lostPackets() == lostBefore) {
                 break;
             }
         }
@@ -319,16 +319,16 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     }
 
     /** Writes the FIN once, and returns whether quiche accepted it. */
-    private boolean sayOnce() {
-        all.handing(0);
-        ChannelFuture saying = channel.write(all.end());
-        handedAt = all.handed();
-        if (saying.cause() instanceof RepeatableEnd.Said) {
+    private boolean writeFin() {
+        streams.handing(0);
+        ChannelFuture write = channel.write(streams.end());
+        handedAt = streams.handed();
+        if (write.cause() instanceof RepeatableFin.FinWritten) {
             finished = true;
-            all.news(this);
+            streams.markEvents(this);
             return true;
         }
-        if (!saying.isDone()) {
+        if (!write.isDone()) {
             // quiche has released the stream, and Netty would wait forever.
             channel.close();
         }
@@ -336,15 +336,15 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
             // The remote peer sent STOP_SENDING, as go-libp2p does whenever it closes a stream. Its own direction stays
             // open.
             finished = true;
-            all.news(this);
+            streams.markEvents(this);
         } else {
             stopped();
         }
         return false;
     }
 
-    int timesEndSaid() {
-        return timesSaid;
+    int finWrites() {
+        return finWrites;
     }
 
     /** Returns the connection's count of lost packets at the time when the stream was opened. */
@@ -357,8 +357,8 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
         return channel.isActive();
     }
 
-    void endIsSure() {
-        endSure = true;
+    void confirmFin() {
+        finConfirmed = true;
         holdReading(false);
         if (over) {
             closeIfDone();
@@ -370,9 +370,9 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
      * delivered this stream's FIN, which may still arrive.
      */
     private void closeIfDone() {
-        if (!endRead && channel.isActive()) {
+        if (!finRead && channel.isActive()) {
             channel.read();
-        } else if (timesSaid == 0 || endSure) {
+        } else if (finWrites == 0 || finConfirmed) {
             channel.close();
         }
     }
@@ -382,55 +382,55 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     }
 
     /** Returns the capacity that quiche last reported, after a write or after a received packet. */
-    long told() {
+    long reportedCapacity() {
         return channel.bytesBeforeUnwritable();
     }
 
     /** Returns the current capacity. quiche reports it only after a write, so one pending byte is sent as a probe. */
-    long ask() {
+    long probeCapacity() {
         ByteBuf next = out.peek();
-        if (next == null || all.hasUntaken()) {
-            return all.hasUntaken() ? 0 : told();
+        if (next == null || streams.hasUnacceptedWrites()) {
+            return streams.hasUnacceptedWrites() ? 0 : reportedCapacity();
         }
         if (next.readableBytes() > 1) {
-            hand(next.readRetainedSlice(1), false);
+            writeToChannel(next.readRetainedSlice(1), false);
         }
-        return all.hasUntaken() ? 0 : told();
+        return streams.hasUnacceptedWrites() ? 0 : reportedCapacity();
     }
 
     /** Records that the FIN is queued in quiche until the window opens. */
-    void endLeavesWith(PacketSender.@Nullable Ends packets) {
-        leaving = packets;
+    void setPendingFin(PacketSender.@Nullable PendingFins packets) {
+        pendingFin = packets;
     }
 
-    boolean endWaits() {
-        if (endWaits) {
+    boolean isFinQueued() {
+        if (finQueued) {
             return true;
         }
-        PacketSender.Ends packets = leaving;
-        if (packets == null || packets.haveLeft(all.isFull())) {
-            leaving = null;
+        PacketSender.PendingFins packets = pendingFin;
+        if (packets == null || packets.areSent(streams.isFull())) {
+            pendingFin = null;
             return false;
         }
         return true;
     }
 
     private long room() {
-        return all.room(channel.bytesBeforeUnwritable(), handedAt);
+        return streams.room(channel.bytesBeforeUnwritable(), handedAt);
     }
 
-    private void hand(ByteBuf what, boolean end) {
+    private void writeToChannel(ByteBuf what, boolean end) {
         int bytes = what.readableBytes();
         sent += bytes;
-        endSaid = end;
-        all.handing(bytes);
+        finWritten = end;
+        streams.handing(bytes);
         // A FIN in the frame is ordered after the queued data, whereas shutdownOutput would overtake it.
         ChannelFuture taking = channel.write(end ? new DefaultQuicStreamFrame(what, true) : what);
         taking.addListener(done -> {
             finished |= end;
             taken(bytes, done);
         });
-        handedAt = all.handed();
+        handedAt = streams.handed();
         if (!taking.isDone() && (bytes == 0 || channel.bytesBeforeUnwritable() > 0)) {
             // The write is pending despite free capacity: the remote peer sent STOP_SENDING, quiche has released the
             // stream, and Netty would wait forever.
@@ -440,21 +440,21 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     }
 
     private void taken(int bytes, Future<?> done) {
-        all.answered(bytes);
-        all.taken(bytes, done.isSuccess() || resetHere);
+        streams.answered(bytes);
+        streams.taken(bytes, done.isSuccess() || resetHere);
         if (done.isSuccess()) {
             taken += bytes;
         } else if (done.cause() instanceof ChannelOutputShutdownException) {
             stopped();
         }
-        all.news(this);
+        streams.markEvents(this);
     }
 
     /** Handles STOP_SENDING. It has no effect if everything has been sent. */
     private void stopped() {
         if (!over && !finished && resetCode == NO_CODE) {
             resetCode = 0;
-            all.news(this);
+            streams.markEvents(this);
         }
     }
 
@@ -465,8 +465,8 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     // ---- events and closing
 
     /** Emits the events that have occurred since the last call. */
-    void tell(Env<? super MuxOutput> env) {
-        for (ByteBuf next = came.poll(); next != null; next = came.poll()) {
+    void emitEvents(Env<? super MuxOutput> env) {
+        for (ByteBuf next = inbound.poll(); next != null; next = inbound.poll()) {
             env.out(new MuxOutput.Data(number, next.nioBuffer()));
             next.release();
         }
@@ -478,22 +478,22 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
             taken = 0;
             env.out(new MuxOutput.Writable(number, bytes));
         }
-        if (ended && !endTold) {
-            endTold = true;
+        if (ended && !finEmitted) {
+            finEmitted = true;
             env.out(new MuxOutput.Finished(number));
         }
         if (resetCode != NO_CODE && !(finished && ended)) {
-            all.resetBy(resetCode);
+            streams.resetBy(resetCode);
             env.out(new MuxOutput.WasReset(number));
-            die();
+            abort();
         }
         if (over || (finished && ended && unread == 0)) {
-            if (!over && !endRead) {
-                all.abandoned();
+            if (!over && !finRead) {
+                streams.abandoned();
             }
             over = true;
             closeIfDone();
-            all.gone(this);
+            streams.gone(this);
             env.out(new MuxOutput.Gone(number));
         }
     }
@@ -502,14 +502,14 @@ final class QuicStream extends ChannelInboundHandlerAdapter {
     void reset() {
         if (!over) {
             resetHere = true;
-            die();
-            all.gone(this);
+            abort();
+            streams.gone(this);
         }
     }
 
-    private void die() {
+    private void abort() {
         over = true;
-        all.abandoned();
+        streams.abandoned();
         drop();
         dropUnsent();
         channel.shutdown(0);

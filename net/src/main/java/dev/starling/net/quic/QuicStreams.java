@@ -41,9 +41,9 @@ final class QuicStreams implements Multiplexer {
     private final QuicChannel channel;
     private final YamuxConfig.Streams limits;
     private final Map<Long, QuicStream> all = new LinkedHashMap<>();
-    private final ArrayDeque<QuicStream> news = new ArrayDeque<>();
+    private final ArrayDeque<QuicStream> withEvents = new ArrayDeque<>();
     /** The inbound streams that have not been announced yet. */
-    private final List<QuicStream> fresh = new ArrayList<>();
+    private final List<QuicStream> unannounced = new ArrayList<>();
 
     private final ArrayDeque<Long> tokens = new ArrayDeque<>();
     /** The streams that are neither written nor read any more, with the times at which they are reset. */
@@ -52,28 +52,28 @@ final class QuicStreams implements Multiplexer {
     private final ArrayDeque<QuicStream> outputs = new ArrayDeque<>();
 
     /** The streams whose bare FIN waits until quiche can send it immediately. */
-    private final List<QuicStream> ends = new ArrayList<>();
+    private final List<QuicStream> waitingFins = new ArrayList<>();
 
-    private final UnsureEnds unsureEnds;
-    private final EndNotices notices;
-    private final EarlyEnds earlyEnds;
-    private final RepeatableEnd end = new RepeatableEnd();
+    private final UnconfirmedFins unconfirmedFins;
+    private final FinNotices notices;
+    private final EarlyFinNotices earlyNotices;
+    private final RepeatableFin end = new RepeatableFin();
 
     private boolean congested;
 
     /** The streams that have data but no send capacity. */
-    private final Set<QuicStream> held = new LinkedHashSet<>();
+    private final Set<QuicStream> blocked = new LinkedHashSet<>();
 
     private long stuckNs;
 
-    private final SendRoom sendRoom;
-    private final Settling settling;
+    private final SendCapacity capacity;
+    private final QuiescenceDetector quiescence;
     /** The total number of bytes passed to quiche. */
-    private long given;
+    private long submittedBytes;
     /** The bytes passed to quiche that it has not accepted yet. */
-    private long untaken;
+    private long unacceptedBytes;
 
-    private int ours;
+    private int outboundStreams;
     private int abandoned;
     private long waiting;
     private long taken;
@@ -96,11 +96,11 @@ final class QuicStreams implements Multiplexer {
         this.link = link;
         this.channel = channel;
         this.limits = limits;
-        settling = new Settling(channel);
-        sendRoom = new SendRoom(channel);
-        unsureEnds = new UnsureEnds(sendRoom, settling);
-        notices = new EndNotices(channel);
-        earlyEnds = new EarlyEnds(link.theirFirstStream(), options().inboundStreams());
+        quiescence = new QuiescenceDetector(channel);
+        capacity = new SendCapacity(channel);
+        unconfirmedFins = new UnconfirmedFins(capacity, quiescence);
+        notices = new FinNotices(channel);
+        earlyNotices = new EarlyFinNotices(link.theirFirstStream(), options().inboundStreams());
     }
 
     QuicOptions options() {
@@ -109,17 +109,17 @@ final class QuicStreams implements Multiplexer {
 
     // ---- calls from the streams
 
-    void news(QuicStream stream) {
-        if (!stream.hasNews) {
-            stream.hasNews = true;
-            news.add(stream);
+    void markEvents(QuicStream stream) {
+        if (!stream.hasEvents) {
+            stream.hasEvents = true;
+            withEvents.add(stream);
         }
-        link.announce();
+        link.scheduleNotification();
     }
 
-    void thirsty(QuicStream stream) {
-        stream.thirsty = true;
-        link.thirsty(stream);
+    void requestRead(QuicStream stream) {
+        stream.readRequested = true;
+        link.requestRead(stream);
     }
 
     void pushSoon(QuicStream stream) {
@@ -130,35 +130,35 @@ final class QuicStreams implements Multiplexer {
     }
 
     /** Sends a FIN after all of a stream's data has been sent. It needs a packet of its own, which may be lost. */
-    void endAlone(QuicStream stream) {
-        if (congested || untaken > 0 || !held.isEmpty() || !hasSentAll(stream.told())) {
-            if (held.isEmpty() && ends.isEmpty()) {
+    void sendBareFin(QuicStream stream) {
+        if (congested || unacceptedBytes > 0 || !blocked.isEmpty() || !hasSentAll(stream.reportedCapacity())) {
+            if (blocked.isEmpty() && waitingFins.isEmpty()) {
                 stuckNs = link.loop().nowNs() + STUCK_NS;
             }
-            ends.add(stream);
-            link.hold();
+            waitingFins.add(stream);
+            link.markBlocked();
         } else {
-            link.afterwards(() -> say(stream));
+            link.afterBurst(() -> sendFin(stream));
         }
     }
 
-    private void say(QuicStream stream) {
-        if (stream.timesEndSaid() == 0) {
+    private void sendFin(QuicStream stream) {
+        if (stream.finWrites() == 0) {
             notices.add(stream.number, stream.sentBytes(), link.loop().nowNs());
-            link.announce();
+            link.scheduleNotification();
         }
-        PacketSender.Ends waiting = link.sender()
-                .repeatedly(
+        PacketSender.PendingFins waiting = link.sender()
+                .sendFinRepeatedly(
                         link.remote(),
-                        settling.rttNs(),
-                        () -> unsureEnds.say(stream, link.loop().nowNs()));
+                        quiescence.rttNs(),
+                        () -> unconfirmedFins.send(stream, link.loop().nowNs()));
         congested = waiting != null;
-        stream.endLeavesWith(waiting);
+        stream.setPendingFin(waiting);
     }
 
-    private void sayUnsure() {
-        unsureEnds.again(link.loop().nowNs()).forEach(this::say);
-        link.announce();
+    private void repeatUnconfirmedFins() {
+        unconfirmedFins.pollDue(link.loop().nowNs()).forEach(this::sendFin);
+        link.scheduleNotification();
     }
 
     /** Returns an empty frame with the FIN bit. */
@@ -166,65 +166,65 @@ final class QuicStreams implements Multiplexer {
         return end.frame();
     }
 
-    /** See {@link SendRoom#hasSentAll}. */
+    /** See {@link SendCapacity#hasSentAll}. */
     boolean hasSentAll(long told) {
-        return sendRoom.hasSentAll(told, link.sentSinceReceived());
+        return capacity.hasSentAll(told, link.sentSinceReceived());
     }
 
     long lostPackets() {
-        return sendRoom.lostPackets();
+        return capacity.lostPackets();
     }
 
     /** Sends the waiting FINs after a burst has freed capacity. */
-    private void sayEnds() {
+    private void sendWaitingFins() {
         congested = false;
-        while (!ends.isEmpty() && !congested && untaken == 0 && sendRoom.isForEnd()) {
-            say(ends.removeFirst());
+        while (!waitingFins.isEmpty() && !congested && unacceptedBytes == 0 && capacity.fitsFin()) {
+            sendFin(waitingFins.removeFirst());
         }
-        if (!ends.isEmpty()) {
-            link.hold();
+        if (!waitingFins.isEmpty()) {
+            link.markBlocked();
         }
     }
 
-    /** Returns a stream's capacity (see {@link SendRoom#of}). There is none while quiche has unaccepted writes. */
+    /** Returns a stream's capacity (see {@link SendCapacity#of}). There is none while quiche has unaccepted writes. */
     long room(long told, long handedAt) {
-        return untaken > 0 ? Long.MIN_VALUE / 2 : sendRoom.of(told, handedAt, link.bursts(), !ends.isEmpty());
+        return unacceptedBytes > 0 ? Long.MIN_VALUE / 2 : capacity.of(told, handedAt, link.bursts(), !waitingFins.isEmpty());
     }
 
     /** Marks a stream as blocked until a packet arrives. */
-    void hold(QuicStream stream, long nowNs) {
-        if (held.isEmpty()) {
+    void markBlocked(QuicStream stream, long nowNs) {
+        if (blocked.isEmpty()) {
             stuckNs = nowNs + STUCK_NS;
         }
-        held.add(stream);
-        link.hold();
+        blocked.add(stream);
+        link.markBlocked();
     }
 
     /** Tests whether any stream is blocked. */
     boolean isFull() {
-        return untaken > 0 || !held.isEmpty();
+        return unacceptedBytes > 0 || !blocked.isEmpty();
     }
 
-    boolean hasUntaken() {
-        return untaken > 0;
+    boolean hasUnacceptedWrites() {
+        return unacceptedBytes > 0;
     }
 
     void handing(int bytes) {
-        given += bytes;
-        untaken += bytes;
-        sendRoom.hand(Math.max(bytes, SendRoom.END_BYTES));
+        submittedBytes += bytes;
+        unacceptedBytes += bytes;
+        capacity.addSubmitted(Math.max(bytes, SendCapacity.FIN_BYTES));
     }
 
     /** Records that quiche has accepted or rejected a write. */
     void answered(int bytes) {
-        untaken -= bytes;
-        if (untaken == 0 && !held.isEmpty()) {
-            link.hold();
+        unacceptedBytes -= bytes;
+        if (unacceptedBytes == 0 && !blocked.isEmpty()) {
+            link.markBlocked();
         }
     }
 
     long handed() {
-        return sendRoom.handed();
+        return capacity.submittedBytes();
     }
 
     void written(int bytes) {
@@ -255,11 +255,11 @@ final class QuicStreams implements Multiplexer {
 
     void gone(QuicStream stream) {
         if (all.remove(stream.number) != null && stream.isOurs()) {
-            ours--;
+            outboundStreams--;
         }
         lingering.remove(stream.number);
-        held.remove(stream);
-        link.announce();
+        blocked.remove(stream);
+        link.scheduleNotification();
     }
 
     // ---- calls from the connection
@@ -267,16 +267,16 @@ final class QuicStreams implements Multiplexer {
     /** Registers a stream that the remote peer has opened. */
     void accepted(QuicStreamChannel stream) {
         QuicStream made = prepare(stream);
-        earlyEnds.opened(made.number).ifPresent(made::endsAt);
-        fresh.add(made);
-        link.announce();
+        earlyNotices.opened(made.number).ifPresent(made::endsAt);
+        unannounced.add(made);
+        link.scheduleNotification();
     }
 
     /** Handles a FIN notice from the remote peer. */
     void endsAt(long stream, long bytes) {
         QuicStream one = all.get(stream);
         if (one == null) {
-            earlyEnds.endsAt(stream, bytes);
+            earlyNotices.endsAt(stream, bytes);
         } else {
             one.endsAt(bytes);
         }
@@ -287,8 +287,8 @@ final class QuicStreams implements Multiplexer {
         stream.config()
                 .setAllowHalfClosure(true)
                 .setAutoRead(false)
-                .setRecvByteBufAllocator(() -> new EndFirst(
-                        (RecvByteBufAllocator.ExtendedHandle) QuicSocket.PIECES.newHandle(), made::endWaits));
+                .setRecvByteBufAllocator(() -> new ReadDeferringAllocator(
+                        (RecvByteBufAllocator.ExtendedHandle) QuicSocket.READ_BUFFERS.newHandle(), made::isFinQueued));
         stream.pipeline().addLast(made);
         all.put(made.number, made);
         return made;
@@ -296,42 +296,42 @@ final class QuicStreams implements Multiplexer {
 
     /** Sends the data that was written since the last call. */
     void flush(long nowNs) {
-        long givenBefore = given;
+        long givenBefore = submittedBytes;
         long sentBefore = link.sender().bytes();
         for (QuicStream next = outputs.poll(); next != null; next = outputs.poll()) {
             next.hasOutput = false;
             next.push(nowNs);
         }
-        if (given > givenBefore && !link.isAnswering()) {
-            congested = link.sender().bytes() - sentBefore < given - givenBefore;
+        if (submittedBytes > givenBefore && !link.isAnswering()) {
+            congested = link.sender().bytes() - sentBefore < submittedBytes - givenBefore;
         }
     }
 
     /** Retries the blocked streams, because a packet has arrived that may contain an acknowledgement. */
     void push(long nowNs) {
-        if (!ends.isEmpty()) {
+        if (!waitingFins.isEmpty()) {
             // A stream with a stalled reader is not probed, because its write would block all others.
             QuicStream asked =
-                    held.stream().filter(one -> one.told() > 0).findFirst().orElse(ends.getFirst());
-            sendRoom.measure(asked::ask);
+                    blocked.stream().filter(one -> one.reportedCapacity() > 0).findFirst().orElse(waitingFins.getFirst());
+            capacity.measure(asked::probeCapacity);
         }
-        List<QuicStream> again = List.copyOf(held);
-        held.clear();
+        List<QuicStream> again = List.copyOf(blocked);
+        blocked.clear();
         again.forEach(stream -> stream.push(nowNs));
-        if (!ends.isEmpty()) {
-            link.afterwards(this::sayEnds);
+        if (!waitingFins.isEmpty()) {
+            link.afterBurst(this::sendWaitingFins);
         }
     }
 
-    void closedByOther(RemoteClose how) {
+    void closedByRemote(RemoteClose how) {
         remoteClose = how;
         all.values().forEach(QuicStream::readAll);
-        link.announce();
+        link.scheduleNotification();
     }
 
     void release() {
         all.values().forEach(QuicStream::release);
-        unsureEnds.clear();
+        unconfirmedFins.clear();
         end.release();
     }
 
@@ -348,7 +348,7 @@ final class QuicStreams implements Multiplexer {
             case MuxInput.Room unused -> {}
             case MuxInput.FromBelow(ByteBuffer data) -> {
                 data.position(data.limit());
-                tell(env);
+                emitEvents(env);
             }
             case MuxInput.EndBelow() -> close(MuxEnd.ENDED_BELOW, "the connection has ended", env);
             case MuxInput.Open(long token) -> open(token, env);
@@ -360,11 +360,11 @@ final class QuicStreams implements Multiplexer {
                 env.out(new MuxOutput.Gone(stream));
             }
             case MuxInput.Consumed(long stream, int bytes) -> use(stream, one -> one.consumed(bytes));
-            case MuxInput.Ping(long token) -> env.out(new MuxOutput.Pong(token, settling.rttNs()));
+            case MuxInput.Ping(long token) -> env.out(new MuxOutput.Pong(token, quiescence.rttNs()));
             case MuxInput.GoAway(MuxCode code) -> goAway(code, env);
             case MuxInput.Tick() -> tick(env);
         }
-        leaveIfDone(env);
+        closeIfDone(env);
     }
 
     private void write(long stream, ByteBuffer data) {
@@ -383,15 +383,15 @@ final class QuicStreams implements Multiplexer {
         }
     }
 
-    private void tell(Env<? super MuxOutput> env) {
-        for (QuicStream stream : fresh) {
+    private void emitEvents(Env<? super MuxOutput> env) {
+        for (QuicStream stream : unannounced) {
             env.out(new MuxOutput.Accepted(stream.number));
             env.out(new MuxOutput.Writable(stream.number, options().unsentBytes()));
         }
-        fresh.clear();
-        for (QuicStream next = news.poll(); next != null && !closed; next = news.poll()) {
-            next.hasNews = false;
-            next.tell(env);
+        unannounced.clear();
+        for (QuicStream next = withEvents.poll(); next != null && !closed; next = withEvents.poll()) {
+            next.hasEvents = false;
+            next.emitEvents(env);
             if (next.isAbandoned()) {
                 lingering.putIfAbsent(next.number, env.nowNs() + limits.lingerNs());
             }
@@ -416,7 +416,7 @@ final class QuicStreams implements Multiplexer {
 
     private void openWaiting(Env<? super MuxOutput> env) {
         while (!tokens.isEmpty()
-                && ours < limits.outboundMax()
+                && outboundStreams < limits.outboundMax()
                 && channel.isActive()
                 && channel.peerAllowedStreams(QuicStreamType.BIDIRECTIONAL) > 0) {
             Future<QuicStreamChannel> made = channel.createStream(QuicStreamType.BIDIRECTIONAL, null);
@@ -426,7 +426,7 @@ final class QuicStreams implements Multiplexer {
                 return;
             }
             QuicStream one = prepare(stream);
-            ours++;
+            outboundStreams++;
             env.out(new MuxOutput.Opened(tokens.remove(), one.number));
             env.out(new MuxOutput.Writable(one.number, options().unsentBytes()));
         }
@@ -441,18 +441,18 @@ final class QuicStreams implements Multiplexer {
         }
     }
 
-    private boolean isHolding() {
-        return !held.isEmpty() || !ends.isEmpty();
+    private boolean isBlocked() {
+        return !blocked.isEmpty() || !waitingFins.isEmpty();
     }
 
     private void tick(Env<? super MuxOutput> env) {
-        if (isHolding() && env.nowNs() >= stuckNs) {
+        if (isBlocked() && env.nowNs() >= stuckNs) {
             stuckNs = env.nowNs() + STUCK_NS;
-            sendRoom.believe();
+            capacity.trustReport();
             push(env.nowNs());
         }
-        if (env.nowNs() >= unsureEnds.deadlineNs()) {
-            link.afterwards(this::sayUnsure);
+        if (env.nowNs() >= unconfirmedFins.deadlineNs()) {
+            link.afterBurst(this::repeatUnconfirmedFins);
         }
         if (env.nowNs() >= notices.deadlineNs()) {
             notices.send(env.nowNs());
@@ -468,7 +468,7 @@ final class QuicStreams implements Multiplexer {
      * Closes the connection when that is due. QUIC discards data in flight on close, so a graceful close waits until it
      * has been acknowledged.
      */
-    private void leaveIfDone(Env<? super MuxOutput> env) {
+    private void closeIfDone(Env<? super MuxOutput> env) {
         if (abandoned > 2 * options().abandonedMax() && !closed) {
             // The remote peer keeps one stream open and continues to abandon others.
             close(
@@ -486,9 +486,9 @@ final class QuicStreams implements Multiplexer {
                 && !closed
                 && waiting == 0
                 && isUnused()
-                && unsureEnds.isEmpty()
+                && unconfirmedFins.isEmpty()
                 && notices.isEmpty()
-                && settling.isSettled(env.nowNs())) {
+                && quiescence.isSettled(env.nowNs())) {
             close(MuxEnd.NORMAL, "no stream is left after going away", env);
         }
     }
@@ -528,9 +528,9 @@ final class QuicStreams implements Multiplexer {
             return Env.NEVER;
         }
         long linger = lingering.isEmpty() ? Env.NEVER : lingering.firstEntry().getValue();
-        long stuck = isHolding() ? stuckNs : Env.NEVER;
-        long again = Math.min(notices.deadlineNs(), unsureEnds.deadlineNs());
-        return Math.min(Math.min(stuck, linger), Math.min(settling.deadlineNs(), again));
+        long stuck = isBlocked() ? stuckNs : Env.NEVER;
+        long again = Math.min(notices.deadlineNs(), unconfirmedFins.deadlineNs());
+        return Math.min(Math.min(stuck, linger), Math.min(quiescence.deadlineNs(), again));
     }
 
     // ---- delivery state
@@ -552,7 +552,7 @@ final class QuicStreams implements Multiplexer {
 
     @Override
     public long unarrivedBytes() {
-        return closed ? 0 : waiting + (settling.isSettled() ? 0 : taken);
+        return closed ? 0 : waiting + (quiescence.isSettled() ? 0 : taken);
     }
 
     @Override

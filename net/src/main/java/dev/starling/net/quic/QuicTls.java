@@ -58,7 +58,7 @@ final class QuicTls {
     private final QuicSslContext client;
     private final QuicSslContext server;
     /** The verified host key of each handshake in progress. */
-    private final Map<SSLEngine, PublicKey> shown = new ConcurrentHashMap<>();
+    private final Map<SSLEngine, PublicKey> verifiedKeys = new ConcurrentHashMap<>();
 
     /**
      * Creates the certificate. Called on the loop.
@@ -68,8 +68,8 @@ final class QuicTls {
     QuicTls(Identity identity, LinkLoop loop) {
         clock = loop;
         HostCertificate own = HostCertificate.p256(identity, loop.random(), loop.epochMs());
-        Keys keys = new Keys(certificate(own), new CertificateKey(own.pkcs8()));
-        Trust trust = new Trust();
+        SingleKeyManager keys = new SingleKeyManager(certificate(own), new CertificateKey(own.pkcs8()));
+        HostKeyTrustManager trust = new HostKeyTrustManager();
         client = QuicSslContextBuilder.forClient()
                 .keyManager(keys, null)
                 .trustManager(trust)
@@ -98,7 +98,7 @@ final class QuicTls {
      * Returns the engine for an outbound connection. It has no server name, so there is no SNI and no session
      * resumption, which would not authenticate the peer.
      */
-    QuicSslEngine dialing(ByteBufAllocator buffers) {
+    QuicSslEngine clientEngine(ByteBufAllocator buffers) {
         return client.newEngine(buffers);
     }
 
@@ -106,7 +106,7 @@ final class QuicTls {
      * Returns the engine for an inbound connection. A resumed session has no certificate, so each connection gets a new
      * ticket key that invalidates earlier tickets.
      */
-    QuicSslEngine accepting(ByteBufAllocator buffers, RandomGenerator random) {
+    QuicSslEngine serverEngine(ByteBufAllocator buffers, RandomGenerator random) {
         byte[][] parts = new byte[3][TICKET_KEY_BYTES];
         for (byte[] part : parts) {
             random.nextBytes(part);
@@ -116,8 +116,8 @@ final class QuicTls {
     }
 
     /** Returns the authenticated peer of a completed handshake, or empty if it presented no certificate. */
-    Optional<Secured> proven(@Nullable SSLEngine engine) {
-        PublicKey key = engine == null ? null : shown.remove(engine);
+    Optional<Secured> authenticatedPeer(@Nullable SSLEngine engine) {
+        PublicKey key = engine == null ? null : verifiedKeys.remove(engine);
         if (key == null) {
             return Optional.empty();
         }
@@ -128,7 +128,7 @@ final class QuicTls {
     /** Discards the state of a handshake. */
     void forget(@Nullable SSLEngine engine) {
         if (engine != null) {
-            shown.remove(engine);
+            verifiedKeys.remove(engine);
         }
     }
 
@@ -139,7 +139,7 @@ final class QuicTls {
         try {
             RemoteCertificate certificate =
                     RemoteCertificate.verify(Bytes.wrap(chain[0].getEncoded()), clock.epochMs());
-            shown.put(engine, certificate.hostKey());
+            verifiedKeys.put(engine, certificate.hostKey());
         } catch (CertificateRefused refused) {
             throw new CertificateException(refused.code() + ": " + refused.getMessage(), refused);
         }
@@ -171,11 +171,11 @@ final class QuicTls {
     }
 
     /** Presents the same certificate to every peer. */
-    private static final class Keys extends X509ExtendedKeyManager {
+    private static final class SingleKeyManager extends X509ExtendedKeyManager {
         private final X509Certificate certificate;
         private final PrivateKey key;
 
-        Keys(X509Certificate certificate, PrivateKey key) {
+        SingleKeyManager(X509Certificate certificate, PrivateKey key) {
             this.certificate = certificate;
             this.key = key;
         }
@@ -223,7 +223,7 @@ final class QuicTls {
     }
 
     /** Trusts a certificate solely by its libp2p extension. */
-    private final class Trust extends X509ExtendedTrustManager {
+    private final class HostKeyTrustManager extends X509ExtendedTrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
                 throws CertificateException {

@@ -54,7 +54,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
 
     private @Nullable QuicTls tls;
     /** The transport for anonymous dials. It has a throwaway identity and is created on first use. */
-    private @Nullable QuicTransport unnamed;
+    private @Nullable QuicTransport anonymous;
 
     private boolean closed;
 
@@ -160,11 +160,11 @@ public final class QuicTransport implements Transport, AutoCloseable {
             socket = open(wanted.family(), wanted.socket(), acceptor);
         } catch (IllegalArgumentException noInterface) {
             throw new PeerException(PeerException.Code.BAD_ADDRESS, Fault.text(noInterface), noInterface);
-        } catch (CannotBind e) {
+        } catch (BindFailure e) {
             throw BindErrors.quic(
                     address, new Endpoint(wanted.ip(), wanted.port()), Fault.text(e.problem()), e.problem());
         }
-        Listening made = new QuicListening(this, socket, wanted);
+        Listening made = new QuicListener(this, socket, wanted);
         if (made.addresses().isEmpty()) {
             made.close();
             throw new PeerException(
@@ -175,10 +175,10 @@ public final class QuicTransport implements Transport, AutoCloseable {
     }
 
     /** Wraps the cause of a failed bind. */
-    private static final class CannotBind extends Exception {
+    private static final class BindFailure extends Exception {
         private static final long serialVersionUID = 1;
 
-        CannotBind(Throwable cause) {
+        BindFailure(Throwable cause) {
             super(cause);
         }
 
@@ -189,19 +189,19 @@ public final class QuicTransport implements Transport, AutoCloseable {
     }
 
     private QuicSocket open(SocketProtocolFamily family, InetSocketAddress at, @Nullable LinkAcceptor acceptor)
-            throws CannotBind {
+            throws BindFailure {
         DriverLoop loop = links.next();
         DatagramChannel channel;
         try {
             channel = links.datagrams(family);
         } catch (RuntimeException e) {
-            throw new CannotBind(e);
+            throw new BindFailure(e);
         }
         QuicSocket socket = new QuicSocket(this, loop, channel, acceptor);
         Throwable problem = socket.bind(at);
         if (problem != null) {
             channel.close().awaitUninterruptibly();
-            throw new CannotBind(problem);
+            throw new BindFailure(problem);
         }
         synchronized (this) {
             if (!closed) {
@@ -225,17 +225,17 @@ public final class QuicTransport implements Transport, AutoCloseable {
 
     @Override
     public Dialing dialUnnamed(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return unnamed().dialFromAnyPort(address, connected, failure);
+        return anonymous().dialFromAnyPort(address, connected, failure);
     }
 
-    private synchronized QuicTransport unnamed() {
+    private synchronized QuicTransport anonymous() {
         if (closed) {
             throw new PeerException(PeerException.Code.CLOSED, "the peer is closed; open another");
         }
-        if (unnamed == null) {
-            unnamed = new QuicTransport(links, Identity.generate(new SecureRandom()), options);
+        if (anonymous == null) {
+            anonymous = new QuicTransport(links, Identity.generate(new SecureRandom()), options);
         }
-        return unnamed;
+        return anonymous;
     }
 
     /** Dials from a new socket, which closes with the connection. */
@@ -249,8 +249,8 @@ public final class QuicTransport implements Transport, AutoCloseable {
     }
 
     /** Selects the socket for a dial. */
-    private interface From {
-        QuicSocket towards(QuicAddress to) throws CannotBind;
+    private interface SocketSelector {
+        QuicSocket towards(QuicAddress to) throws BindFailure;
     }
 
     @Override
@@ -258,7 +258,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
         QuicAddress from = address(address);
         for (QuicSocket socket : open()) {
             if (canBeDialed(from) && socket.reaches(from)) {
-                QuicOpening opening = new QuicOpening(socket, address, from.socket(), failure);
+                QuicHolePuncher opening = new QuicHolePuncher(socket, address, from.socket(), failure);
                 socket.loop.execute(opening::send);
                 return opening;
             }
@@ -269,8 +269,8 @@ public final class QuicTransport implements Transport, AutoCloseable {
         return () -> {};
     }
 
-    private Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure, From from) {
-        QuicDialing attempt = new QuicDialing(this, address, connected, failure);
+    private Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure, SocketSelector from) {
+        QuicDialAttempt attempt = new QuicDialAttempt(this, address, connected, failure);
         Optional<QuicAddress> to = QuicAddress.of(address).filter(QuicTransport::canBeDialed);
         if (to.isEmpty()) {
             attempt.failed(Fault.BAD_ADDRESS, "it needs /ip4|ip6/ADDRESS/udp/PORT/quic-v1");
@@ -281,25 +281,25 @@ public final class QuicTransport implements Transport, AutoCloseable {
         return attempt;
     }
 
-    private void begin(QuicDialing attempt, QuicAddress to, From from) {
+    private void begin(QuicDialAttempt attempt, QuicAddress to, SocketSelector from) {
         try {
             InetSocketAddress remote = to.socket();
             QuicSocket socket = from.towards(to);
             socket.loop.io().execute(() -> {
                 if (attempt.isOver()) {
-                    socket.closeIfUseless();
+                    socket.closeIfUnused();
                 } else {
                     socket.dial(attempt, remote);
                 }
             });
-        } catch (CannotBind e) {
+        } catch (BindFailure e) {
             attempt.failed(Fault.of(e.problem()), Fault.why(e.problem()));
         } catch (RuntimeException e) {
             attempt.failed(e instanceof IllegalArgumentException ? Fault.BAD_ADDRESS : Fault.FAILED, Fault.text(e));
         }
     }
 
-    private QuicSocket from(QuicAddress to, boolean fromWhereWeListen) throws CannotBind {
+    private QuicSocket from(QuicAddress to, boolean fromWhereWeListen) throws BindFailure {
         dialingLock.lock();
         try {
             if (fromWhereWeListen) {
@@ -341,7 +341,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
 
     /** Stops accepting on a socket. The socket closes with its last connection, or immediately if it has none. */
     void close(QuicSocket socket) {
-        socket.loop.io().submit(socket::refuse).awaitUninterruptibly();
+        socket.loop.io().submit(socket::stopAccepting).awaitUninterruptibly();
     }
 
     synchronized void forget(QuicSocket socket) {
@@ -360,7 +360,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
             closed = true;
             last = List.copyOf(sockets);
             sockets.clear();
-            other = unnamed;
+            other = anonymous;
         }
         if (other != null) {
             other.close();

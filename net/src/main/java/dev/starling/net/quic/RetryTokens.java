@@ -22,9 +22,9 @@ final class RetryTokens {
     /** The size of the expiry time, the MAC and the original destination connection id. */
     static final int BYTES_MAX = 8 + 16 + 20;
 
-    private static final int CODE_BYTES = 16;
-    private static final int ID_AT = 8 + CODE_BYTES;
-    private static final long LIFE_NS = 10_000_000_000L;
+    private static final int MAC_BYTES = 16;
+    private static final int ID_AT = 8 + MAC_BYTES;
+    private static final long LIFETIME_NS = 10_000_000_000L;
     private static final int RETRY = 0xf0;
     private static final int TAG_BITS = 128;
     /** The fixed key of the Retry integrity tag (RFC 9001 §5.8). */
@@ -48,23 +48,23 @@ final class RetryTokens {
 
     /** Writes a token for the sender of an Initial packet. */
     void write(ByteBuf out, byte[] destinationId, InetSocketAddress to, long nowNs) {
-        long endNs = nowNs + LIFE_NS;
-        out.writeLong(endNs).writeBytes(code(endNs, destinationId, to)).writeBytes(destinationId);
+        long endNs = nowNs + LIFETIME_NS;
+        out.writeLong(endNs).writeBytes(mac(endNs, destinationId, to)).writeBytes(destinationId);
     }
 
     /** Tests whether a token was issued here for this address and has not expired. */
-    boolean holds(ByteBuf token, InetSocketAddress from, long nowNs) {
+    boolean isValid(ByteBuf token, InetSocketAddress from, long nowNs) {
         int bytes = token.readableBytes();
         if (bytes < ID_AT || bytes > BYTES_MAX) {
             return false;
         }
         int at = token.readerIndex();
         long endNs = token.getLong(at);
-        byte[] code = new byte[CODE_BYTES];
+        byte[] code = new byte[MAC_BYTES];
         token.getBytes(at + 8, code);
         byte[] id = new byte[bytes - ID_AT];
         token.getBytes(at + ID_AT, id);
-        return MessageDigest.isEqual(code, code(endNs, id, from)) && endNs - nowNs > 0;
+        return MessageDigest.isEqual(code, mac(endNs, id, from)) && endNs - nowNs > 0;
     }
 
     /** Returns the offset of the original destination connection id in a token. */
@@ -72,10 +72,10 @@ final class RetryTokens {
         return ID_AT;
     }
 
-    private byte[] code(long endNs, byte[] id, InetSocketAddress address) {
+    private byte[] mac(long endNs, byte[] id, InetSocketAddress address) {
         mac.update(IpAddress.of(address.getAddress().getAddress()).toArray());
         mac.update(ByteBuffer.allocate(9).putLong(endNs).put((byte) id.length).flip());
-        return Arrays.copyOf(mac.doFinal(id), CODE_BYTES);
+        return Arrays.copyOf(mac.doFinal(id), MAC_BYTES);
     }
 
     /**

@@ -52,7 +52,7 @@ class ForgottenEndTest {
 
     @Test
     void a_notice_is_kept_for_a_stream_that_was_skipped_or_not_reached() {
-        EarlyEnds early = new EarlyEnds(1, 8);
+        EarlyFinNotices early = new EarlyFinNotices(1, 8);
         assertThat(early.opened(5)).isEmpty();
         early.endsAt(1, 100);
         early.endsAt(13, 200);
@@ -63,7 +63,7 @@ class ForgottenEndTest {
 
     @Test
     void notices_do_not_move_the_limit() {
-        EarlyEnds early = new EarlyEnds(1, 8);
+        EarlyFinNotices early = new EarlyFinNotices(1, 8);
         early.endsAt(1 + 4 * 7, 100);
         early.endsAt(1 + 4 * 8, 100);
         assertThat(early.opened(1 + 4 * 7)).hasValue(100);
@@ -72,7 +72,7 @@ class ForgottenEndTest {
 
     @Test
     void none_is_kept_for_a_stream_that_is_over_or_ours_or_beyond_the_limit() {
-        EarlyEnds early = new EarlyEnds(1, 8);
+        EarlyFinNotices early = new EarlyFinNotices(1, 8);
         early.opened(1);
         for (long stream : new long[] {1, 4, -3, 5 + 4 * 8, Long.MAX_VALUE}) {
             early.endsAt(stream, 100);

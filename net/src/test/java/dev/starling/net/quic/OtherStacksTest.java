@@ -151,12 +151,12 @@ class OtherStacksTest {
                 "tun0",
                 "127.0.0.1",
                 "lo");
-        Exits exits = new Exits(
+        SourceRoutes exits = new SourceRoutes(
                 to -> Optional.of(NetUtil.createInetAddressFromIpAddressString("192.168.1.5")),
                 own -> Optional.of(devices.get(own.getHostAddress())));
         InetSocketAddress far = new InetSocketAddress(NetUtil.createInetAddressFromIpAddressString("192.0.2.7"), 4001);
         assertThat(devices.keySet().stream()
-                        .filter(own -> exits.leadsFrom(NetUtil.createInetAddressFromIpAddressString(own), far)))
+                        .filter(own -> exits.canReach(NetUtil.createInetAddressFromIpAddressString(own), far)))
                 .containsExactlyInAnyOrder("192.168.1.5", "192.168.1.6");
     }
 }

@@ -14,7 +14,7 @@ import javax.crypto.spec.SecretKeySpec;
 
 /** Seals and opens the packets that one side sends after the handshake (RFC 9001 §5), for frames that the library would never write. */
 final class PacketKeys {
-    private static final int NUMBER_AT = 1 + PacketSorter.ID_BYTES;
+    private static final int NUMBER_AT = 1 + PacketDemultiplexer.ID_BYTES;
     private static final int SAMPLE_AT = NUMBER_AT + 4;
 
     /** The library takes ChaCha20 where the processor has no AES. */

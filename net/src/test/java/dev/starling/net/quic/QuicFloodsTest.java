@@ -97,7 +97,7 @@ class QuicFloodsTest {
         String suite = connection.sslEngine().getSession().getCipherSuite();
         byte[] last = raw.silence();
         int at = last[0] < 0 ? 6 : 1;
-        connectionId = Arrays.copyOfRange(last, at, at + PacketSorter.ID_BYTES);
+        connectionId = Arrays.copyOfRange(last, at, at + PacketDemultiplexer.ID_BYTES);
         ours = new PacketKeys(raw.secrets.get("CLIENT_TRAFFIC_SECRET_0"), suite);
         theirs = new PacketKeys(raw.secrets.get("SERVER_TRAFFIC_SECRET_0"), suite);
     }

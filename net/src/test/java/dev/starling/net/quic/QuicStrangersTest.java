@@ -69,14 +69,14 @@ class QuicStrangersTest {
 
     @Test
     void forged_beginnings_leave_most_places_of_an_address_to_who_proves_it() throws IOException {
-        Doorkeeper door = new Doorkeeper(QuicOptions.DEFAULT, new RetryTokens(new SplittableRandom(1)), () -> 0);
+        HandshakeLimiter door = new HandshakeLimiter(QuicOptions.DEFAULT, new RetryTokens(new SplittableRandom(1)), () -> 0);
         ByteBuf id = Unpooled.wrappedBuffer(new byte[8]);
         int unproven = 0;
         for (int host = 1; host < 100; host++) {
             InetAddress from = InetAddress.getByName("2a01::" + host);
             ByteBuf token = Unpooled.buffer();
             if (!door.writeToken(token, id, new InetSocketAddress(from, 4001))
-                    && door.admits(IpAddress.of(from.getAddress()))) {
+                    && door.tryAdmit(IpAddress.of(from.getAddress()))) {
                 unproven++;
             }
             token.release();

@@ -153,7 +153,7 @@ final class RawPeer implements AutoCloseable {
                         .keylog((engine, line) -> secrets.put(
                                 line.split(" ", -1)[0], HexFormat.of().parseHex(line.split(" ", -1)[2])))
                         .build())
-                .localConnectionIdLength(PacketSorter.ID_BYTES)
+                .localConnectionIdLength(PacketDemultiplexer.ID_BYTES)
                 .maxIdleTimeout(60, TimeUnit.SECONDS)
                 .initialMaxData(1 << 24)
                 .initialMaxStreamDataBidirectionalLocal(1 << 20)

@@ -33,13 +33,13 @@ class RetryTokensTest {
     @Test
     void a_token_holds_for_its_address_and_for_ten_seconds() {
         ByteBuf token = token(SECOND);
-        assertThat(tokens.holds(token, HIM, 10 * SECOND)).isTrue();
-        assertThat(tokens.holds(token, new InetSocketAddress("192.0.2.1", 9), 10 * SECOND))
+        assertThat(tokens.isValid(token, HIM, 10 * SECOND)).isTrue();
+        assertThat(tokens.isValid(token, new InetSocketAddress("192.0.2.1", 9), 10 * SECOND))
                 .as("a router may have chosen another port")
                 .isTrue();
-        assertThat(tokens.holds(token, new InetSocketAddress("192.0.2.2", 4001), 10 * SECOND))
+        assertThat(tokens.isValid(token, new InetSocketAddress("192.0.2.2", 4001), 10 * SECOND))
                 .isFalse();
-        assertThat(tokens.holds(token, HIM, 11 * SECOND)).isFalse();
+        assertThat(tokens.isValid(token, HIM, 11 * SECOND)).isFalse();
     }
 
     @Test
@@ -48,11 +48,11 @@ class RetryTokensTest {
         for (int bit = 0; bit < 8 * token.readableBytes(); bit++) {
             ByteBuf changed = token.copy();
             changed.setByte(bit / 8, changed.getByte(bit / 8) ^ 1 << bit % 8);
-            assertThat(tokens.holds(changed, HIM, 0)).as("bit %s", bit).isFalse();
+            assertThat(tokens.isValid(changed, HIM, 0)).as("bit %s", bit).isFalse();
         }
-        assertThat(new RetryTokens(new Random(2)).holds(token, HIM, 0)).isFalse();
+        assertThat(new RetryTokens(new Random(2)).isValid(token, HIM, 0)).isFalse();
         for (int bytes = 0; bytes < token.readableBytes(); bytes++) {
-            assertThat(tokens.holds(token.slice(0, bytes), HIM, 0)).isFalse();
+            assertThat(tokens.isValid(token.slice(0, bytes), HIM, 0)).isFalse();
         }
     }
 

@@ -8,17 +8,17 @@ import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
  * An empty buffer with which a FIN can be written more than once. Netty marks the FIN as sent, and rejects further
  * ones, after it has skipped the frame's bytes. This buffer makes that step fail after quiche has received the FIN.
  */
-final class RepeatableEnd extends UnpooledDirectByteBuf {
+final class RepeatableFin extends UnpooledDirectByteBuf {
     /** The failure of a write whose FIN has reached quiche. */
-    static final class Said extends RuntimeException {
+    static final class FinWritten extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        private Said() {
+        private FinWritten() {
             super("the FIN was passed to quiche", null, false, false);
         }
     }
 
-    RepeatableEnd() {
+    RepeatableFin() {
         super(UnpooledByteBufAllocator.DEFAULT, 1, 1);
     }
 
@@ -28,13 +28,13 @@ final class RepeatableEnd extends UnpooledDirectByteBuf {
     }
 
     @Override
-    public RepeatableEnd retain() {
+    public RepeatableFin retain() {
         super.retain();
         return this;
     }
 
     @Override
-    public RepeatableEnd skipBytes(int length) {
-        throw new Said();
+    public RepeatableFin skipBytes(int length) {
+        throw new FinWritten();
     }
 }

@@ -10,22 +10,22 @@ import org.jspecify.annotations.Nullable;
  * it retransmits within a probe timeout (RFC 9002 §6.2). A connection that has sent nothing for longer has no data in
  * flight.
  */
-final class Settling {
+final class QuiescenceDetector {
     /** The remote peer's maximum ACK delay of 25 ms, and as much again for busy event loops. */
     private static final long SLACK_NS = 50_000_000L;
 
     /** The smoothed RTT plus four times its variance, which starts at half the RTT. */
     private static final int ROUND_TRIPS = 3;
     /** The upper bound of the wait. Each lost probe doubles the probe timeout. */
-    private static final long PATIENCE_NS_MAX = 2_000_000_000L;
+    private static final long WAIT_NS_MAX = 2_000_000_000L;
 
     private final QuicChannel channel;
     private long sentPackets = -1;
-    private long patienceNs;
+    private long waitNs;
     private long deadlineNs = Env.NEVER;
     private boolean settled;
 
-    Settling(QuicChannel channel) {
+    QuiescenceDetector(QuicChannel channel) {
         this.channel = channel;
     }
 
@@ -39,11 +39,11 @@ final class Settling {
     }
 
     /** Returns the time within which a loss is detected. */
-    long firstPatienceNs() {
-        return firstPatienceNs(rttNs());
+    long probeTimeoutNs() {
+        return probeTimeoutNs(rttNs());
     }
 
-    private static long firstPatienceNs(long rttNs) {
+    private static long probeTimeoutNs(long rttNs) {
         return ROUND_TRIPS * rttNs + SLACK_NS;
     }
 
@@ -61,10 +61,10 @@ final class Settling {
             deadlineNs = Env.NEVER;
             return true;
         }
-        long first = firstPatienceNs(now.rtt());
-        patienceNs = sentPackets < 0 ? first : Math.min(Math.max(first, 2 * patienceNs), PATIENCE_NS_MAX);
+        long first = probeTimeoutNs(now.rtt());
+        waitNs = sentPackets < 0 ? first : Math.min(Math.max(first, 2 * waitNs), WAIT_NS_MAX);
         sentPackets = now.sent();
-        deadlineNs = nowNs + patienceNs;
+        deadlineNs = nowNs + waitNs;
         return false;
     }
 

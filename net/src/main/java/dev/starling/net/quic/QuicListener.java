@@ -6,7 +6,7 @@ import dev.starling.peer.link.Listening;
 import java.util.List;
 
 /** A bound UDP port that accepts QUIC connections. */
-record QuicListening(QuicTransport transport, QuicSocket socket, QuicAddress wanted) implements Listening {
+record QuicListener(QuicTransport transport, QuicSocket socket, QuicAddress wanted) implements Listening {
     @Override
     public List<Multiaddr> addresses() {
         int port = socket.channel.localAddress() == null

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * One QUIC connection attempt. It runs on the socket's loop; other threads only take part in the race between success,
  * failure and cancellation.
  */
-final class QuicDialing implements Dialing {
+final class QuicDialAttempt implements Dialing {
     private enum State {
         DIALING,
         CONNECTED,
@@ -29,7 +29,7 @@ final class QuicDialing implements Dialing {
     private final AtomicReference<State> state = new AtomicReference<>(State.DIALING);
     private volatile @Nullable QuicChannel channel;
 
-    QuicDialing(QuicTransport transport, Multiaddr address, LinkAcceptor acceptor, Failure failure) {
+    QuicDialAttempt(QuicTransport transport, Multiaddr address, LinkAcceptor acceptor, Failure failure) {
         this.transport = transport;
         this.address = address;
         this.acceptor = acceptor;
@@ -45,7 +45,7 @@ final class QuicDialing implements Dialing {
     }
 
     /** Sets the attempt's channel. Called on its loop. */
-    void under(QuicChannel made) {
+    void setChannel(QuicChannel made) {
         channel = made;
     }
 

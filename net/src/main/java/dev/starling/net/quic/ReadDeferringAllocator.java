@@ -11,19 +11,19 @@ import java.util.function.BooleanSupplier;
  * the remote peer's. Netty cannot cancel a requested read. A read that gets no buffer is retried with the next packet,
  * however, and the remote peer acknowledges the FIN with one.
  */
-final class EndFirst extends RecvByteBufAllocator.DelegatingHandle implements RecvByteBufAllocator.ExtendedHandle {
+final class ReadDeferringAllocator extends RecvByteBufAllocator.DelegatingHandle implements RecvByteBufAllocator.ExtendedHandle {
     /** Thrown to defer a read. */
-    static final class NotYet extends RuntimeException {
+    static final class ReadDeferred extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        private NotYet() {
+        private ReadDeferred() {
             super("the local FIN must be sent first", null, false, false);
         }
     }
 
     private final BooleanSupplier waits;
 
-    EndFirst(RecvByteBufAllocator.ExtendedHandle pieces, BooleanSupplier waits) {
+    ReadDeferringAllocator(RecvByteBufAllocator.ExtendedHandle pieces, BooleanSupplier waits) {
         super(pieces);
         this.waits = waits;
     }
@@ -31,7 +31,7 @@ final class EndFirst extends RecvByteBufAllocator.DelegatingHandle implements Re
     @Override
     public ByteBuf allocate(ByteBufAllocator buffers) {
         if (waits.getAsBoolean()) {
-            throw new NotYet();
+            throw new ReadDeferred();
         }
         return super.allocate(buffers);
     }

@@ -8,7 +8,7 @@ import java.util.SequencedMap;
  * Stores FIN notices that arrive before the first bytes of their streams. Nearly all notices for unknown streams belong
  * to closed streams, so this class tracks the stream ids that the remote peer has skipped or not yet used.
  */
-final class EarlyEnds {
+final class EarlyFinNotices {
     /** The distance between the stream ids of one initiator and type (RFC 9000 §2.1). */
     private static final int STEP = 4;
 
@@ -31,7 +31,7 @@ final class EarlyEnds {
      * @param first the id of the remote peer's first stream
      * @param streamsMax the number of streams that it may have open
      */
-    EarlyEnds(long first, int streamsMax) {
+    EarlyFinNotices(long first, int streamsMax) {
         next = first;
         afterOpened = first;
         this.streamsMax = streamsMax;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * consumes every packet that it receives, so this handler routes packets by connection id. All local ids have
  * {@link #ID_BYTES} bytes.
  */
-final class PacketSorter extends ChannelInboundHandlerAdapter {
+final class PacketDemultiplexer extends ChannelInboundHandlerAdapter {
     /** The length that quinn uses too. It is enough for one socket, and a shorter id leaves more room for data. */
     static final int ID_BYTES = 8;
 
@@ -46,11 +46,11 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
     /** The local connection ids of dialed connections. */
     private final LongObjectMap<Boolean> dialed = new LongObjectHashMap<>();
     /** The local ids of established dialed connections, by remote address. */
-    private final Map<InetSocketAddress, Set<Long>> standing = new HashMap<>();
+    private final Map<InetSocketAddress, Set<Long>> established = new HashMap<>();
     /** The server codec, if the socket listens. The client codec follows it in the pipeline. */
     private @Nullable ChannelHandlerContext accepting;
 
-    PacketSorter(QuicSocket socket, RetryTokens tokens) {
+    PacketDemultiplexer(QuicSocket socket, RetryTokens tokens) {
         this.socket = socket;
         this.tokens = tokens;
     }
@@ -70,13 +70,13 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
     }
 
     /** Records that a dialed connection is established. */
-    void stands(long id, InetSocketAddress to) {
-        standing.computeIfAbsent(to, first -> new HashSet<>()).add(id);
+    void markEstablished(long id, InetSocketAddress to) {
+        established.computeIfAbsent(to, first -> new HashSet<>()).add(id);
     }
 
     void forget(long id, InetSocketAddress to) {
         dialed.remove(id);
-        standing.computeIfPresent(to, (same, ids) -> ids.remove(id) && ids.isEmpty() ? null : ids);
+        established.computeIfPresent(to, (same, ids) -> ids.remove(id) && ids.isEmpty() ? null : ids);
     }
 
     @Override
@@ -86,14 +86,14 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
         ChannelHandlerContext listener = accepting;
         socket.received(in.readableBytes());
         ChannelHandlerContext beforeDialing = listener == null ? context : listener;
-        if (isOfDialed(in)) {
+        if (isForDialedConnection(in)) {
             beforeDialing.fireChannelRead(packet);
             return;
         }
         offerAsReset(beforeDialing, packet);
-        if (listener == null || isTooSmallToBegin(in)) {
+        if (listener == null || isUndersizedInitial(in)) {
             packet.release();
-        } else if (!sentAway(context, packet)) {
+        } else if (!retryUnknownToken(context, packet)) {
             context.fireChannelRead(packet);
         }
     }
@@ -105,12 +105,12 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
      */
     private void offerAsReset(ChannelHandlerContext beforeDialing, DatagramPacket packet) {
         ByteBuf in = packet.content();
-        if (standing.isEmpty()
+        if (established.isEmpty()
                 || in.readableBytes() < RESET_BYTES_MIN
                 || (in.getByte(in.readerIndex()) & LONG_HEADER) != 0) {
             return;
         }
-        for (long id : List.copyOf(standing.getOrDefault(packet.sender(), Set.of()))) {
+        for (long id : List.copyOf(established.getOrDefault(packet.sender(), Set.of()))) {
             ByteBuf shown = beforeDialing.alloc().directBuffer(1 + ID_BYTES + 2 * TOKEN_BYTES);
             shown.writeByte(SHORT_HEADER).writeLong(id).writeZero(TOKEN_BYTES);
             shown.writeBytes(in, in.writerIndex() - TOKEN_BYTES, TOKEN_BYTES);
@@ -118,7 +118,7 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private boolean isOfDialed(ByteBuf in) {
+    private boolean isForDialedConnection(ByteBuf in) {
         int at = in.readerIndex();
         int length = in.readableBytes();
         if (length < LONG_ID_AT + ID_BYTES) {
@@ -134,7 +134,7 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
      * Tests for an undersized Initial packet or an undersized packet of another version, whose response would amplify
      * traffic (RFC 9000 §14.1 and §5.2.2).
      */
-    private static boolean isTooSmallToBegin(ByteBuf in) {
+    private static boolean isUndersizedInitial(ByteBuf in) {
         int at = in.readerIndex();
         int length = in.readableBytes();
         if (length == 0 || length >= INITIAL_BYTES_MIN || (in.getByte(at) & LONG_HEADER) == 0) {
@@ -148,12 +148,12 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
      * the packet. quinn caches tokens by server name, and rust-libp2p uses the same name for all peers, so a client may
      * present another server's token.
      */
-    private boolean sentAway(ChannelHandlerContext context, DatagramPacket packet) {
+    private boolean retryUnknownToken(ChannelHandlerContext context, DatagramPacket packet) {
         ByteBuf in = packet.content();
         InitialPacket first = InitialPacket.of(in);
         if (first == null
                 || !first.token().isReadable()
-                || tokens.holds(first.token(), packet.sender(), socket.loop.nowNs())) {
+                || tokens.isValid(first.token(), packet.sender(), socket.loop.nowNs())) {
             return false;
         }
         byte[] id = new byte[ID_BYTES];
@@ -185,7 +185,7 @@ final class PacketSorter extends ChannelInboundHandlerAdapter {
     }
 
     /** Builds the socket's pipeline, with this handler before the codecs. */
-    void lead(ChannelHandler dialing, @Nullable ChannelHandler listening) {
+    void install(ChannelHandler dialing, @Nullable ChannelHandler listening) {
         socket.channel.pipeline().addLast(socket.sender, this);
         if (listening != null) {
             socket.channel.pipeline().addLast(listening);

@@ -15,15 +15,15 @@ import java.util.function.Function;
  * @param source returns the selected address, or empty if there is no route
  * @param device returns the name of the interface that has an address
  */
-record Exits(
+record SourceRoutes(
         Function<InetSocketAddress, Optional<InetAddress>> source, Function<InetAddress, Optional<String>> device) {
-    static final Exits OF_THIS_MACHINE = new Exits(Exits::chosen, Exits::nameOf);
+    static final SourceRoutes OF_THIS_MACHINE = new SourceRoutes(SourceRoutes::chosen, SourceRoutes::nameOf);
 
     /**
      * Tests whether a socket bound to a local address can reach a destination. The address of a tunnel or a container
      * bridge usually cannot.
      */
-    boolean leadsFrom(InetAddress own, InetSocketAddress to) {
+    boolean canReach(InetAddress own, InetSocketAddress to) {
         if (own.isLoopbackAddress() || to.getAddress().isLoopbackAddress()) {
             return own.isLoopbackAddress() == to.getAddress().isLoopbackAddress();
         }
@@ -39,7 +39,7 @@ record Exits(
             // Connecting a UDP socket only looks up the route and sends nothing.
             probe.connect(to);
             return Optional.of(((InetSocketAddress) probe.getLocalAddress()).getAddress());
-        } catch (IOException noWay) {
+        } catch (IOException noRoute) {
             return Optional.empty();
         }
     }

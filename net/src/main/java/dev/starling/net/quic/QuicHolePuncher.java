@@ -12,7 +12,7 @@ import java.net.InetSocketAddress;
  * The listener's side of a QUIC hole punch (libp2p DCUtR). It sends random packets from the listening port to the
  * dialer's address, so that the local NAT admits the dialer's packets. The connection is then accepted as usual.
  */
-final class QuicOpening implements Dialing {
+final class QuicHolePuncher implements Dialing {
     /** The packets are small because the destination has not been validated. */
     private static final int PACKET_BYTES = 8;
 
@@ -25,10 +25,10 @@ final class QuicOpening implements Dialing {
      * Packets are frequent only during this first period. A late dialer still gets through, because a NAT mapping lasts
      * at least 30 s.
      */
-    private static final long OFTEN_NS = 1_000_000_000L;
+    private static final long FAST_PERIOD_NS = 1_000_000_000L;
 
-    private static final int SELDOM = 5;
-    private static final long WITHIN_NS = 10_000_000_000L;
+    private static final int SLOWDOWN_FACTOR = 5;
+    private static final long TIMEOUT_NS = 10_000_000_000L;
 
     private final QuicSocket socket;
     private final Multiaddr address;
@@ -38,13 +38,13 @@ final class QuicOpening implements Dialing {
     private final long endNs;
     private volatile boolean over;
 
-    QuicOpening(QuicSocket socket, Multiaddr address, InetSocketAddress to, Failure failure) {
+    QuicHolePuncher(QuicSocket socket, Multiaddr address, InetSocketAddress to, Failure failure) {
         this.socket = socket;
         this.address = address;
         this.to = to;
         this.failure = failure;
         next = socket.loop.timer(this::send);
-        endNs = socket.loop.nowNs() + WITHIN_NS;
+        endNs = socket.loop.nowNs() + TIMEOUT_NS;
     }
 
     /** Sends one packet and schedules the next. Called on the socket's loop. */
@@ -65,7 +65,7 @@ final class QuicOpening implements Dialing {
         noise[0] = NO_PROTOCOL;
         ByteBuf content = socket.channel.alloc().directBuffer(PACKET_BYTES).writeBytes(noise);
         socket.channel.writeAndFlush(new DatagramPacket(content, to));
-        int times = endNs - nowNs > WITHIN_NS - OFTEN_NS ? 1 : SELDOM;
+        int times = endNs - nowNs > TIMEOUT_NS - FAST_PERIOD_NS ? 1 : SLOWDOWN_FACTOR;
         next.at(nowNs + times * socket.loop.random().nextLong(GAP_NS_MIN, GAP_NS_MAX));
     }
 

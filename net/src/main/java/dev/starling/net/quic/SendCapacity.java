@@ -10,16 +10,16 @@ import org.jspecify.annotations.Nullable;
  * Estimates how much data a connection can send immediately. quiche accepts and buffers more than that, but may drop a
  * FIN that waits in its buffer. While FINs are waiting, the capacity of one packet is therefore reserved for them.
  */
-final class SendRoom {
-    private static final int SPARED_BYTES = QuicSocket.PACKET_BYTES;
+final class SendCapacity {
+    private static final int RESERVED_BYTES = QuicSocket.PACKET_BYTES;
     /** The maximum size of a packet that carries only a FIN. */
-    static final int END_BYTES = 64;
+    static final int FIN_BYTES = 64;
 
     private final QuicChannel channel;
     /** The total number of bytes passed to quiche. */
-    private long handed;
+    private long submitted;
 
-    private long handedThen;
+    private long submittedAtReport;
     /** The count of sent bytes up to which the congestion window allows sending. */
     private long free;
 
@@ -27,45 +27,45 @@ final class SendRoom {
 
     private int burst;
     private long received;
-    private boolean believing;
+    private boolean trusting;
 
-    SendRoom(QuicChannel channel) {
+    SendCapacity(QuicChannel channel) {
         this.channel = channel;
     }
 
-    void hand(int bytes) {
-        handed += bytes;
+    void addSubmitted(int bytes) {
+        submitted += bytes;
     }
 
-    long handed() {
-        return handed;
+    long submittedBytes() {
+        return submitted;
     }
 
     /**
      * Returns the capacity of one stream. It is negative if only the reserve for FINs is left.
      *
-     * @param told the capacity that quiche reported after the stream's last write or after the last received packet
-     * @param writtenAt the value of {@link #handed} after that write
+     * @param reported the capacity that quiche reported after the stream's last write or after the last received packet
+     * @param writtenAt the value of {@link #submitted} after that write
      * @param bursts the number of input bursts so far
-     * @param sparing whether FINs are waiting; a permanent reserve would keep quiche from filling the path and so from
+     * @param reserving whether FINs are waiting; a permanent reserve would keep quiche from filling the path and so from
      *     growing its window
      */
-    long of(long told, long writtenAt, int bursts, boolean sparing) {
+    long of(long reported, long writtenAt, int bursts, boolean reserving) {
         if (bursts != burst) {
             burst = bursts;
             QuicConnectionStats now = stats();
             if (now != null && now.recv() != received) {
                 received = now.recv();
-                believing = false;
-                handedThen = handed;
+                trusting = false;
+                submittedAtReport = submitted;
             }
         }
-        return believing || !sparing ? told : told - (handed - Math.max(handedThen, writtenAt)) - SPARED_BYTES;
+        return trusting || !reserving ? reported : reported - (submitted - Math.max(submittedAtReport, writtenAt)) - RESERVED_BYTES;
     }
 
     /** Trusts the reported capacity, regardless of later writes, until the next packet arrives. */
-    void believe() {
-        believing = true;
+    void trustReport() {
+        trusting = true;
         free = Long.MAX_VALUE / 2;
         QuicConnectionPathStats now = path();
         if (now != null) {
@@ -77,32 +77,32 @@ final class SendRoom {
      * Measures the capacity. It is called after a packet has arrived and before anything is sent, when quiche's report
      * is exact.
      */
-    void measure(LongSupplier asking) {
+    void measure(LongSupplier probe) {
         QuicConnectionPathStats now = path();
         if (now != null && now.recv() != measured) {
             measured = now.recv();
-            long told = asking.getAsLong();
+            long reported = probe.getAsLong();
             // While quiche sends probes, it accepts any amount.
-            free = told > now.cwnd() ? 0 : told + now.sentBytes();
+            free = reported > now.cwnd() ? 0 : reported + now.sentBytes();
         }
     }
 
     /** Tests whether a FIN would be sent immediately. */
-    boolean isForEnd() {
+    boolean fitsFin() {
         QuicConnectionPathStats now = path();
-        return now != null && free - now.sentBytes() >= END_BYTES;
+        return now != null && free - now.sentBytes() >= FIN_BYTES;
     }
 
     /**
      * Tests whether quiche has no queued data. With queued data it reports less than two packets of capacity, and while
      * it sends probes it accepts any amount.
      *
-     * @param told the capacity reported after the last received packet
+     * @param reported the capacity reported after the last received packet
      * @param sentSince an upper bound on the bytes sent since that packet
      */
-    boolean hasSentAll(long told, long sentSince) {
+    boolean hasSentAll(long reported, long sentSince) {
         QuicConnectionPathStats now = path();
-        return now != null && told <= now.cwnd() && told - sentSince >= 2 * QuicSocket.PACKET_BYTES;
+        return now != null && reported <= now.cwnd() && reported - sentSince >= 2 * QuicSocket.PACKET_BYTES;
     }
 
     /** Returns the number of lost packets, each of which has been or will be retransmitted. */

@@ -13,12 +13,12 @@ import java.util.function.LongSupplier;
  * clients must validate their address with a Retry before the server does any cryptography. Confined to the socket's
  * loop.
  */
-final class Doorkeeper implements QuicTokenHandler {
+final class HandshakeLimiter implements QuicTokenHandler {
     /**
      * The number of handshakes per address that may be unvalidated. It is limited because a source address can be
      * spoofed.
      */
-    private static final int UNPROVEN_PER_IP = 8;
+    private static final int UNVALIDATED_PER_IP = 8;
 
     private final QuicOptions options;
     private final RetryTokens tokens;
@@ -26,38 +26,38 @@ final class Doorkeeper implements QuicTokenHandler {
     private final Map<IpAddress, Integer> byIp = new HashMap<>();
     private int handshakes;
 
-    Doorkeeper(QuicOptions options, RetryTokens tokens, LongSupplier clock) {
+    HandshakeLimiter(QuicOptions options, RetryTokens tokens, LongSupplier clock) {
         this.options = options;
         this.tokens = tokens;
         this.clock = clock;
     }
 
     /** Returns the key for the per-address limit. An IPv6 host controls its whole /64. */
-    private static IpAddress place(IpAddress ip) {
+    private static IpAddress limitKey(IpAddress ip) {
         return ip.v4() ? ip : ip.prefix();
     }
 
-    /** Counts a new handshake until {@link #over}. Returns false, without counting, if a limit is reached. */
-    boolean admits(IpAddress from) {
-        int own = byIp.getOrDefault(place(from), 0);
+    /** Counts a new handshake until {@link #release}. Returns false, without counting, if a limit is reached. */
+    boolean tryAdmit(IpAddress from) {
+        int own = byIp.getOrDefault(limitKey(from), 0);
         if (handshakes >= options.handshakesMax() || own >= options.handshakesPerIp()) {
             return false;
         }
         handshakes++;
-        byIp.put(place(from), own + 1);
+        byIp.put(limitKey(from), own + 1);
         return true;
     }
 
     /** Releases the slot of an admitted handshake that has succeeded or failed. */
-    void over(IpAddress from) {
+    void release(IpAddress from) {
         handshakes--;
-        byIp.computeIfPresent(place(from), (ip, count) -> count == 1 ? null : count - 1);
+        byIp.computeIfPresent(limitKey(from), (ip, count) -> count == 1 ? null : count - 1);
     }
 
     @Override
     public boolean writeToken(ByteBuf out, ByteBuf destinationId, InetSocketAddress from) {
-        int own = byIp.getOrDefault(place(IpAddress.of(from.getAddress().getAddress())), 0);
-        if (handshakes < options.retryFrom() && own < UNPROVEN_PER_IP) {
+        int own = byIp.getOrDefault(limitKey(IpAddress.of(from.getAddress().getAddress())), 0);
+        if (handshakes < options.retryFrom() && own < UNVALIDATED_PER_IP) {
             return false;
         }
         byte[] id = new byte[destinationId.readableBytes()];
@@ -68,7 +68,7 @@ final class Doorkeeper implements QuicTokenHandler {
 
     @Override
     public int validateToken(ByteBuf token, InetSocketAddress from) {
-        return tokens.holds(token, from, clock.getAsLong()) ? RetryTokens.idAt() : -1;
+        return tokens.isValid(token, from, clock.getAsLong()) ? RetryTokens.idAt() : -1;
     }
 
     @Override

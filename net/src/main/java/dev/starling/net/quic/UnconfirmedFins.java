@@ -11,7 +11,7 @@ import java.util.PriorityQueue;
  * when the FIN is sent or declared lost: it retransmits the data without the FIN. A FIN is therefore repeated until a
  * probe timeout passes without loss.
  */
-final class UnsureEnds {
+final class UnconfirmedFins {
     /**
      * The limit on repetitions. Delivery never becomes certain if flow control hides the capacity or the path stays
      * lossy.
@@ -28,9 +28,9 @@ final class UnsureEnds {
     private static final long GAP_NS_MIN = 1_000_000L;
 
     /** The factor for the wait on a lossy path, where acknowledgements and probes are lost too. */
-    private static final int PATIENCE_WITH_LOSS = 4;
+    private static final int WAIT_FACTOR_WITH_LOSS = 4;
 
-    private static final long SAY_ANYWAY = -1;
+    private static final long ALWAYS_REPEAT = -1;
 
     /**
      * A FIN that awaits confirmation.
@@ -38,33 +38,33 @@ final class UnsureEnds {
      * @param lost the connection's count of lost packets when the FIN was sent; if it is unchanged at the deadline, the
      *     FIN has arrived
      */
-    private record Unsure(QuicStream stream, long untilNs, long lost) {}
+    private record PendingFin(QuicStream stream, long untilNs, long lost) {}
 
-    private final SendRoom sendRoom;
-    private final Settling settling;
-    private final PriorityQueue<Unsure> all = new PriorityQueue<>(Comparator.comparingLong(Unsure::untilNs));
+    private final SendCapacity sendRoom;
+    private final QuiescenceDetector settling;
+    private final PriorityQueue<PendingFin> all = new PriorityQueue<>(Comparator.comparingLong(PendingFin::untilNs));
 
-    UnsureEnds(SendRoom sendRoom, Settling settling) {
+    UnconfirmedFins(SendCapacity sendRoom, QuiescenceDetector settling) {
         this.sendRoom = sendRoom;
         this.settling = settling;
     }
 
     /** Sends a stream's FIN. The caller ensures that packets are sent within the call. */
-    void say(QuicStream stream, long nowNs) {
-        boolean left = stream.sayEnd();
-        int times = stream.timesEndSaid();
+    void send(QuicStream stream, long nowNs) {
+        boolean left = stream.sendFin();
+        int times = stream.finWrites();
         if (!stream.hasChannel() || times >= TIMES_MAX) {
-            stream.endIsSure();
+            stream.confirmFin();
             return;
         }
         long lost = sendRoom.lostPackets();
         boolean lossy = lost != stream.lostBefore();
         if (left && (!lossy || times >= TIMES_WITH_LOSS)) {
-            long patienceNs = settling.firstPatienceNs() * (lossy ? PATIENCE_WITH_LOSS : 1);
-            all.add(new Unsure(stream, nowNs + patienceNs, lost));
+            long waitNs = settling.probeTimeoutNs() * (lossy ? WAIT_FACTOR_WITH_LOSS : 1);
+            all.add(new PendingFin(stream, nowNs + waitNs, lost));
         } else {
             long gapNs = Math.max(GAP_NS_MIN, settling.rttNs() / GAPS_A_ROUND_TRIP);
-            all.add(new Unsure(stream, nowNs + times * gapNs, SAY_ANYWAY));
+            all.add(new PendingFin(stream, nowNs + times * gapNs, ALWAYS_REPEAT));
         }
     }
 
@@ -73,17 +73,17 @@ final class UnsureEnds {
     }
 
     long deadlineNs() {
-        Unsure first = all.peek();
+        PendingFin first = all.peek();
         return first == null ? Env.NEVER : first.untilNs();
     }
 
     /** Removes and returns the streams whose FIN must be repeated. */
-    List<QuicStream> again(long nowNs) {
+    List<QuicStream> pollDue(long nowNs) {
         List<QuicStream> again = new ArrayList<>();
-        for (Unsure next = all.peek(); next != null && next.untilNs() <= nowNs; next = all.peek()) {
+        for (PendingFin next = all.peek(); next != null && next.untilNs() <= nowNs; next = all.peek()) {
             all.remove();
             if (next.lost() == sendRoom.lostPackets()) {
-                next.stream().endIsSure();
+                next.stream().confirmFin();
             } else {
                 again.add(next.stream());
             }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * always retransmits data. A notice is a stream id and a final size of eight bytes each. Notices travel on the single
  * unidirectional stream that Starling allows.
  */
-final class EndNotices {
+final class FinNotices {
     /**
      * The unidirectional stream limit, which identifies a Starling peer: rust-libp2p allows none and go-libp2p five.
      */
@@ -28,7 +28,7 @@ final class EndNotices {
 
     private static final int NOTICE_BYTES = 2 * Long.BYTES;
     /** The batching delay. Nearly all FINs arrive without help. */
-    private static final long GATHER_NS = 100_000_000L;
+    private static final long BATCH_DELAY_NS = 100_000_000L;
 
     /** Receives the remote peer's notices. */
     interface Listener {
@@ -36,12 +36,12 @@ final class EndNotices {
     }
 
     private final QuicChannel channel;
-    private final ByteArrayOutputStream gathered = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream batch = new ByteArrayOutputStream();
     private @Nullable QuicStreamChannel stream;
     private @Nullable ChannelFuture writing;
     private long deadlineNs = Env.NEVER;
 
-    EndNotices(QuicChannel channel) {
+    FinNotices(QuicChannel channel) {
         this.channel = channel;
     }
 
@@ -72,17 +72,17 @@ final class EndNotices {
     /** Queues a notice, unless the remote peer does not accept notices or has left a full window of them unread. */
     void add(long ended, long bytes, long nowNs) {
         boolean taken = stream != null || channel.peerAllowedStreams(QuicStreamType.UNIDIRECTIONAL) == STREAMS;
-        if (taken && gathered.size() < WINDOW_BYTES) {
-            gathered.writeBytes(ByteBuffer.allocate(NOTICE_BYTES)
+        if (taken && batch.size() < WINDOW_BYTES) {
+            batch.writeBytes(ByteBuffer.allocate(NOTICE_BYTES)
                     .putLong(ended)
                     .putLong(bytes)
                     .array());
-            deadlineNs = Math.min(deadlineNs, nowNs + GATHER_NS);
+            deadlineNs = Math.min(deadlineNs, nowNs + BATCH_DELAY_NS);
         }
     }
 
     boolean isEmpty() {
-        return gathered.size() == 0;
+        return batch.size() == 0;
     }
 
     long deadlineNs() {
@@ -96,7 +96,7 @@ final class EndNotices {
         }
         ChannelFuture before = writing;
         if (before != null && !before.isDone()) {
-            deadlineNs = nowNs + GATHER_NS;
+            deadlineNs = nowNs + BATCH_DELAY_NS;
             return;
         }
         if (stream == null) {
@@ -104,9 +104,9 @@ final class EndNotices {
         }
         // No stream can be created after the connection has closed.
         if (stream != null) {
-            writing = stream.writeAndFlush(Unpooled.wrappedBuffer(gathered.toByteArray()));
+            writing = stream.writeAndFlush(Unpooled.wrappedBuffer(batch.toByteArray()));
         }
-        gathered.reset();
+        batch.reset();
         deadlineNs = Env.NEVER;
     }
 }
