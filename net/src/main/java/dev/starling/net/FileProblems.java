@@ -1,6 +1,6 @@
 package dev.starling.net;
 
-import dev.starling.net.store.FileWords;
+import dev.starling.net.store.FileErrors;
 import java.io.IOException;
 
 /** Describes file errors for users. This class is thread-safe. */
@@ -9,6 +9,6 @@ public final class FileProblems {
 
     /** Returns the cause of an error, such as "permission denied", without the file's name. */
     public static String text(IOException e) {
-        return FileWords.text(e);
+        return FileErrors.text(e);
     }
 }

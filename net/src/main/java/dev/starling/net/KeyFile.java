@@ -34,7 +34,7 @@ public final class KeyFile {
         Path file = Files.isDirectory(path) ? path.resolve(IN_STATE_FOLDER) : path;
         try {
             if (!evenIfLoose && Files.isRegularFile(file)) {
-                SecretFile.refuseLoose(file);
+                SecretFile.requirePrivate(file);
             }
             try (InputStream in = Files.newInputStream(file)) {
                 return decode(in.readNBytes(BYTES_MAX + 1), file.toString());

@@ -67,7 +67,7 @@ final class FileJournal implements Journal {
             } catch (IOException e) {
                 readable = false;
                 warnings.accept(
-                        "cannot read " + path() + ": " + Trouble.reason(e) + ". Continuing without its entries.");
+                        "cannot read " + path() + ": " + StorageProblem.reason(e) + ". Continuing without its entries.");
             }
             lock.lock();
             try {
@@ -232,12 +232,12 @@ final class FileJournal implements Journal {
     private void replaceFile(byte[] frames) throws IOException {
         boolean exists = folder.names().contains(NAME);
         if (damaged && exists && frames.length > 0) {
-            new WholeFile(folder, NAME + ".damaged").replace(folder.read(NAME, FILE_BYTES_MAX));
+            new AtomicFile(folder, NAME + ".damaged").replace(folder.read(NAME, FILE_BYTES_MAX));
         }
         damaged = false;
         length = UNKNOWN;
         if (frames.length > 0) {
-            new WholeFile(folder, NAME).replace(frames);
+            new AtomicFile(folder, NAME).replace(frames);
         } else if (exists) {
             folder.delete(NAME);
             folder.force();

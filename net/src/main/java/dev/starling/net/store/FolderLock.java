@@ -51,7 +51,7 @@ final class FolderLock implements AutoCloseable {
     }
 
     /** Tests whether the locked file is still in the folder. It is not if the folder was removed. */
-    boolean stands() {
+    boolean isIntact() {
         return Files.exists(folder.resolve(NAME)) && Objects.equals(fileKey, fileKey(folder));
     }
 
@@ -78,10 +78,10 @@ final class FolderLock implements AutoCloseable {
      * @throws PeerException with STORAGE if the folder is in use
      * @throws IOException if the folder is not writable
      */
-    static FolderLock take(Path folder) throws IOException {
+    static FolderLock acquire(Path folder) throws IOException {
         Path real = folder.toRealPath();
         if (!HELD.add(real)) {
-            throw taken(folder, "this process already");
+            throw inUse(folder, "this process already");
         }
         try {
             return new FolderLock(real, lock(folder));
@@ -99,7 +99,7 @@ final class FolderLock implements AutoCloseable {
         try {
             if (channel.tryLock() == null) {
                 String holder = read(channel);
-                throw taken(folder, holder.isEmpty() ? "another process" : "process " + holder);
+                throw inUse(folder, holder.isEmpty() ? "another process" : "process " + holder);
             }
             write(channel);
             return channel;
@@ -109,7 +109,7 @@ final class FolderLock implements AutoCloseable {
         }
     }
 
-    private static PeerException taken(Path folder, String by) {
+    private static PeerException inUse(Path folder, String by) {
         return new PeerException(
                 PeerException.Code.STORAGE,
                 "the state folder " + folder + " is in use by " + by
@@ -128,7 +128,7 @@ final class FolderLock implements AutoCloseable {
             channel.truncate(0);
             channel.write(
                     ByteBuffer.wrap((ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII)), 0);
-        } catch (IOException onlyTheMessageSuffers) {
+        } catch (IOException ignored) {
             // The disk is full. The lock is held regardless.
         }
     }

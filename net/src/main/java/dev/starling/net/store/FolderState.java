@@ -41,7 +41,7 @@ public final class FolderState implements AutoCloseable {
         FolderLock lock = null;
         try {
             folder.create();
-            lock = FolderLock.take(path);
+            lock = FolderLock.acquire(path);
         } catch (IOException unwritable) {
             // The first write, of the identity or by the store, reports the problem.
         }
@@ -51,7 +51,7 @@ public final class FolderState implements AutoCloseable {
     /** See {@code StateFolder.identity()}. */
     public Identity identity() {
         return identity(unwritable -> {
-            warnings.accept("cannot store a secret key in " + folder.root() + ": " + Trouble.reason(unwritable)
+            warnings.accept("cannot store a secret key in " + folder.root() + ": " + StorageProblem.reason(unwritable)
                     + ". This peer uses a temporary key, so its peer id changes when the process ends. To fix this: "
                     + advice(unwritable) + ".");
             return Identity.generate(new SecureRandom());
@@ -63,7 +63,7 @@ public final class FolderState implements AutoCloseable {
         return identity(unwritable -> {
             throw new PeerException(
                     PeerException.Code.STORAGE,
-                    "cannot store a secret key in " + folder.root() + ": " + Trouble.reason(unwritable) + "; "
+                    "cannot store a secret key in " + folder.root() + ": " + StorageProblem.reason(unwritable) + "; "
                             + advice(unwritable),
                     unwritable);
         });
@@ -73,7 +73,7 @@ public final class FolderState implements AutoCloseable {
         guard.lock();
         try {
             if (identity == null) {
-                identity = readOrMake(unwritable);
+                identity = readOrCreate(unwritable);
             }
             return identity;
         } finally {
@@ -82,15 +82,15 @@ public final class FolderState implements AutoCloseable {
     }
 
     private String advice(IOException problem) {
-        Trouble trouble = Trouble.of(problem);
+        StorageProblem trouble = StorageProblem.of(problem);
         String path = folder.root().toString();
         // The parent of a missing folder may be a system directory, so the advice must not be to change its owner.
-        return trouble == Trouble.DENIED && !Files.exists(folder.root())
+        return trouble == StorageProblem.DENIED && !Files.exists(folder.root())
                 ? "have it made for you (sudo install -d -m 700 -o \"$USER\" " + path + "), or use a folder elsewhere"
                 : trouble.advice(path);
     }
 
-    private Identity readOrMake(Function<IOException, Identity> unwritable) {
+    private Identity readOrCreate(Function<IOException, Identity> unwritable) {
         IdentityFile file = new IdentityFile(folder);
         Optional<Identity> stored;
         try {
@@ -100,7 +100,7 @@ public final class FolderState implements AutoCloseable {
             throw new PeerException(
                     PeerException.Code.STORAGE,
                     "cannot read the secret key " + folder.root().resolve(IdentityFile.NAME) + ": "
-                            + Trouble.reason(e) + "; "
+                            + StorageProblem.reason(e) + "; "
                             + advice(e),
                     e);
         }
@@ -150,8 +150,8 @@ public final class FolderState implements AutoCloseable {
     }
 
     /** Recreates the folder if it was removed while the peer runs, so that the next run has the same identity. */
-    private boolean renewed(Consumer<? super String> told) throws IOException {
-        if (lock == null || lock.stands()) {
+    private boolean renewed(Consumer<? super String> storeWarnings) throws IOException {
+        if (lock == null || lock.isIntact()) {
             return false;
         }
         folder.create();
@@ -169,7 +169,7 @@ public final class FolderState implements AutoCloseable {
             file.write(mine);
             written = true;
         }
-        told.accept("the state folder " + folder.root()
+        storeWarnings.accept("the state folder " + folder.root()
                 + " was removed while its peer was running. It has been created again"
                 + (written ? ", with the same secret key" : "")
                 + "; the packets that it held are lost. To delete it for good, stop the peer first.");
@@ -205,7 +205,7 @@ public final class FolderState implements AutoCloseable {
         if (lock != null) {
             try {
                 lock.close();
-            } catch (IOException itFallsWithTheProcess) {
+            } catch (IOException ignored) {
                 // The OS releases the lock when the process ends.
             }
         }

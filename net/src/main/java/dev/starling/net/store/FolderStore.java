@@ -29,7 +29,7 @@ public final class FolderStore implements PeerStore {
 
     private final StateWriter writer;
     private final Function<String, LogFolder> shelfFolders;
-    private final Map<String, FolderShelf> shelves = new ConcurrentHashMap<>();
+    private final Map<String, FolderProtocolStore> shelves = new ConcurrentHashMap<>();
     private final Set<String> unused = ConcurrentHashMap.newKeySet();
     private final StoreSettings settings;
     private final Consumer<? super String> warnings;
@@ -39,8 +39,8 @@ public final class FolderStore implements PeerStore {
     private final CompletableFuture<SrpState> opened = new CompletableFuture<>();
 
     private final ReentrantLock lock = new ReentrantLock();
-    private final Condition something = lock.newCondition();
-    private List<Change> changes = new ArrayList<>();
+    private final Condition workAvailable = lock.newCondition();
+    private List<PacketChange> changes = new ArrayList<>();
     private List<Consumer<Boolean>> callbacks = new ArrayList<>();
     private PeersFile.@Nullable Content peers;
     private @Nullable Bytes book;
@@ -93,7 +93,7 @@ public final class FolderStore implements PeerStore {
                 lost = true;
                 return;
             }
-            add(new Change.Put(packet));
+            add(new PacketChange.Put(packet));
         } finally {
             lock.unlock();
         }
@@ -105,20 +105,20 @@ public final class FolderStore implements PeerStore {
         try {
             // A dropped removal only retains a packet longer than necessary.
             if (changes.size() < settings.queue() && !closing) {
-                add(new Change.Remove(List.copyOf(packetIds)));
+                add(new PacketChange.Remove(List.copyOf(packetIds)));
             }
         } finally {
             lock.unlock();
         }
     }
 
-    private void add(Change change) {
+    private void add(PacketChange change) {
         if (changes.isEmpty()) {
             oldestChangeNs = clock.getAsLong();
         }
         changes.add(change);
         if (changes.size() == 1 || changes.size() == settings.commitPackets()) {
-            something.signal();
+            workAvailable.signal();
         }
     }
 
@@ -127,7 +127,7 @@ public final class FolderStore implements PeerStore {
         lock.lock();
         try {
             peers = new PeersFile.Content(known, joinClock);
-            something.signal();
+            workAvailable.signal();
         } finally {
             lock.unlock();
         }
@@ -144,7 +144,7 @@ public final class FolderStore implements PeerStore {
         lock.lock();
         try {
             bookProblem = reason;
-            something.signal();
+            workAvailable.signal();
         } finally {
             lock.unlock();
         }
@@ -155,7 +155,7 @@ public final class FolderStore implements PeerStore {
         lock.lock();
         try {
             book = snapshot;
-            something.signal();
+            workAvailable.signal();
         } finally {
             lock.unlock();
         }
@@ -173,7 +173,7 @@ public final class FolderStore implements PeerStore {
             if (present != null) {
                 return present;
             }
-            FolderShelf shelf = new FolderShelf(shelfFolders.apply(key), this::shelfChanged);
+            FolderProtocolStore shelf = new FolderProtocolStore(shelfFolders.apply(key), this::shelfChanged);
             shelf.read(warnings);
             writer.add(shelf);
             return shelf;
@@ -210,7 +210,7 @@ public final class FolderStore implements PeerStore {
         lock.lock();
         try {
             shelfChanged = true;
-            something.signal();
+            workAvailable.signal();
         } finally {
             lock.unlock();
         }
@@ -222,7 +222,7 @@ public final class FolderStore implements PeerStore {
         try {
             if (!closing && callbacks.size() < settings.queue()) {
                 callbacks.add(callback);
-                something.signal();
+                workAvailable.signal();
                 return;
             }
         } finally {
@@ -242,7 +242,7 @@ public final class FolderStore implements PeerStore {
         lock.lock();
         try {
             closing = true;
-            something.signal();
+            workAvailable.signal();
         } finally {
             lock.unlock();
         }
@@ -263,7 +263,7 @@ public final class FolderStore implements PeerStore {
 
     /** The work for one group commit. */
     private record Group(
-            List<Change> changes,
+            List<PacketChange> changes,
             PeersFile.@Nullable Content peers,
             @Nullable Bytes book,
             @Nullable String bookProblem,
@@ -277,7 +277,7 @@ public final class FolderStore implements PeerStore {
         try {
             opened.complete(writer.open(clock.getAsLong()));
         } catch (RuntimeException | Error broken) {
-            usable = broke(broken);
+            usable = reportBug(broken);
             opened.complete(SrpState.EMPTY);
         }
         while (true) {
@@ -296,7 +296,7 @@ public final class FolderStore implements PeerStore {
                     releaseShelves();
                     status = writer.status(group.dropped());
                 } catch (RuntimeException | Error broken) {
-                    usable = broke(broken);
+                    usable = reportBug(broken);
                 }
             }
             answer(group.callbacks(), durable && !group.lost());
@@ -308,7 +308,7 @@ public final class FolderStore implements PeerStore {
     }
 
     /** Handles a bug, as opposed to an I/O error. The peer is warned and continues without a store. */
-    private boolean broke(Throwable defect) {
+    private boolean reportBug(Throwable defect) {
         status = new StoreStatus(false, 0, 0, 0, 0, 0, status.dropped());
         warnings.accept("the store failed because of a bug in Starling; please report it: " + defect
                 + ". Continuing in memory: what is published from now on is lost when this process ends.");
@@ -319,8 +319,8 @@ public final class FolderStore implements PeerStore {
         for (Consumer<Boolean> callback : toCall) {
             try {
                 callback.accept(durable);
-            } catch (RuntimeException notOurs) {
-                warnings.accept("a callback for durability threw: " + notOurs);
+            } catch (RuntimeException thrown) {
+                warnings.accept("a callback for durability threw: " + thrown);
             }
         }
     }
@@ -331,8 +331,8 @@ public final class FolderStore implements PeerStore {
             long waitNs;
             while ((waitNs = untilDueNs(usable)) > 0) {
                 try {
-                    something.awaitNanos(waitNs);
-                } catch (InterruptedException nobodyHasThisThread) {
+                    workAvailable.awaitNanos(waitNs);
+                } catch (InterruptedException ignored) {
                     // Only close() stops this thread.
                 }
             }

@@ -36,7 +36,7 @@ final class IdentityFile {
      */
     Optional<Identity> read() throws IOException {
         try {
-            SecretFile.refuseLoose(file);
+            SecretFile.requirePrivate(file);
             return Optional.of(parse(folder.read(NAME, BYTES_MAX)));
         } catch (NoSuchFileException none) {
             if (Files.isSymbolicLink(file)) {

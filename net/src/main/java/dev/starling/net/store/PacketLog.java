@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class PacketLog {
     private final SegmentLog log;
     private final Map<Bytes, Bytes> keys = new HashMap<>();
-    private int strange;
+    private int undecodable;
 
     private PacketLog(SegmentLog log) {
         this.log = log;
@@ -42,18 +42,18 @@ final class PacketLog {
     }
 
     private void read(Consumer<? super SrpPacket> packets) throws IOException {
-        List<Bytes> noPackets = new ArrayList<>();
+        List<Bytes> invalid = new ArrayList<>();
         log.forEach((key, value) -> {
             switch (SrpCodec.decode(value)) {
                 case SrpCodec.Decoded.Ok(SrpPacket packet, int consumed) -> {
                     keys.put(packet.packetId(), key);
                     packets.accept(packet);
                 }
-                case SrpCodec.Decoded.Refused refused -> noPackets.add(key);
+                case SrpCodec.Decoded.Refused refused -> invalid.add(key);
             }
         });
-        noPackets.forEach(log::giveUp);
-        strange = noPackets.size();
+        invalid.forEach(log::drop);
+        undecodable = invalid.size();
     }
 
     boolean contains(Bytes packetId) {
@@ -87,7 +87,7 @@ final class PacketLog {
     /** Describes the damage that was found on opening, if any. */
     Optional<String> damage(String path) {
         SegmentLog.Recovery found = log.recovery();
-        long wrong = log.mismatches() + strange;
+        long wrong = log.mismatches() + undecodable;
         if (found.gaps() == 0 && found.unreadable() == 0 && wrong == 0) {
             return Optional.empty();
         }
@@ -108,7 +108,7 @@ final class PacketLog {
                 log.liveBytes(),
                 log.diskBytes(),
                 log.evictions(),
-                log.mismatches() + strange,
+                log.mismatches() + undecodable,
                 dropped);
     }
 
@@ -116,7 +116,7 @@ final class PacketLog {
     void close() {
         try {
             log.close();
-        } catch (IOException whatCountsWasForced) {
+        } catch (IOException ignored) {
             // Durable data has been synced. The rest is written again or was never acknowledged.
         }
     }

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  *   crc32c 1b2c3d4e
  * </pre>
  *
- * <p>The checksum covers all preceding lines. The file is replaced atomically (see {@link WholeFile}).
+ * <p>The checksum covers all preceding lines. The file is replaced atomically (see {@link AtomicFile}).
  */
 final class PeersFile {
     static final String NAME = "peers";
@@ -37,10 +37,10 @@ final class PeersFile {
         }
     }
 
-    private final WholeFile file;
+    private final AtomicFile file;
 
     PeersFile(LogFolder folder) {
-        file = new WholeFile(folder, NAME);
+        file = new AtomicFile(folder, NAME);
     }
 
     /** Reads the file. A damaged file is moved aside with a warning and treated as empty. */
@@ -48,14 +48,14 @@ final class PeersFile {
         byte[] bytes;
         try {
             bytes = file.read(BYTES_MAX);
-        } catch (NoSuchFileException firstLife) {
+        } catch (NoSuchFileException firstRun) {
             return Content.EMPTY;
         }
         try {
             return decode(bytes);
-        } catch (WholeFile.Damaged damaged) {
+        } catch (AtomicFile.CorruptFileException damaged) {
             warnings.accept("the list of known peers, " + file.path() + ", cannot be used (" + damaged.getMessage()
-                    + "); " + file.putAside()
+                    + "); " + file.moveAside()
                     + ". Continuing without it; new peers are found through the bootstrap peers.");
             return Content.EMPTY;
         }
@@ -78,17 +78,17 @@ final class PeersFile {
                     .append(peer.indexed() ? " indexed\n" : "\n");
         }
         byte[] bytes = text.toString().getBytes(StandardCharsets.US_ASCII);
-        return Bytes.concat(Bytes.wrap(bytes), Bytes.wrap(WholeFile.check(bytes, bytes.length)))
+        return Bytes.concat(Bytes.wrap(bytes), Bytes.wrap(AtomicFile.checksumLine(bytes, bytes.length)))
                 .shared();
     }
 
-    static Content decode(byte[] bytes) throws WholeFile.Damaged {
+    static Content decode(byte[] bytes) throws AtomicFile.CorruptFileException {
         // ISO-8859-1 maps every byte to one character, so offsets in the text equal offsets in the file.
         String text = new String(bytes, StandardCharsets.ISO_8859_1);
         if (!text.startsWith(HEAD + "\n")) {
-            throw new WholeFile.Damaged("it does not begin with \"" + HEAD + "\": damaged, or of another version");
+            throw new AtomicFile.CorruptFileException("it does not begin with \"" + HEAD + "\": damaged, or of another version");
         }
-        int check = WholeFile.checked(bytes);
+        int check = AtomicFile.verifiedLength(bytes);
         List<SrpState.KnownPeer> peers = new ArrayList<>();
         long clock = 0;
         for (String line : text.substring(HEAD.length() + 1, check).split("\n", -1)) {
@@ -98,10 +98,10 @@ final class PeersFile {
                     case "clock" -> clock = Long.parseLong(words[1]);
                     case "peer" -> peers.add(peer(words));
                     case "" -> {}
-                    default -> throw new WholeFile.Damaged("unknown line \"" + words[0] + "\"");
+                    default -> throw new AtomicFile.CorruptFileException("unknown line \"" + words[0] + "\"");
                 }
             } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
-                throw new WholeFile.Damaged("malformed line");
+                throw new AtomicFile.CorruptFileException("malformed line");
             }
         }
         return new Content(peers, clock);

@@ -30,11 +30,11 @@ public final class SecretFile {
      * @throws PeerException with STORAGE, and the command that fixes it, if other users have access or another user
      *     owns the file
      */
-    public static void refuseLoose(Path file) throws IOException {
+    public static void requirePrivate(Path file) throws IOException {
         if (!Files.getFileStore(file).supportsFileAttributeView("posix")) {
             return;
         }
-        Owner owner = Owner.of(file);
+        FileOwner owner = FileOwner.of(file);
         if (!owner.isMe()) {
             throw refused(file, "belongs to " + owner.name() + ", not to you", "chown \"$USER\" " + file);
         }

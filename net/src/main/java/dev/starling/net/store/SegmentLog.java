@@ -74,7 +74,7 @@ final class SegmentLog implements Closeable {
      */
     record Recovery(int values, int gaps, long skippedBytes, int unfinishedBytes, int unreadable) {}
 
-    private record Place(Segment segment, int offset, int valueLength) {
+    private record Location(Segment segment, int offset, int valueLength) {
         int bytes() {
             return LogRecord.bytes(valueLength);
         }
@@ -83,7 +83,7 @@ final class SegmentLog implements Closeable {
     private final LogFolder folder;
     private final Limits limits;
     private final ArrayDeque<Segment> segments = new ArrayDeque<>();
-    private final Map<Bytes, Place> index = new HashMap<>();
+    private final Map<Bytes, Location> index = new HashMap<>();
     private final ByteBuffer buffer;
     private Recovery recovery = new Recovery(0, 0, 0, 0, 0);
     private long liveBytes;
@@ -92,8 +92,8 @@ final class SegmentLog implements Closeable {
     private boolean unforced;
     private int written;
     private @Nullable Tail tail;
-    private @Nullable Segment lastLifes;
-    private int lastLifesBytes;
+    private @Nullable Segment previousRunSegment;
+    private int previousRunBytes;
     private long evictions;
     private long mismatches;
     private long copied;
@@ -139,7 +139,7 @@ final class SegmentLog implements Closeable {
             try {
                 data = folder.read(segment.name(), limits.segmentBytes());
             } catch (IOException e) {
-                if (Trouble.of(e) != Trouble.MEDIUM) {
+                if (StorageProblem.of(e) != StorageProblem.MEDIUM) {
                     throw e;
                 }
                 unreadable++;
@@ -154,8 +154,8 @@ final class SegmentLog implements Closeable {
             skipped += found.skippedBytes();
             if (number == numbers.last()) {
                 segment.size = found.goodBytes();
-                lastLifes = segment;
-                lastLifesBytes = segment.size;
+                previousRunSegment = segment;
+                previousRunBytes = segment.size;
                 unfinished = data.length - found.goodBytes();
             } else {
                 segment.size = data.length;
@@ -181,30 +181,30 @@ final class SegmentLog implements Closeable {
         @Override
         public void value(Bytes key, int offset, int valueLength) {
             if (!index.containsKey(key)) {
-                enter(key, new Place(segment, offset, valueLength));
+                addToIndex(key, new Location(segment, offset, valueLength));
             }
         }
 
         @Override
         public void removal(Bytes key) {
-            forget(key);
+            removeFromIndex(key);
         }
     }
 
-    private void enter(Bytes key, Place place) {
-        index.put(key, place);
-        place.segment().keys.add(key);
-        place.segment().liveBytes += place.bytes();
-        liveBytes += place.bytes();
+    private void addToIndex(Bytes key, Location location) {
+        index.put(key, location);
+        location.segment().keys.add(key);
+        location.segment().liveBytes += location.bytes();
+        liveBytes += location.bytes();
     }
 
-    private boolean forget(Bytes key) {
-        Place place = index.remove(key);
-        if (place == null) {
+    private boolean removeFromIndex(Bytes key) {
+        Location location = index.remove(key);
+        if (location == null) {
             return false;
         }
-        place.segment().liveBytes -= place.bytes();
-        liveBytes -= place.bytes();
+        location.segment().liveBytes -= location.bytes();
+        liveBytes -= location.bytes();
         return true;
     }
 
@@ -268,18 +268,18 @@ final class SegmentLog implements Closeable {
         // The count is fixed first, because the sink may append to this list if the segment is active.
         for (int i = 0, count = segment.keys.size(); i < count; i++) {
             Bytes key = segment.keys.get(i);
-            Place place = index.get(key);
-            if (place == null || place.segment() != segment || !given.add(key)) {
+            Location location = index.get(key);
+            if (location == null || location.segment() != segment || !given.add(key)) {
                 continue;
             }
-            int from = place.offset() + LogRecord.HEAD_BYTES;
-            int to = from + place.valueLength();
+            int from = location.offset() + LogRecord.HEAD_BYTES;
+            int to = from + location.valueLength();
             byte[] value = to <= data.length ? Arrays.copyOfRange(data, from, to) : new byte[0];
             if (Arrays.equals(Hashes.sha256(value), key.shared())) {
                 sink.accept(key, value);
             } else {
                 mismatches++;
-                forget(key);
+                removeFromIndex(key);
             }
         }
     }
@@ -302,7 +302,7 @@ final class SegmentLog implements Closeable {
             // durable.
             makeRoom(bytes);
             if (!confirmed(key)) {
-                forget(key);
+                removeFromIndex(key);
                 write(key, value);
             }
         }
@@ -315,18 +315,18 @@ final class SegmentLog implements Closeable {
      * if the fsync failed and the kernel marked the page clean. Such a record can be read but not acknowledged.
      */
     private boolean confirmed(Bytes key) {
-        Place place = index.get(key);
-        return place != null && (place.segment() != lastLifes || place.offset() >= lastLifesBytes);
+        Location location = index.get(key);
+        return location != null && (location.segment() != previousRunSegment || location.offset() >= previousRunBytes);
     }
 
     /** Drops a value without writing a tombstone, so it may reappear when the log is reopened. */
-    void giveUp(Bytes key) {
-        forget(key);
+    void drop(Bytes key) {
+        removeFromIndex(key);
     }
 
     /** Removes a value. Returns false if it is absent. */
     boolean remove(Bytes key) throws IOException {
-        if (!forget(key)) {
+        if (!removeFromIndex(key)) {
             return false;
         }
         makeRoom(LogRecord.HEAD_BYTES);
@@ -342,7 +342,7 @@ final class SegmentLog implements Closeable {
         LogRecord.write(buffer, key, value);
         Segment segment = segments.getLast();
         if (value.length > 0) {
-            enter(key, new Place(segment, segment.size, value.length));
+            addToIndex(key, new Location(segment, segment.size, value.length));
         }
         segment.size += bytes;
         unforced = true;
@@ -442,7 +442,7 @@ final class SegmentLog implements Closeable {
             if (segments.getLast().size + LogRecord.bytes(value.length) > limits.segmentBytes()) {
                 roll();
             }
-            forget(key);
+            removeFromIndex(key);
             write(key, value);
             copied++;
         });
@@ -456,9 +456,9 @@ final class SegmentLog implements Closeable {
         for (Segment segment : segments) {
             while (segment.evicted < segment.keys.size()) {
                 Bytes key = segment.keys.get(segment.evicted++);
-                Place place = index.get(key);
-                if (place != null && place.segment() == segment) {
-                    forget(key);
+                Location location = index.get(key);
+                if (location != null && location.segment() == segment) {
+                    removeFromIndex(key);
                     evictions++;
                     return;
                 }

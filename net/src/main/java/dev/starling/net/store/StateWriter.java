@@ -27,20 +27,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class StateWriter {
     /** The interval at which an idle writer checks that the folder still exists. */
-    private static final long LOOK_EVERY_NS = 10_000_000_000L;
+    private static final long CHECK_INTERVAL_NS = 10_000_000_000L;
 
     private final LogFolder root;
     private final LogFolder packetsFolder;
     private final PeersFile peersFile;
-    private final BookFile bookFile;
+    private final PeerStoreFile bookFile;
     private final StoreSettings settings;
     private final Consumer<? super String> warnings;
-    private final Backlog backlog;
-    private final Upkeep upkeep;
+    private final WriteBacklog backlog;
+    private final FolderRestorer upkeep;
     /** The protocol stores. Any thread may add one; the store's thread writes them. */
-    private final List<FolderShelf> shelves = new CopyOnWriteArrayList<>();
+    private final List<FolderProtocolStore> shelves = new CopyOnWriteArrayList<>();
 
-    private long lookAtNs;
+    private long checkAtNs;
     private long droppedByRemoved;
 
     private @Nullable PacketLog log;
@@ -60,7 +60,7 @@ final class StateWriter {
     private long retryAfterNs;
 
     StateWriter(LogFolder root, LogFolder packetsFolder, StoreSettings settings, Consumer<? super String> warnings) {
-        this(root, packetsFolder, settings, warnings, Upkeep.NONE);
+        this(root, packetsFolder, settings, warnings, FolderRestorer.NONE);
     }
 
     /**
@@ -74,21 +74,21 @@ final class StateWriter {
             LogFolder packetsFolder,
             StoreSettings settings,
             Consumer<? super String> warnings,
-            Upkeep upkeep) {
+            FolderRestorer upkeep) {
         this.upkeep = upkeep;
         this.root = root;
         this.packetsFolder = packetsFolder;
         this.settings = settings;
         this.warnings = warnings;
         peersFile = new PeersFile(root);
-        bookFile = new BookFile(root);
-        backlog = new Backlog(settings.backlogBytes());
+        bookFile = new PeerStoreFile(root);
+        backlog = new WriteBacklog(settings.backlogBytes());
         retryAfterNs = settings.retryMinNs();
     }
 
     /** Loads the stored state. Unreadable data is skipped with a warning. */
     SrpState open(long nowNs) {
-        lookAtNs = nowNs + LOOK_EVERY_NS;
+        checkAtNs = nowNs + CHECK_INTERVAL_NS;
         PeersFile.Content known = PeersFile.Content.EMPTY;
         List<SrpPacket> packets = new ArrayList<>();
         try {
@@ -117,12 +117,12 @@ final class StateWriter {
     }
 
     /** Includes a protocol's store in all further commits. */
-    void add(FolderShelf shelf) {
+    void add(FolderProtocolStore shelf) {
         shelves.add(shelf);
     }
 
     /** Removes a protocol's store that has no pending changes. */
-    void remove(FolderShelf shelf) {
+    void remove(FolderProtocolStore shelf) {
         shelves.remove(shelf);
         droppedByRemoved += shelf.dropped();
     }
@@ -145,21 +145,21 @@ final class StateWriter {
      * @param last whether this is the final call, which ignores the backoff
      * @return whether all changes of this and earlier calls are durable
      */
-    boolean commit(List<Change> changes, PeersFile.@Nullable Content peers, boolean asked, boolean last, long nowNs) {
-        changes.forEach(this::keep);
+    boolean commit(List<PacketChange> changes, PeersFile.@Nullable Content peers, boolean asked, boolean last, long nowNs) {
+        changes.forEach(this::enqueue);
         peersToWrite = peers == null ? peersToWrite : peers;
         if (failing && nowNs < retryAtNs && !last) {
             backlog.trim();
             return false;
         }
         try {
-            lookAtNs = nowNs + LOOK_EVERY_NS;
+            checkAtNs = nowNs + CHECK_INTERVAL_NS;
             if (upkeep.renewed()) {
-                startAnew();
+                reopen();
             }
             writePackets();
             writePeers(asked || last, nowNs);
-            for (FolderShelf shelf : shelves) {
+            for (FolderProtocolStore shelf : shelves) {
                 if (shelf.isWaiting()) {
                     shelf.write();
                 }
@@ -176,10 +176,10 @@ final class StateWriter {
         return peersToWrite == null && bookToWrite == null;
     }
 
-    private void keep(Change change) {
+    private void enqueue(PacketChange change) {
         switch (change) {
-            case Change.Put(SrpPacket packet) -> backlog.put(packet.packetId(), SrpCodec.encode(packet));
-            case Change.Remove(List<Bytes> packetIds) -> {
+            case PacketChange.Put(SrpPacket packet) -> backlog.put(packet.packetId(), SrpCodec.encode(packet));
+            case PacketChange.Remove(List<Bytes> packetIds) -> {
                 for (Bytes packetId : packetIds) {
                     backlog.remove(packetId, log == null || log.contains(packetId));
                 }
@@ -188,12 +188,12 @@ final class StateWriter {
     }
 
     /** Reopens everything, because the open files belong to a folder that was removed. */
-    private void startAnew() {
+    private void reopen() {
         close();
         distrusted = null;
         peersToWrite = peersToWrite == null ? peersWritten : peersToWrite;
         bookToWrite = bookToWrite == null ? bookWritten : bookToWrite;
-        shelves.forEach(FolderShelf::renewed);
+        shelves.forEach(FolderProtocolStore::renewed);
     }
 
     private void writePackets() throws IOException {
@@ -226,7 +226,7 @@ final class StateWriter {
     }
 
     private void failed(IOException e, long nowNs) {
-        shelves.forEach(FolderShelf::distrust);
+        shelves.forEach(FolderProtocolStore::distrust);
         if (log != null) {
             SegmentLog.Tail tail = log.tail();
             distrusted = tail == null ? distrusted : tail;
@@ -241,9 +241,9 @@ final class StateWriter {
         retryAfterNs = Math.min(2 * retryAfterNs, settings.retryMaxNs());
         if (!failing) {
             failing = true;
-            warnings.accept("cannot use the state folder " + root.path() + ": " + Trouble.reason(e)
+            warnings.accept("cannot use the state folder " + root.path() + ": " + StorageProblem.reason(e)
                     + ". Continuing in memory: what is published and learned from now on is lost when this process ends."
-                    + " To fix this: " + Trouble.of(e).advice(root.path()) + ". Writing then resumes by itself.");
+                    + " To fix this: " + StorageProblem.of(e).advice(root.path()) + ". Writing then resumes by itself.");
         }
     }
 
@@ -252,7 +252,7 @@ final class StateWriter {
         if (failing) {
             return retryAtNs;
         }
-        long lookNs = upkeep.equals(Upkeep.NONE) ? Env.NEVER : lookAtNs;
+        long lookNs = upkeep.equals(FolderRestorer.NONE) ? Env.NEVER : checkAtNs;
         return peersToWrite == null && bookToWrite == null ? lookNs : Math.min(lookNs, peersDueNs);
     }
 
@@ -265,12 +265,12 @@ final class StateWriter {
         long all = dropped
                 + droppedByRemoved
                 + backlog.dropped()
-                + shelves.stream().mapToLong(FolderShelf::dropped).sum();
+                + shelves.stream().mapToLong(FolderProtocolStore::dropped).sum();
         return log == null ? new StoreStatus(!failing, 0, 0, 0, 0, 0, all) : log.status(!failing, all);
     }
 
     void close() {
-        shelves.forEach(FolderShelf::close);
+        shelves.forEach(FolderProtocolStore::close);
         if (log != null) {
             log.close();
             log = null;

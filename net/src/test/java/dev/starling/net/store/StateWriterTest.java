@@ -32,15 +32,15 @@ class StateWriterTest {
     }
 
     private boolean put(long nowNs, SrpPacket... all) {
-        List<Change> changes = new ArrayList<>();
+        List<PacketChange> changes = new ArrayList<>();
         for (SrpPacket packet : all) {
-            changes.add(new Change.Put(packet));
+            changes.add(new PacketChange.Put(packet));
         }
         return writer.commit(changes, null, true, false, nowNs);
     }
 
     private boolean remove(long nowNs, SrpPacket packet) {
-        return writer.commit(List.of(new Change.Remove(List.of(packet.packetId()))), null, true, false, nowNs);
+        return writer.commit(List.of(new PacketChange.Remove(List.of(packet.packetId()))), null, true, false, nowNs);
     }
 
     private boolean nothing(long nowNs) {
@@ -74,7 +74,7 @@ class StateWriterTest {
     @Test
     void a_packet_put_and_removed_before_it_was_written_never_is() {
         writer.open(0);
-        writer.commit(List.of(new Change.Put(A), new Change.Remove(List.of(A.packetId()))), null, true, false, 0);
+        writer.commit(List.of(new PacketChange.Put(A), new PacketChange.Remove(List.of(A.packetId()))), null, true, false, 0);
         assertThat(packets.bytes()).isZero();
     }
 
@@ -102,7 +102,7 @@ class StateWriterTest {
     @Test
     void a_shelf_on_a_full_disk_keeps_its_changes_until_there_is_room() {
         FaultyFolder folder = new FaultyFolder(new SplittableRandom(3));
-        FolderShelf shelf = new FolderShelf(folder, () -> {});
+        FolderProtocolStore shelf = new FolderProtocolStore(folder, () -> {});
         shelf.read(warnings::add);
         writer.open(0);
         writer.add(shelf);
@@ -115,7 +115,7 @@ class StateWriterTest {
         shelf.add(Bytes.utf8("three"));
         folder.full(Long.MAX_VALUE);
         assertThat(nothing(writer.wakeAtNs())).isTrue();
-        FolderShelf next = new FolderShelf(folder, () -> {});
+        FolderProtocolStore next = new FolderProtocolStore(folder, () -> {});
         next.read(warnings::add);
         assertThat(next.records()).containsExactly(Bytes.utf8("two"), Bytes.utf8("three"));
         assertThat(warnings).as("that it cannot write, and that it can again").hasSize(2);
@@ -288,15 +288,15 @@ class StateWriterTest {
             int sureClock = 0;
             for (int step = 0; step < 150; step++) {
                 nowNs += 40 * SECOND;
-                List<Change> changes = new ArrayList<>();
+                List<PacketChange> changes = new ArrayList<>();
                 for (int i = random.nextInt(4); i > 0; i--) {
                     SrpPacket packet = Packets.random(random);
                     unsure.add(packet);
-                    changes.add(new Change.Put(packet));
+                    changes.add(new PacketChange.Put(packet));
                 }
                 // Like the cache above: the oldest is removed before the log has to give it up.
                 while (sure.size() + unsure.size() > 30 && !sure.isEmpty()) {
-                    changes.add(new Change.Remove(List.of(sure.removeFirst().packetId())));
+                    changes.add(new PacketChange.Remove(List.of(sure.removeFirst().packetId())));
                 }
                 disk.errorRate(random.nextInt(4) == 0 ? 0.2 : 0);
                 top.errorRate(random.nextInt(4) == 0 ? 0.2 : 0);

@@ -80,7 +80,7 @@ public final class StoreScript {
                 .packetId(Bytes.wrap(Hashes.sha256(new byte[] {1})))
                 .message(Bytes.of((byte) 1))
                 .build();
-        assertThat(first.commit(List.of(new Change.Put(more)), null, true, true, 1))
+        assertThat(first.commit(List.of(new PacketChange.Put(more)), null, true, true, 1))
                 .isTrue();
         long evictions = first.status(0).evicted();
         first.close();
@@ -140,7 +140,7 @@ public final class StoreScript {
         try {
             content = PeersFile.decode(file);
             assertThat(reread(content)).isEqualTo(content);
-        } catch (WholeFile.Damaged damaged) {
+        } catch (AtomicFile.CorruptFileException damaged) {
             assertThat(damaged.getMessage()).isNotBlank();
             content = PeersFile.Content.EMPTY;
         }
@@ -163,7 +163,7 @@ public final class StoreScript {
     private static PeersFile.Content reread(PeersFile.Content content) {
         try {
             return PeersFile.decode(PeersFile.encode(content));
-        } catch (WholeFile.Damaged damaged) {
+        } catch (AtomicFile.CorruptFileException damaged) {
             throw new AssertionError("what was read cannot be written", damaged);
         }
     }

@@ -10,12 +10,12 @@ import java.nio.file.attribute.UserPrincipal;
  *
  * @param isMe whether the owner is the user of this process
  */
-record Owner(String name, boolean isMe) {
+record FileOwner(String name, boolean isMe) {
     private static final Path SELF = Path.of("/proc/self");
 
-    static Owner of(Path file) throws IOException {
+    static FileOwner of(Path file) throws IOException {
         UserPrincipal owner = Files.getOwner(file);
-        return new Owner(owner.getName(), owner.equals(me()));
+        return new FileOwner(owner.getName(), owner.equals(me()));
     }
 
     /**

@@ -15,43 +15,43 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** The book of peers on the disk: the old one or the new one, never a part of either. */
-class BookFileTest {
+class PeerStoreFileTest {
     private static final Bytes OLD = Bytes.utf8("what was known before");
     private static final Bytes NEW = Bytes.utf8("what is known now, and is longer than that");
 
     private final List<String> warnings = new ArrayList<>();
 
     @Test
-    void what_was_written_is_read() throws WholeFile.Damaged {
-        assertThat(BookFile.decode(BookFile.encode(NEW))).isEqualTo(NEW);
-        assertThat(BookFile.decode(BookFile.encode(Bytes.EMPTY))).isEqualTo(Bytes.EMPTY);
+    void what_was_written_is_read() throws AtomicFile.CorruptFileException {
+        assertThat(PeerStoreFile.decode(PeerStoreFile.encode(NEW))).isEqualTo(NEW);
+        assertThat(PeerStoreFile.decode(PeerStoreFile.encode(Bytes.EMPTY))).isEqualTo(Bytes.EMPTY);
     }
 
     @Test
     void any_flipped_bit_and_any_cut_is_noticed() {
-        byte[] good = BookFile.encode(NEW);
+        byte[] good = PeerStoreFile.encode(NEW);
         for (int bit = 0; bit < good.length * 8; bit++) {
             byte[] bad = good.clone();
             bad[bit / 8] ^= (byte) (1 << bit % 8);
-            assertThatExceptionOfType(WholeFile.Damaged.class).isThrownBy(() -> BookFile.decode(bad));
+            assertThatExceptionOfType(AtomicFile.CorruptFileException.class).isThrownBy(() -> PeerStoreFile.decode(bad));
         }
         for (int length = 0; length < good.length; length++) {
             byte[] cut = Arrays.copyOf(good, length);
-            assertThatExceptionOfType(WholeFile.Damaged.class).isThrownBy(() -> BookFile.decode(cut));
+            assertThatExceptionOfType(AtomicFile.CorruptFileException.class).isThrownBy(() -> PeerStoreFile.decode(cut));
         }
     }
 
     @Test
     void a_head_whose_checksum_holds_without_content_is_damage() {
-        byte[] check = WholeFile.check(new byte[0], 0);
-        assertThatExceptionOfType(WholeFile.Damaged.class).isThrownBy(() -> BookFile.decode(check));
+        byte[] check = AtomicFile.checksumLine(new byte[0], 0);
+        assertThatExceptionOfType(AtomicFile.CorruptFileException.class).isThrownBy(() -> PeerStoreFile.decode(check));
     }
 
     @Test
     void a_damaged_book_is_put_aside_with_a_warning_and_counts_as_none() throws IOException {
         FaultyFolder folder = new FaultyFolder(new SplittableRandom(1));
-        new WholeFile(folder, BookFile.NAME).replace("nonsense".getBytes(StandardCharsets.US_ASCII));
-        assertThat(new BookFile(folder).read(warnings::add)).isEqualTo(Bytes.EMPTY);
+        new AtomicFile(folder, PeerStoreFile.NAME).replace("nonsense".getBytes(StandardCharsets.US_ASCII));
+        assertThat(new PeerStoreFile(folder).read(warnings::add)).isEqualTo(Bytes.EMPTY);
         assertThat(warnings).singleElement().satisfies(text -> assertThat(text).contains("book.damaged"));
         assertThat(folder.names()).containsExactly("book.damaged");
     }
@@ -63,18 +63,18 @@ class BookFileTest {
         for (int operations = 0; !finished; operations++, points++) {
             for (int seed = 0; seed < 20; seed++) {
                 FaultyFolder folder = new FaultyFolder(new SplittableRandom(seed));
-                new BookFile(folder).write(OLD);
+                new PeerStoreFile(folder).write(OLD);
                 folder.failAfter(operations);
                 boolean acknowledged = false;
                 try {
-                    new BookFile(folder).write(NEW);
+                    new PeerStoreFile(folder).write(NEW);
                     acknowledged = true;
                 } catch (IOException powerFails) {
                     assertThat(folder.failed()).isTrue();
                 }
                 finished = !folder.failed();
                 folder.powerFailure();
-                Bytes found = new BookFile(folder).read(warnings::add);
+                Bytes found = new PeerStoreFile(folder).read(warnings::add);
                 if (acknowledged) {
                     assertThat(found).isEqualTo(NEW);
                 } else {

@@ -5,7 +5,7 @@ import java.nio.file.AccessDeniedException;
 import java.util.Locale;
 
 /** The category of a file system error, with advice for the user. */
-enum Trouble {
+enum StorageProblem {
     FULL("free some space on that file system"),
     QUOTA("delete files or have the quota raised"),
     READ_ONLY("mount it writable, or use a folder elsewhere"),
@@ -16,11 +16,11 @@ enum Trouble {
 
     private final String advice;
 
-    Trouble(String advice) {
+    StorageProblem(String advice) {
         this.advice = advice;
     }
 
-    static Trouble of(IOException e) {
+    static StorageProblem of(IOException e) {
         String text = reason(e).toLowerCase(Locale.ROOT);
         if (text.contains("no space left")) {
             return FULL;
@@ -44,7 +44,7 @@ enum Trouble {
 
     /** Returns the operating system's reason. */
     static String reason(IOException e) {
-        return FileWords.text(e);
+        return FileErrors.text(e);
     }
 
     /** Returns the advice for a folder. */

@@ -9,8 +9,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
 /** Describes file errors. Several of the JDK's exceptions have only the file's name as their message. */
-public final class FileWords {
-    private FileWords() {}
+public final class FileErrors {
+    private FileErrors() {}
 
     /** Returns the reason without the file's name, to be appended to it. */
     public static String text(IOException e) {
@@ -20,12 +20,12 @@ public final class FileWords {
             case CharacterCodingException encoding -> "it is not a text in UTF-8";
             case FileAlreadyExistsException there -> "a file of that name is in the way";
             case NotDirectoryException file -> "a part of its path is a file, not a folder";
-            case FileSystemException other when other.getReason() != null -> inWords(other.getReason());
-            default -> e.getMessage() == null ? e.getClass().getSimpleName() : inWords(e.getMessage());
+            case FileSystemException other when other.getReason() != null -> describe(other.getReason());
+            default -> e.getMessage() == null ? e.getClass().getSimpleName() : describe(e.getMessage());
         };
     }
 
-    private static String inWords(String reason) {
+    private static String describe(String reason) {
         return switch (reason) {
             case "Is a directory" -> "it is a folder; name a file in it";
             case "Not a directory" -> "a part of its path is a file, not a folder";

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The changes that are not durable yet: the latest change of each packet, oldest first, up to a size limit. */
-final class Backlog {
+final class WriteBacklog {
     /** The memory overhead of an entry. */
     private static final int ENTRY_BYTES = 128;
 
@@ -16,7 +16,7 @@ final class Backlog {
     private long bytes;
     private long dropped;
 
-    Backlog(long bytesMax) {
+    WriteBacklog(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 

@@ -3,9 +3,9 @@ package dev.starling.net.store;
 import java.io.IOException;
 
 /** Restores the folder of a store if it is removed. */
-interface Upkeep {
+interface FolderRestorer {
     /** An implementation that does nothing. */
-    Upkeep NONE = () -> false;
+    FolderRestorer NONE = () -> false;
 
     /**
      * Recreates the folder if it has been removed.

@@ -9,17 +9,17 @@ import java.util.function.Consumer;
 
 /**
  * The file of the libp2p peer store: the line {@code starling book 1}, a
- * {@link dev.starling.peerstore.PeerBook#snapshot}, and a checksum line (see {@link WholeFile}).
+ * {@link dev.starling.peerstore.PeerBook#snapshot}, and a checksum line (see {@link AtomicFile}).
  */
-final class BookFile {
+final class PeerStoreFile {
     static final String NAME = "book";
     private static final byte[] HEAD = "starling book 1\n".getBytes(StandardCharsets.US_ASCII);
     private static final int BYTES_MAX = 16 << 20;
 
-    private final WholeFile file;
+    private final AtomicFile file;
 
-    BookFile(LogFolder folder) {
-        file = new WholeFile(folder, NAME);
+    PeerStoreFile(LogFolder folder) {
+        file = new AtomicFile(folder, NAME);
     }
 
     /** Returns the last snapshot, or no bytes if there is none. A damaged file is moved aside with a warning. */
@@ -27,12 +27,12 @@ final class BookFile {
         byte[] bytes;
         try {
             bytes = file.read(BYTES_MAX);
-        } catch (NoSuchFileException firstLife) {
+        } catch (NoSuchFileException firstRun) {
             return Bytes.EMPTY;
         }
         try {
             return decode(bytes);
-        } catch (WholeFile.Damaged damaged) {
+        } catch (AtomicFile.CorruptFileException damaged) {
             unusable(String.valueOf(damaged.getMessage()), warnings);
             return Bytes.EMPTY;
         }
@@ -40,7 +40,7 @@ final class BookFile {
 
     /** Moves the file aside with a warning, because its content is not a valid peer store. */
     void unusable(String reason, Consumer<? super String> warnings) {
-        warnings.accept("the peer store, " + file.path() + ", cannot be used (" + reason + "); " + file.putAside()
+        warnings.accept("the peer store, " + file.path() + ", cannot be used (" + reason + "); " + file.moveAside()
                 + ". Continuing without it; new peers are found through the bootstrap peers.");
     }
 
@@ -50,17 +50,17 @@ final class BookFile {
 
     static byte[] encode(Bytes snapshot) {
         Bytes content = Bytes.concat(Bytes.wrap(HEAD), snapshot);
-        return Bytes.concat(content, Bytes.wrap(WholeFile.check(content.shared(), content.length())))
+        return Bytes.concat(content, Bytes.wrap(AtomicFile.checksumLine(content.shared(), content.length())))
                 .shared();
     }
 
-    static Bytes decode(byte[] bytes) throws WholeFile.Damaged {
+    static Bytes decode(byte[] bytes) throws AtomicFile.CorruptFileException {
         if (bytes.length < HEAD.length || !Arrays.equals(HEAD, Arrays.copyOf(bytes, HEAD.length))) {
-            throw new WholeFile.Damaged("it is damaged, or of another version");
+            throw new AtomicFile.CorruptFileException("it is damaged, or of another version");
         }
-        int length = WholeFile.checked(bytes);
+        int length = AtomicFile.verifiedLength(bytes);
         if (length < HEAD.length) {
-            throw new WholeFile.Damaged("it is too short");
+            throw new AtomicFile.CorruptFileException("it is too short");
         }
         return Bytes.of(bytes, HEAD.length, length - HEAD.length);
     }

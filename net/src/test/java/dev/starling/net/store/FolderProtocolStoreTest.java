@@ -7,12 +7,12 @@ import java.io.IOException;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-class FolderShelfTest {
+class FolderProtocolStoreTest {
     private static final Bytes CHANGE = Bytes.utf8("a change");
     private static final Bytes WHOLE = Bytes.utf8("everything, with the change");
 
-    private static FolderShelf open(FaultyFolder folder) {
-        FolderShelf shelf = new FolderShelf(folder, () -> {});
+    private static FolderProtocolStore open(FaultyFolder folder) {
+        FolderProtocolStore shelf = new FolderProtocolStore(folder, () -> {});
         shelf.read(warning -> {});
         return shelf;
     }
@@ -22,7 +22,7 @@ class FolderShelfTest {
         boolean written = false;
         for (int operations = 0; !written; operations++) {
             FaultyFolder folder = new FaultyFolder(new SplittableRandom(operations));
-            FolderShelf shelf = open(folder);
+            FolderProtocolStore shelf = open(folder);
             shelf.add(CHANGE);
             shelf.write();
             shelf.whole(WHOLE);
@@ -35,7 +35,7 @@ class FolderShelfTest {
                 assertThat(folder.failed()).isTrue();
             }
             folder.powerFailure();
-            FolderShelf next = open(folder);
+            FolderProtocolStore next = open(folder);
             assertThat(next.whole().equals(WHOLE) || next.records().contains(CHANGE))
                     .as("after %d operations", operations)
                     .isTrue();
@@ -44,7 +44,7 @@ class FolderShelfTest {
 
     @Test
     void who_asks_again_in_the_same_life_gets_the_whole_as_it_was_given_last() {
-        FolderShelf shelf = open(new FaultyFolder(new SplittableRandom(1)));
+        FolderProtocolStore shelf = open(new FaultyFolder(new SplittableRandom(1)));
         shelf.whole(WHOLE);
         assertThat(shelf.whole()).isEqualTo(WHOLE);
     }

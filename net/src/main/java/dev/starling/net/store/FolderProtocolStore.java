@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The persistent store of one protocol, in its own folder: a snapshot file {@code whole}, records in a
  * {@link SegmentLog}, and a {@link FileJournal}. Any thread may change it, and the store's thread writes it.
  */
-final class FolderShelf implements Shelf, Journal.Source {
+final class FolderProtocolStore implements Shelf, Journal.Source {
     private static final String WHOLE = "whole";
     private static final byte[] HEAD = "starling shelf 1\n".getBytes(StandardCharsets.US_ASCII);
     /** The limit on pending changes while the folder is not writable. Beyond it, the oldest are dropped. */
@@ -28,37 +28,37 @@ final class FolderShelf implements Shelf, Journal.Source {
     private static final SegmentLog.Limits LIMITS = new SegmentLog.Limits(1 << 20, 8);
 
     private final LogFolder folder;
-    private final WholeFile file;
+    private final AtomicFile file;
     private final FileJournal journal;
     private final Runnable changed;
     private volatile Consumer<? super String> journalWarnings = warning -> {};
     private final ReentrantLock lock = new ReentrantLock();
 
-    private final List<Bytes> recordsLeft = new ArrayList<>();
-    private volatile Bytes wholeNow = Bytes.EMPTY;
+    private final List<Bytes> loadedRecords = new ArrayList<>();
+    private volatile Bytes snapshot = Bytes.EMPTY;
 
     /** The pending records: true for an addition, false for a removal. Guarded by the lock. */
     private Map<Bytes, Boolean> waiting = new LinkedHashMap<>();
 
     private long waitingBytes;
-    private @Nullable Bytes wholeWaiting;
+    private @Nullable Bytes pendingSnapshot;
     private long dropped;
 
     /** The record log. After loading, only the store's thread uses it. */
     private @Nullable SegmentLog log;
 
     private SegmentLog.@Nullable Tail distrusted;
-    private @Nullable Bytes wholeWritten;
+    private @Nullable Bytes writtenSnapshot;
 
     /**
      * Creates the store without reading it.
      *
      * @param changed called on any thread when there is something to write; it must not block
      */
-    FolderShelf(LogFolder folder, Runnable changed) {
+    FolderProtocolStore(LogFolder folder, Runnable changed) {
         this.folder = folder;
         this.changed = changed;
-        file = new WholeFile(folder, WHOLE);
+        file = new AtomicFile(folder, WHOLE);
         journal = new FileJournal(folder, changed, warning -> journalWarnings.accept(warning));
     }
 
@@ -66,9 +66,9 @@ final class FolderShelf implements Shelf, Journal.Source {
     void read(Consumer<? super String> warnings) {
         journalWarnings = warnings;
         try {
-            wholeNow = readWhole(warnings);
+            snapshot = readWhole(warnings);
             SegmentLog found = SegmentLog.open(folder, LIMITS, null);
-            found.forEach((key, value) -> recordsLeft.add(Bytes.wrap(value)));
+            found.forEach((key, value) -> loadedRecords.add(Bytes.wrap(value)));
             log = found;
             SegmentLog.Recovery recovery = found.recovery();
             if (recovery.gaps() > 0 || recovery.unreadable() > 0 || found.mismatches() > 0) {
@@ -77,7 +77,7 @@ final class FolderShelf implements Shelf, Journal.Source {
             }
         } catch (IOException e) {
             warnings.accept(
-                    "cannot read " + folder.path() + ": " + Trouble.reason(e) + ". Continuing without its content.");
+                    "cannot read " + folder.path() + ": " + StorageProblem.reason(e) + ". Continuing without its content.");
         }
     }
 
@@ -85,18 +85,18 @@ final class FolderShelf implements Shelf, Journal.Source {
         byte[] bytes;
         try {
             bytes = file.read(WHOLE_BYTES_MAX + 1024);
-        } catch (NoSuchFileException firstLife) {
+        } catch (NoSuchFileException firstRun) {
             return Bytes.EMPTY;
         }
         try {
-            int length = WholeFile.checked(bytes);
+            int length = AtomicFile.verifiedLength(bytes);
             Bytes content = Bytes.of(bytes, 0, length);
             if (length < HEAD.length || !Bytes.of(bytes, 0, HEAD.length).equals(Bytes.wrap(HEAD))) {
-                throw new WholeFile.Damaged("it has an unsupported version");
+                throw new AtomicFile.CorruptFileException("it has an unsupported version");
             }
             return Bytes.of(content.shared(), HEAD.length, length - HEAD.length);
-        } catch (WholeFile.Damaged damaged) {
-            warnings.accept(file.path() + " cannot be used (" + damaged.getMessage() + "); " + file.putAside()
+        } catch (AtomicFile.CorruptFileException damaged) {
+            warnings.accept(file.path() + " cannot be used (" + damaged.getMessage() + "); " + file.moveAside()
                     + ". Continuing without it.");
             return Bytes.EMPTY;
         }
@@ -109,12 +109,12 @@ final class FolderShelf implements Shelf, Journal.Source {
 
     @Override
     public List<Bytes> records() {
-        return List.copyOf(recordsLeft);
+        return List.copyOf(loadedRecords);
     }
 
     @Override
     public Bytes whole() {
-        return wholeNow;
+        return snapshot;
     }
 
     @Override
@@ -153,8 +153,8 @@ final class FolderShelf implements Shelf, Journal.Source {
     public void whole(Bytes content) {
         lock.lock();
         try {
-            wholeWaiting = Shelf.checkedWhole(content);
-            wholeNow = content;
+            pendingSnapshot = Shelf.checkedWhole(content);
+            snapshot = content;
         } finally {
             lock.unlock();
         }
@@ -167,7 +167,7 @@ final class FolderShelf implements Shelf, Journal.Source {
     boolean isWaiting() {
         lock.lock();
         try {
-            return !waiting.isEmpty() || wholeWaiting != null || journal.isWaiting();
+            return !waiting.isEmpty() || pendingSnapshot != null || journal.isWaiting();
         } finally {
             lock.unlock();
         }
@@ -190,10 +190,10 @@ final class FolderShelf implements Shelf, Journal.Source {
         lock.lock();
         try {
             records = waiting;
-            whole = wholeWaiting;
+            whole = pendingSnapshot;
             waiting = new LinkedHashMap<>();
             waitingBytes = 0;
-            wholeWaiting = null;
+            pendingSnapshot = null;
         } finally {
             lock.unlock();
         }
@@ -205,15 +205,15 @@ final class FolderShelf implements Shelf, Journal.Source {
             // The snapshot is written first, because it may hold the only copy of the removed records' content.
             if (whole != null) {
                 Bytes content = Bytes.concat(Bytes.wrap(HEAD), whole);
-                file.replace(Bytes.concat(content, Bytes.wrap(WholeFile.check(content.shared(), content.length())))
+                file.replace(Bytes.concat(content, Bytes.wrap(AtomicFile.checksumLine(content.shared(), content.length())))
                         .shared());
-                wholeWritten = whole;
+                writtenSnapshot = whole;
             }
             writeRecords(records, whole != null);
             done = true;
         } finally {
             if (!done) {
-                putBack(records, whole);
+                requeue(records, whole);
             }
         }
     }
@@ -268,7 +268,7 @@ final class FolderShelf implements Shelf, Journal.Source {
     /** Closes a store that is fully written and no longer used. An empty store's folder is deleted. */
     void release(Consumer<? super String> warnings) {
         try {
-            if (wholeWritten != null && wholeWritten.isEmpty() && log().size() == 0) {
+            if (writtenSnapshot != null && writtenSnapshot.isEmpty() && log().size() == 0) {
                 deleteLog();
                 folder.delete(WHOLE);
                 if (folder.names().isEmpty()) {
@@ -277,20 +277,20 @@ final class FolderShelf implements Shelf, Journal.Source {
             }
         } catch (IOException e) {
             warnings.accept(
-                    "cannot remove " + folder.path() + ", which is not needed any more: " + Trouble.reason(e) + ".");
+                    "cannot remove " + folder.path() + ", which is not needed any more: " + StorageProblem.reason(e) + ".");
         } finally {
             close();
         }
     }
 
     /** Requeues a batch after a failed write. Newer changes take precedence. */
-    private void putBack(Map<Bytes, Boolean> records, @Nullable Bytes whole) {
+    private void requeue(Map<Bytes, Boolean> records, @Nullable Bytes whole) {
         lock.lock();
         try {
             records.putAll(waiting);
             waiting = records;
             waitingBytes = records.keySet().stream().mapToLong(Bytes::length).sum();
-            wholeWaiting = wholeWaiting == null ? whole : wholeWaiting;
+            pendingSnapshot = pendingSnapshot == null ? whole : pendingSnapshot;
             trim();
         } finally {
             lock.unlock();
@@ -313,7 +313,7 @@ final class FolderShelf implements Shelf, Journal.Source {
         distrusted = null;
         lock.lock();
         try {
-            wholeWaiting = wholeWaiting == null ? wholeWritten : wholeWaiting;
+            pendingSnapshot = pendingSnapshot == null ? writtenSnapshot : pendingSnapshot;
         } finally {
             lock.unlock();
         }
@@ -325,7 +325,7 @@ final class FolderShelf implements Shelf, Journal.Source {
         if (open != null) {
             try {
                 open.close();
-            } catch (IOException whatCountsWasForced) {
+            } catch (IOException ignored) {
                 // Durable data has been synced, and the rest is pending again.
             }
         }

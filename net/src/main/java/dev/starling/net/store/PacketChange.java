@@ -5,8 +5,8 @@ import dev.starling.srp.SrpPacket;
 import java.util.List;
 
 /** A change to the packet cache that the store must write. */
-sealed interface Change {
-    record Put(SrpPacket packet) implements Change {}
+sealed interface PacketChange {
+    record Put(SrpPacket packet) implements PacketChange {}
 
-    record Remove(List<Bytes> packetIds) implements Change {}
+    record Remove(List<Bytes> packetIds) implements PacketChange {}
 }

@@ -10,15 +10,15 @@ import java.util.zip.CRC32C;
  * A file that is replaced atomically: the new content is written under a temporary name, synced and renamed, and then
  * the folder is synced. The last line is a checksum of the preceding bytes.
  */
-final class WholeFile {
+final class AtomicFile {
     private static final String CHECK = "crc32c ";
     private static final int CHECK_BYTES = CHECK.length() + 9;
 
     /** Thrown when a file's content is corrupt. */
-    static final class Damaged extends Exception {
+    static final class CorruptFileException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        Damaged(String message) {
+        CorruptFileException(String message) {
             super(message);
         }
     }
@@ -26,7 +26,7 @@ final class WholeFile {
     private final LogFolder folder;
     private final String name;
 
-    WholeFile(LogFolder folder, String name) {
+    AtomicFile(LogFolder folder, String name) {
         this.folder = folder;
         this.name = name;
     }
@@ -52,13 +52,13 @@ final class WholeFile {
     }
 
     /** Renames a damaged file, and returns a clause that describes the outcome. */
-    String putAside() {
+    String moveAside() {
         String aside = name + ".damaged";
         try {
             folder.rename(name, aside);
             return "it is kept as " + aside;
         } catch (IOException e) {
-            return "it stays where it is (" + Trouble.reason(e) + ")";
+            return "it stays where it is (" + StorageProblem.reason(e) + ")";
         }
     }
 
@@ -67,7 +67,7 @@ final class WholeFile {
     }
 
     /** Returns the checksum line for the content. */
-    static byte[] check(byte[] content, int length) {
+    static byte[] checksumLine(byte[] content, int length) {
         CRC32C crc = new CRC32C();
         crc.update(content, 0, length);
         return String.format(Locale.ROOT, CHECK + "%08x\n", crc.getValue()).getBytes(StandardCharsets.US_ASCII);
@@ -76,12 +76,12 @@ final class WholeFile {
     /**
      * Verifies the checksum line and returns the length of the content.
      *
-     * @throws Damaged if the checksum is wrong
+     * @throws CorruptFileException if the checksum is wrong
      */
-    static int checked(byte[] bytes) throws Damaged {
+    static int verifiedLength(byte[] bytes) throws CorruptFileException {
         int length = bytes.length - CHECK_BYTES;
-        if (length < 0 || !java.util.Arrays.equals(check(bytes, length), tail(bytes, length))) {
-            throw new Damaged("its checksum is wrong");
+        if (length < 0 || !java.util.Arrays.equals(checksumLine(bytes, length), tail(bytes, length))) {
+            throw new CorruptFileException("its checksum is wrong");
         }
         return length;
     }
