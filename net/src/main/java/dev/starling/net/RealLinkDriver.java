@@ -8,7 +8,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.identity.Identity;
 import dev.starling.net.http.ProxySettings;
 import dev.starling.net.quic.QuicTransport;
-import dev.starling.net.tcp.SocketLinks;
+import dev.starling.net.tcp.SocketLinkDriver;
 import dev.starling.net.web.TextClient;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Dialing;
@@ -34,13 +34,13 @@ import org.jspecify.annotations.Nullable;
  * is not available on this machine, that is logged once and the peer continues without it.
  */
 final class RealLinkDriver implements LinkDriver, ProxyDialer {
-    private final SocketLinks sockets;
+    private final SocketLinkDriver sockets;
     private final Identity identity;
     private @Nullable QuicTransport quic;
     private @Nullable PeerException quicFailure;
     private boolean closed;
 
-    RealLinkDriver(SocketLinks sockets, Identity identity) {
+    RealLinkDriver(SocketLinkDriver sockets, Identity identity) {
         this.sockets = sockets;
         this.identity = identity;
     }

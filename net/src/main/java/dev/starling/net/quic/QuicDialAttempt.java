@@ -1,7 +1,7 @@
 package dev.starling.net.quic;
 
 import dev.starling.encoding.Multiaddr;
-import dev.starling.net.tcp.Fault;
+import dev.starling.net.tcp.LinkFault;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkLoop;
@@ -55,7 +55,7 @@ final class QuicDialAttempt implements Dialing {
     }
 
     /** Fails the attempt. Any thread may call this, and only the first outcome counts. */
-    void failed(Fault fault, String reason) {
+    void failed(LinkFault fault, String reason) {
         if (!state.compareAndSet(State.DIALING, State.FAILING)) {
             return;
         }

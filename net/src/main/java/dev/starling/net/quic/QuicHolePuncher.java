@@ -1,7 +1,7 @@
 package dev.starling.net.quic;
 
 import dev.starling.encoding.Multiaddr;
-import dev.starling.net.tcp.Fault;
+import dev.starling.net.tcp.LinkFault;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkLoop;
 import io.netty.buffer.ByteBuf;
@@ -57,7 +57,7 @@ final class QuicHolePuncher implements Dialing {
             over = true;
             socket.transport
                     .home()
-                    .execute(() -> failure.failed(Fault.TIMEOUT.code, "no connection arrived from " + address));
+                    .execute(() -> failure.failed(LinkFault.TIMEOUT.code, "no connection arrived from " + address));
             return;
         }
         byte[] noise = new byte[PACKET_BYTES];

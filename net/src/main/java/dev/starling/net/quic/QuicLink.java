@@ -1,8 +1,8 @@
 package dev.starling.net.quic;
 
 import dev.starling.encoding.Multiaddr;
-import dev.starling.net.tcp.Fault;
-import dev.starling.net.tcp.LinkCounts;
+import dev.starling.net.tcp.LinkFault;
+import dev.starling.net.tcp.LinkCounters;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
@@ -51,7 +51,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     private boolean reading = true;
     private boolean notificationScheduled;
     private boolean inactive;
-    private @Nullable Fault ending;
+    private @Nullable LinkFault ending;
     private String endReason = "";
 
     QuicLink(QuicSocket socket, QuicChannel channel, Secured remote, InetSocketAddress remoteSocket) {
@@ -62,7 +62,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         remoteAddress = QuicAddress.of(remoteSocket).multiaddr();
     }
 
-    private LinkCounts counts() {
+    private LinkCounters counts() {
         return socket.transport.counts();
     }
 
@@ -172,7 +172,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         notificationScheduled = false;
         LinkHandler current = handler;
         QuicStreams present = streams;
-        if (current == null || present == null || !reading || inactive || ending == Fault.ABORTED) {
+        if (current == null || present == null || !reading || inactive || ending == LinkFault.ABORTED) {
             return;
         }
         try {
@@ -193,7 +193,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         if (stream.type() == QuicStreamType.UNIDIRECTIONAL) {
             if (noticeStreamOpen) {
                 // quiche retains state for each closed stream and would then allow another one.
-                end(Fault.ABORTED, "the other side has opened a second unidirectional stream", "one is allowed");
+                end(LinkFault.ABORTED, "the other side has opened a second unidirectional stream", "one is allowed");
                 return;
             }
             noticeStreamOpen = true;
@@ -232,7 +232,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (ending == null) {
-            endReason = Fault.text(cause);
+            endReason = LinkFault.text(cause);
         }
     }
 
@@ -261,20 +261,20 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
 
     @Override
     public void finish() {
-        end(Fault.FINISHED, "both sides have finished", "");
+        end(LinkFault.FINISHED, "both sides have finished", "");
     }
 
     @Override
     public void abort() {
-        end(Fault.ABORTED, "aborted by this side", "gone");
+        end(LinkFault.ABORTED, "aborted by this side", "gone");
     }
 
     private void broken(Throwable cause) {
         socket.transport.failed("the handler of a link to " + remoteSocket + " threw; the link is closed", cause);
-        end(Fault.BROKEN_HANDLER, "its handler threw " + cause, "gone");
+        end(LinkFault.BROKEN_HANDLER, "its handler threw " + cause, "gone");
     }
 
-    private void end(Fault fault, String reason, String closeReason) {
+    private void end(LinkFault fault, String reason, String closeReason) {
         if (ending == null) {
             ending = fault;
             endReason = reason;
@@ -288,7 +288,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         if (ending == null) {
             notifyHandler();
             boolean late = channel.isTimedOut();
-            ending = late ? Fault.TIMEOUT : Fault.RESET;
+            ending = late ? LinkFault.TIMEOUT : LinkFault.RESET;
             String closed = "the connection was closed" + (endReason.isEmpty() ? "" : " after " + endReason);
             endReason = late ? "nothing was received for " + options().idle().toSeconds() + " s" : closed;
         }
@@ -304,7 +304,7 @@ final class QuicLink extends ChannelInboundHandlerAdapter implements SecuredLink
         }
         counts().open.decrement();
         LinkHandler current = handler;
-        Fault fault = ending;
+        LinkFault fault = ending;
         handler = null;
         if (current == null || fault == null) {
             return;

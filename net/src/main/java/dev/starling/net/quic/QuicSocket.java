@@ -4,7 +4,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.net.loop.DriverLoop;
 import dev.starling.net.loop.EventLoops;
-import dev.starling.net.tcp.Fault;
+import dev.starling.net.tcp.LinkFault;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.secure.Secured;
 import io.netty.buffer.ByteBuf;
@@ -201,7 +201,7 @@ final class QuicSocket {
                 .connect();
         connecting.addListener(done -> {
             if (!done.isSuccess()) {
-                dialing.failed(Fault.of(done.cause()), Fault.why(done.cause()));
+                dialing.failed(LinkFault.of(done.cause()), LinkFault.explain(done.cause()));
             }
         });
     }
@@ -223,7 +223,7 @@ final class QuicSocket {
             QuicChannel connection = (QuicChannel) context.channel();
             Optional<Secured> remote = transport.tls().authenticatedPeer(connection.sslEngine());
             if (remote.isEmpty()) {
-                dialing.failed(Fault.TLS, "the remote peer presented no certificate");
+                dialing.failed(LinkFault.TLS, "the remote peer presented no certificate");
                 close(connection, Unpooled.EMPTY_BUFFER);
             } else if (dialing.connected()) {
                 transport.counts().dialed.increment();
@@ -236,12 +236,12 @@ final class QuicSocket {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            dialing.failed(Fault.of(cause), Fault.why(cause));
+            dialing.failed(LinkFault.of(cause), LinkFault.explain(cause));
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            dialing.failed(Fault.RESET, "the other side closed the connection during the handshake");
+            dialing.failed(LinkFault.RESET, "the other side closed the connection during the handshake");
         }
     }
 

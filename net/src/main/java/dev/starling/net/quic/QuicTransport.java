@@ -7,9 +7,9 @@ import dev.starling.identity.Identity;
 import dev.starling.net.loop.DriverLoop;
 import dev.starling.net.socket.BindErrors;
 import dev.starling.net.socket.NativeAccess;
-import dev.starling.net.tcp.Fault;
-import dev.starling.net.tcp.LinkCounts;
-import dev.starling.net.tcp.SocketLinks;
+import dev.starling.net.tcp.LinkFault;
+import dev.starling.net.tcp.LinkCounters;
+import dev.starling.net.tcp.SocketLinkDriver;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * connections. Thread-safe.
  */
 public final class QuicTransport implements Transport, AutoCloseable {
-    private final SocketLinks links;
+    private final SocketLinkDriver links;
     private final Identity identity;
     private final QuicOptions options;
     private final LongAdder refused = new LongAdder();
@@ -58,7 +58,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
 
     private boolean closed;
 
-    private QuicTransport(SocketLinks links, Identity identity, QuicOptions options) {
+    private QuicTransport(SocketLinkDriver links, Identity identity, QuicOptions options) {
         this.links = links;
         this.identity = identity;
         this.options = options;
@@ -70,11 +70,11 @@ public final class QuicTransport implements Transport, AutoCloseable {
      * @param links provides the event loops and counters; it must be closed after this transport
      * @throws PeerException with UNSUPPORTED if the native library is missing or may not be loaded
      */
-    public static QuicTransport open(SocketLinks links, Identity identity) {
+    public static QuicTransport open(SocketLinkDriver links, Identity identity) {
         return open(links, identity, QuicOptions.DEFAULT);
     }
 
-    static QuicTransport open(SocketLinks links, Identity identity, QuicOptions options) {
+    static QuicTransport open(SocketLinkDriver links, Identity identity, QuicOptions options) {
         String problem = problem();
         if (problem != null) {
             throw new PeerException(PeerException.Code.UNSUPPORTED, problem);
@@ -91,7 +91,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
             return null;
         }
         return "there is no QUIC for this platform (" + System.getProperty("os.name") + ", "
-                + System.getProperty("os.arch") + "): " + Fault.text(Quic.unavailabilityCause())
+                + System.getProperty("os.arch") + "): " + LinkFault.text(Quic.unavailabilityCause())
                 + "; add io.netty:netty-codec-native-quic with its classifier";
     }
 
@@ -104,7 +104,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
         return options;
     }
 
-    LinkCounts counts() {
+    LinkCounters counts() {
         return links.counts();
     }
 
@@ -159,10 +159,10 @@ public final class QuicTransport implements Transport, AutoCloseable {
         try {
             socket = open(wanted.family(), wanted.socket(), acceptor);
         } catch (IllegalArgumentException noInterface) {
-            throw new PeerException(PeerException.Code.BAD_ADDRESS, Fault.text(noInterface), noInterface);
+            throw new PeerException(PeerException.Code.BAD_ADDRESS, LinkFault.text(noInterface), noInterface);
         } catch (BindFailure e) {
             throw BindErrors.quic(
-                    address, new Endpoint(wanted.ip(), wanted.port()), Fault.text(e.problem()), e.problem());
+                    address, new Endpoint(wanted.ip(), wanted.port()), LinkFault.text(e.problem()), e.problem());
         }
         Listening made = new QuicListener(this, socket, wanted);
         if (made.addresses().isEmpty()) {
@@ -264,7 +264,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
             }
         }
         home().execute(() -> failure.failed(
-                Fault.UNREACHABLE.code,
+                LinkFault.UNREACHABLE.code,
                 "cannot punch a hole for " + address + ": this peer has no QUIC listener that reaches it"));
         return () -> {};
     }
@@ -273,7 +273,7 @@ public final class QuicTransport implements Transport, AutoCloseable {
         QuicDialAttempt attempt = new QuicDialAttempt(this, address, connected, failure);
         Optional<QuicAddress> to = QuicAddress.of(address).filter(QuicTransport::canBeDialed);
         if (to.isEmpty()) {
-            attempt.failed(Fault.BAD_ADDRESS, "it needs /ip4|ip6/ADDRESS/udp/PORT/quic-v1");
+            attempt.failed(LinkFault.BAD_ADDRESS, "it needs /ip4|ip6/ADDRESS/udp/PORT/quic-v1");
             return attempt;
         }
         // Binding waits for the socket's loop, and the caller may be running on it.
@@ -293,9 +293,9 @@ public final class QuicTransport implements Transport, AutoCloseable {
                 }
             });
         } catch (BindFailure e) {
-            attempt.failed(Fault.of(e.problem()), Fault.why(e.problem()));
+            attempt.failed(LinkFault.of(e.problem()), LinkFault.explain(e.problem()));
         } catch (RuntimeException e) {
-            attempt.failed(e instanceof IllegalArgumentException ? Fault.BAD_ADDRESS : Fault.FAILED, Fault.text(e));
+            attempt.failed(e instanceof IllegalArgumentException ? LinkFault.BAD_ADDRESS : LinkFault.FAILED, LinkFault.text(e));
         }
     }
 

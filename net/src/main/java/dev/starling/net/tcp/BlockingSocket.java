@@ -19,20 +19,20 @@ import java.util.Optional;
  */
 final class BlockingSocket implements DetachedLink {
     private final Socket socket;
-    private final SocketLinks driver;
+    private final SocketLinkDriver driver;
 
-    private BlockingSocket(Socket socket, SocketLinks driver) {
+    private BlockingSocket(Socket socket, SocketLinkDriver driver) {
         this.socket = socket;
         this.driver = driver;
     }
 
     /** Tests whether a channel has a JDK socket, which an epoll channel does not. */
-    static boolean isUnder(Channel channel) {
+    static boolean supports(Channel channel) {
         return channel instanceof AbstractNioChannel;
     }
 
     /** Wraps a deregistered channel. Returns empty if it has been closed. */
-    static Optional<DetachedLink> of(Channel deregistered, SocketLinks driver) {
+    static Optional<DetachedLink> of(Channel deregistered, SocketLinkDriver driver) {
         SocketChannel bare =
                 (SocketChannel) ((AbstractNioChannel) deregistered).unsafe().ch();
         try {
@@ -85,7 +85,7 @@ final class BlockingSocket implements DetachedLink {
                 ? new PeerException(PeerException.Code.INTERRUPTED, what + "interrupted", why)
                 : new PeerException(
                         PeerException.Code.RESET,
-                        what + (why instanceof ClosedChannelException ? "the connection is closed" : Fault.text(why)),
+                        what + (why instanceof ClosedChannelException ? "the connection is closed" : LinkFault.text(why)),
                         why);
     }
 }

@@ -8,18 +8,18 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
 
 /** The client side of the WebSocket opening handshake. */
-final class ClientUpgrade extends Upgrade {
-    private static final int PATIENCE = 12;
+final class ClientUpgrade extends WebSocketUpgrade {
+    private static final int TIMEOUT_FACTOR = 12;
     /** The first byte of multistream-select, which is the length of its header line. */
     private static final int MULTISTREAM = 19;
     /** The content type of a TLS alert record. */
     private static final int TLS_ALERT = 21;
 
-    private final TcpDialing dialing;
-    private final LinkAddress to;
+    private final TcpDialAttempt dialing;
+    private final TcpAddress to;
     private final String key;
 
-    ClientUpgrade(SocketLinks driver, DriverLoop loop, SocketChannel channel, TcpDialing dialing, LinkAddress to) {
+    ClientUpgrade(SocketLinkDriver driver, DriverLoop loop, SocketChannel channel, TcpDialAttempt dialing, TcpAddress to) {
         super(driver, loop, channel, to.kind());
         this.dialing = dialing;
         this.to = to;
@@ -27,8 +27,8 @@ final class ClientUpgrade extends Upgrade {
     }
 
     /** Sends the upgrade request. The caller has its own timeout; the generous one here only prevents leaks. */
-    void ask() {
-        begin(PATIENCE);
+    void sendRequest() {
+        begin(TIMEOUT_FACTOR);
         send(WsHandshake.request(to.host(), to.path(), key));
     }
 
@@ -42,12 +42,12 @@ final class ClientUpgrade extends Upgrade {
     void refuse(HttpException why) {
         TcpLink.reset(channel);
         channel.close();
-        dialing.failed(Fault.NOT_WEBSOCKET, explain(why.reason));
+        dialing.failed(LinkFault.NOT_WEBSOCKET, explain(why.reason));
     }
 
     @Override
-    void failed(Fault fault, String reason) {
-        dialing.failed(fault, fault == Fault.RESET ? explain(reason) : reason);
+    void failed(LinkFault fault, String reason) {
+        dialing.failed(fault, fault == LinkFault.RESET ? explain(reason) : reason);
     }
 
     /** Adds a hint about the address suffix, based on what the server sent instead of an HTTP response. */

@@ -51,8 +51,8 @@ public final class IoLoops implements AutoCloseable {
     }
 
     /** Creates the link driver of a new peer. */
-    public SocketLinks driver() {
-        return new SocketLinks(this);
+    public SocketLinkDriver driver() {
+        return new SocketLinkDriver(this);
     }
 
     /** Assigns a host's event loop to a new peer, round robin. */

@@ -51,15 +51,15 @@ record ProxyTunnel(ProxySettings proxies, HttpUrl destination) {
     }
 
     /** Connects on a thread of its own, and completes the dial. */
-    void open(Predicate<IpAddress> allowed, TcpDialing dialing) {
+    void open(Predicate<IpAddress> allowed, TcpDialAttempt dialing) {
         TcpConnector connector = new TcpConnector(proxies, allowed, Optional.empty(), TIMEOUT);
         Thread.ofVirtual().name("proxy tunnel").start(() -> {
             try {
                 dialing.adopt(connector.connect(destination));
             } catch (IOException e) {
-                dialing.failed(Fault.REFUSED, Fault.text(e));
+                dialing.failed(LinkFault.REFUSED, LinkFault.text(e));
             } catch (PeerException filtered) {
-                dialing.failed(Fault.BAD_ADDRESS, "the name resolves to an address that is not allowed");
+                dialing.failed(LinkFault.BAD_ADDRESS, "the name resolves to an address that is not allowed");
             }
         });
     }

@@ -15,14 +15,14 @@ import java.util.concurrent.TimeUnit;
  * The server side of the WebSocket opening handshake. Any other request gets an error response, and the connection is
  * closed.
  */
-final class ServerUpgrade extends Upgrade {
+final class ServerUpgrade extends WebSocketUpgrade {
     /** The time allowed for sending an error response. */
     private static final long REFUSAL_MS = 1000;
 
     private final String path;
     private final LinkAcceptor acceptor;
 
-    ServerUpgrade(SocketLinks driver, DriverLoop loop, SocketChannel channel, LinkAddress at, LinkAcceptor acceptor) {
+    ServerUpgrade(SocketLinkDriver driver, DriverLoop loop, SocketChannel channel, TcpAddress at, LinkAcceptor acceptor) {
         super(driver, loop, channel, at.kind());
         path = at.path();
         this.acceptor = acceptor;
@@ -30,7 +30,7 @@ final class ServerUpgrade extends Upgrade {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        if (TcpLink.hasEnds(channel)) {
+        if (TcpLink.hasAddresses(channel)) {
             driver.upgrades.add(this);
             begin(1);
         } else {
@@ -61,15 +61,15 @@ final class ServerUpgrade extends Upgrade {
     }
 
     @Override
-    void failed(Fault fault, String reason) {
-        if (fault != Fault.ABORTED) {
+    void failed(LinkFault fault, String reason) {
+        if (fault != LinkFault.ABORTED) {
             driver.counts().upgradesRefused.increment();
         }
     }
 
     /** Aborts this handshake to make room for a newer one. Thread-safe. */
-    void makeWay() {
+    void evict() {
         driver.counts().upgradesDropped.increment();
-        loop.submit(() -> fail(Fault.ABORTED, "too many WebSocket handshakes are pending"));
+        loop.submit(() -> fail(LinkFault.ABORTED, "too many WebSocket handshakes are pending"));
     }
 }

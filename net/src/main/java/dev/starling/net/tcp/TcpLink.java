@@ -37,10 +37,10 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
     /** Marks a channel that was detached from its loop, as opposed to one that is not registered yet. */
     static final AttributeKey<Boolean> DETACHED = AttributeKey.valueOf("starling.detached");
 
-    final SocketLinks driver;
+    final SocketLinkDriver driver;
     final DriverLoop loop;
     final SocketChannel channel;
-    final Outbox outbox;
+    final SendQueue sendQueue;
 
     private @Nullable LinkHandler handler;
     private boolean begun;
@@ -49,37 +49,37 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
     /** Whether the socket has reached the end of its input. */
     private boolean exhausted;
 
-    private boolean exhaustionTold;
+    private boolean exhaustionReported;
     private boolean peerFinished;
     private boolean drained;
     /** The data that was read while reading is suspended. */
     private @Nullable ArrayDeque<ByteBuf> waiting;
 
     private boolean resuming;
-    private @Nullable Fault ending;
+    private @Nullable LinkFault ending;
     private String endReason = "";
 
-    TcpLink(SocketLinks driver, DriverLoop loop, SocketChannel channel) {
+    TcpLink(SocketLinkDriver driver, DriverLoop loop, SocketChannel channel) {
         this(driver, loop, channel, 0);
     }
 
-    TcpLink(SocketLinks driver, DriverLoop loop, SocketChannel channel, int headroom) {
+    TcpLink(SocketLinkDriver driver, DriverLoop loop, SocketChannel channel, int headroom) {
         this.driver = driver;
         this.loop = loop;
         this.channel = channel;
-        outbox = new Outbox(this, channel, headroom);
+        sendQueue = new SendQueue(this, channel, headroom);
     }
 
     /**
      * Tests whether both addresses are known. They are not if the remote peer disconnected before the first query;
      * Netty caches them afterwards.
      */
-    static boolean hasEnds(SocketChannel channel) {
+    static boolean hasAddresses(SocketChannel channel) {
         return channel.localAddress() != null && channel.remoteAddress() != null;
     }
 
     /**
-     * Starts an established link whose {@link #hasEnds addresses} are known: obtains its handler and begins to read.
+     * Starts an established link whose {@link #hasAddresses addresses} are known: obtains its handler and begins to read.
      */
     final void begin(LinkAcceptor acceptor) {
         begun = true;
@@ -110,11 +110,11 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
     }
 
     private Multiaddr address(InetSocketAddress socket) {
-        return LinkAddress.of(socket, kind()).multiaddr();
+        return TcpAddress.of(socket, kind()).multiaddr();
     }
 
-    LinkAddress.Kind kind() {
-        return LinkAddress.Kind.PLAIN;
+    TcpAddress.Kind kind() {
+        return TcpAddress.Kind.PLAIN;
     }
 
     // ---- output
@@ -122,7 +122,7 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
     @Override
     public final void write(ByteBuffer data) {
         if (ending == null) {
-            outbox.write(data);
+            sendQueue.write(data);
         } else {
             data.position(data.limit());
         }
@@ -131,8 +131,8 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
     @Override
     public final void lend(ByteBuffer data) {
         // WebSocket links frame and mask their chunks in place, so they must copy.
-        if (ending == null && data.isDirect() && kind() == LinkAddress.Kind.PLAIN) {
-            outbox.lend(data);
+        if (ending == null && data.isDirect() && kind() == TcpAddress.Kind.PLAIN) {
+            sendQueue.writeUncopied(data);
         } else {
             write(data);
         }
@@ -141,25 +141,25 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
     @Override
     public final void flush() {
         if (ending == null) {
-            outbox.flush();
+            sendQueue.flush();
         }
     }
 
     @Override
     public final void finish() {
-        if (ending == null && !outbox.isFinishing()) {
-            outbox.finish(farewell());
+        if (ending == null && !sendQueue.isFinishing()) {
+            sendQueue.finish(closeFrame());
         }
     }
 
     /** Returns the frame that ends the output in place of a TCP FIN, or null. */
     @Nullable
-    ByteBuf farewell() {
+    ByteBuf closeFrame() {
         return null;
     }
 
     /** Adds framing to a chunk before it is sent. Its data starts after the headroom. */
-    void seal(ByteBuf chunk) {}
+    void frame(ByteBuf chunk) {}
 
     /** Called when all data has been sent and the output is finished. */
     void drained() {
@@ -183,7 +183,7 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
     /** Called when the send queue has become empty. */
     void emptied() {}
 
-    final void left(int wireBytes) {
+    final void countSent(int wireBytes) {
         driver.counts().bytesOut.add(wireBytes);
     }
 
@@ -191,11 +191,11 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
         return loop.submit(task);
     }
 
-    final void tellSent(int bytes) {
-        LinkHandler told = handler;
-        if (told != null && (ending == null || ending == Fault.FINISHED)) {
+    final void reportSent(int bytes) {
+        LinkHandler current = handler;
+        if (current != null && (ending == null || ending == LinkFault.FINISHED)) {
             try {
-                told.sent(bytes);
+                current.sent(bytes);
             } catch (RuntimeException | Error e) {
                 broken(e);
             }
@@ -284,10 +284,10 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
 
     @Override
     public final void channelReadComplete(ChannelHandlerContext context) {
-        tellPause();
+        reportPause();
     }
 
-    private void tellPause() {
+    private void reportPause() {
         if (unpaused && ending == null) {
             unpaused = false;
             try {
@@ -301,18 +301,18 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
     /** Resumes reading: first the buffered data, then the socket. */
     private void resume() {
         resuming = false;
-        ArrayDeque<ByteBuf> kept = waiting;
-        while (kept != null && isReading()) {
-            ByteBuf next = kept.poll();
+        ArrayDeque<ByteBuf> buffered = waiting;
+        while (buffered != null && isReading()) {
+            ByteBuf next = buffered.poll();
             if (next == null) {
                 waiting = null;
                 break;
             }
             consume(next);
         }
-        tellPause();
+        reportPause();
         if (isReading()) {
-            tellExhaustion();
+            reportExhaustion();
             if (!exhausted) {
                 channel.config().setAutoRead(true);
             }
@@ -324,14 +324,14 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
         if (event == ChannelInputShutdownEvent.INSTANCE) {
             exhausted = true;
             channel.config().setAutoRead(false);
-            tellPause();
-            tellExhaustion();
+            reportPause();
+            reportExhaustion();
         }
     }
 
-    private void tellExhaustion() {
-        if (exhausted && !exhaustionTold && waiting == null && isReading()) {
-            exhaustionTold = true;
+    private void reportExhaustion() {
+        if (exhausted && !exhaustionReported && waiting == null && isReading()) {
+            exhaustionReported = true;
             exhausted();
         }
     }
@@ -372,20 +372,20 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
 
     /** Called when both directions have ended cleanly. */
     void bothFinished() {
-        end(Fault.FINISHED, "both sides have finished");
+        end(LinkFault.FINISHED, "both sides have finished");
     }
 
     @Override
     public final void detach(Consumer<Optional<DetachedLink>> then) {
-        boolean quiet = ending == null && waiting == null && !exhausted && outbox.isEmpty();
-        if (!quiet || kind() != LinkAddress.Kind.PLAIN || !BlockingSocket.isUnder(channel)) {
+        boolean quiet = ending == null && waiting == null && !exhausted && sendQueue.isEmpty();
+        if (!quiet || kind() != TcpAddress.Kind.PLAIN || !BlockingSocket.supports(channel)) {
             then.accept(Optional.empty());
             return;
         }
         channel.config().setAutoRead(false);
         channel.attr(DETACHED).set(true);
         // Netty fires no events for a deregistered channel.
-        channel.closeFuture().addListener(closed -> later(this::gone));
+        channel.closeFuture().addListener(closed -> later(this::onClosed));
         channel.deregister().addListener(done -> then.accept(BlockingSocket.of(channel, driver)));
     }
 
@@ -393,14 +393,14 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
 
     @Override
     public final void abort() {
-        abort(Fault.ABORTED, "aborted by this side");
+        abort(LinkFault.ABORTED, "aborted by this side");
     }
 
     /**
      * Resets the connection, so that the remote peer cannot mistake it for a clean close and no port stays in
      * TIME_WAIT.
      */
-    final void abort(Fault fault, String reason) {
+    final void abort(LinkFault fault, String reason) {
         if (ending == null) {
             reset(channel);
             end(fault, reason);
@@ -417,13 +417,13 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
         }
     }
 
-    final void end(Fault fault, String reason) {
+    final void end(LinkFault fault, String reason) {
         ending(fault, reason);
         channel.close();
     }
 
     /** Records the close reason. From now on the handler receives only {@link LinkHandler#closed}. */
-    final void ending(Fault fault, String reason) {
+    final void ending(LinkFault fault, String reason) {
         if (ending == null) {
             ending = fault;
             endReason = reason;
@@ -437,14 +437,14 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
     /** Closes the link after a failed write. */
     final void failed(@Nullable Throwable cause) {
         if (ending == null) {
-            end(cause == null ? Fault.FAILED : Fault.of(cause), "cannot write: " + Fault.text(cause));
+            end(cause == null ? LinkFault.FAILED : LinkFault.of(cause), "cannot write: " + LinkFault.text(cause));
         }
     }
 
     /** Closes the link after its handler has thrown. */
     final void broken(Throwable cause) {
         driver.failed("the handler of a link to " + channel.remoteAddress() + " threw; the link is closed", cause);
-        abort(Fault.BROKEN_HANDLER, "its handler threw " + cause);
+        abort(LinkFault.BROKEN_HANDLER, "its handler threw " + cause);
     }
 
     @Override
@@ -456,43 +456,43 @@ class TcpLink extends ChannelInboundHandlerAdapter implements Link {
         if (ending != null) {
             return;
         }
-        if (!Fault.ofSystem(cause)) {
+        if (!LinkFault.isSystemError(cause)) {
             driver.failed("a link to " + channel.remoteAddress() + " was closed because of a bug in Starling", cause);
         }
-        end(Fault.of(cause), "cannot read: " + Fault.text(cause));
+        end(LinkFault.of(cause), "cannot read: " + LinkFault.text(cause));
     }
 
     @Override
     public final void channelInactive(ChannelHandlerContext context) {
-        gone();
+        onClosed();
     }
 
-    private void gone() {
-        outbox.tellNow();
-        outbox.release();
-        ArrayDeque<ByteBuf> kept = waiting;
-        if (kept != null) {
-            kept.forEach(ByteBuf::release);
+    private void onClosed() {
+        sendQueue.reportSent();
+        sendQueue.release();
+        ArrayDeque<ByteBuf> buffered = waiting;
+        if (buffered != null) {
+            buffered.forEach(ByteBuf::release);
             waiting = null;
         }
-        ending(Fault.RESET, "the connection was closed");
+        ending(LinkFault.RESET, "the connection was closed");
         if (begun) {
             begun = false;
             driver.counts().open.decrement();
-            tellClosed();
+            reportClosed();
         }
     }
 
-    private void tellClosed() {
-        LinkHandler told = handler;
-        Fault fault = ending;
+    private void reportClosed() {
+        LinkHandler current = handler;
+        LinkFault fault = ending;
         handler = null;
-        if (told == null || fault == null) {
+        if (current == null || fault == null) {
             return;
         }
         driver.counts().closed(fault);
         try {
-            told.closed(fault.code, endReason);
+            current.closed(fault.code, endReason);
         } catch (RuntimeException | Error e) {
             driver.failed("the handler of a link threw when it was closed", e);
         }

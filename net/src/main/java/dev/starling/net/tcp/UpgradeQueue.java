@@ -19,7 +19,7 @@ final class UpgradeQueue {
     void add(ServerUpgrade upgrade) {
         ServerUpgrade oldest = enter(upgrade);
         if (oldest != null) {
-            oldest.makeWay();
+            oldest.evict();
         }
     }
 

@@ -23,9 +23,9 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
 
     private static final long PONG_EVERY_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** The time allowed for the closing handshake. */
-    private static final long FAREWELL_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
 
-    private final LinkAddress.Kind kind;
+    private final TcpAddress.Kind kind;
     private final boolean client;
     private final FrameReader frames;
     private int pongs = PONGS_MAX;
@@ -38,7 +38,7 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
      *
      * @param client whether this side is the client, which masks its frames
      */
-    WsLink(SocketLinks driver, DriverLoop loop, SocketChannel channel, LinkAddress.Kind kind, boolean client) {
+    WsLink(SocketLinkDriver driver, DriverLoop loop, SocketChannel channel, TcpAddress.Kind kind, boolean client) {
         super(driver, loop, channel, FrameHead.headroom(client));
         this.kind = kind;
         this.client = client;
@@ -46,12 +46,12 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
     }
 
     @Override
-    LinkAddress.Kind kind() {
+    TcpAddress.Kind kind() {
         return kind;
     }
 
     @Override
-    void seal(ByteBuf chunk) {
+    void frame(ByteBuf chunk) {
         FrameHead.seal(chunk, FrameHead.BINARY, client, mask());
     }
 
@@ -64,7 +64,7 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
     }
 
     @Override
-    ByteBuf farewell() {
+    ByteBuf closeFrame() {
         return control(FrameHead.CLOSE, FrameHead.closing(FrameHead.NORMAL, ""));
     }
 
@@ -97,13 +97,13 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
 
     @Override
     public void ping(byte[] payload) {
-        if (outbox.isFinishing()) {
+        if (sendQueue.isFinishing()) {
             return;
         }
-        if (outbox.isHeldBack()) {
+        if (sendQueue.isBlocked()) {
             pong = payload;
         } else if (mayPong()) {
-            outbox.control(control(FrameHead.PONG, payload));
+            sendQueue.control(control(FrameHead.PONG, payload));
         } else {
             driver.counts().pingsIgnored.increment();
         }
@@ -114,7 +114,7 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
         byte[] payload = pong;
         pong = null;
         if (payload != null && !isEnding() && mayPong()) {
-            outbox.control(control(FrameHead.PONG, payload));
+            sendQueue.control(control(FrameHead.PONG, payload));
         }
     }
 
@@ -142,7 +142,7 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
             peerFinished();
         } else {
             abort(
-                    Fault.RESET,
+                    LinkFault.RESET,
                     "the other side sent Close " + code + (reason.isEmpty() ? "" : ": " + printable(reason)));
         }
     }
@@ -158,7 +158,7 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
     @Override
     void exhausted() {
         if (!hasPeerFinished()) {
-            end(Fault.RESET, "the connection ended without a Close");
+            end(LinkFault.RESET, "the connection ended without a Close");
         } else if (hasFinished()) {
             super.bothFinished();
         }
@@ -175,8 +175,8 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
     }
 
     private void refuse(FrameException fault) {
-        ending(Fault.BAD_FRAME, "the other side sent " + fault.reason);
-        outbox.release();
+        ending(LinkFault.BAD_FRAME, "the other side sent " + fault.reason);
+        sendQueue.release();
         ByteBuf close = control(FrameHead.CLOSE, FrameHead.closing(fault.closeCode, fault.reason));
         channel.writeAndFlush(close).addListener(ChannelFutureListener.CLOSE);
         // The Close frame may never be sent.
@@ -188,7 +188,7 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
      * link.
      */
     private void unlessClosed(Runnable task) {
-        Future<?> entry = loop.io().schedule(task, FAREWELL_NS, TimeUnit.NANOSECONDS);
+        Future<?> entry = loop.io().schedule(task, CLOSE_TIMEOUT_NS, TimeUnit.NANOSECONDS);
         channel.closeFuture().addListener(closed -> entry.cancel(false));
     }
 }

@@ -5,7 +5,7 @@
  * <pre>
  *   IoLoops ── one per world: the event loops of net.loop, DNS and TLS
  *      │ driver()
- *   SocketLinks ── one per peer ─── DriverLoop ×n: its view of the loops
+ *   SocketLinkDriver ── one per peer ─── DriverLoop ×n: its view of the loops
  *      ├─ TcpDialAttempt ─┐                                            ┌─► TcpLink  plain bytes
  *      │                  ├─► for /ws: ClientUpgrade, ServerUpgrade ───┤
  *      └─ TcpListener ────┘                                            └─► WsLink   WebSocket frames

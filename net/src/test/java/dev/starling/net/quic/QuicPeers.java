@@ -6,7 +6,7 @@ import dev.starling.identity.Identity;
 import dev.starling.net.RealWorld;
 import dev.starling.net.tcp.IoLoops;
 import dev.starling.net.tcp.LinkOptions;
-import dev.starling.net.tcp.SocketLinks;
+import dev.starling.net.tcp.SocketLinkDriver;
 import dev.starling.net.udp.WorldClock;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerOptions;
@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 final class QuicPeers implements AutoCloseable {
     final List<String> failures = new ArrayList<>();
     private final IoLoops loops = IoLoops.open(LinkOptions.DEFAULT.loops(1), WorldClock.system(), this::failed);
-    private final SocketLinks links = loops.driver();
+    private final SocketLinkDriver links = loops.driver();
     private final RealWorld world = RealWorld.open(this::failed);
     private final Map<PeerId, QuicTransport> transports = new LinkedHashMap<>();
     private int opened;

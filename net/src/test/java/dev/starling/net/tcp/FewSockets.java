@@ -24,7 +24,7 @@ final class FewSockets {
                 LinkOptions.DEFAULT.epoll(arguments[0].equals("EPOLL")).loops(1);
         options = new LinkOptions(1, true, options.epoll(), 64, 4096, Duration.ofMillis(300), Duration.ofSeconds(9), 9);
         try (IoLoops loops = IoLoops.open(options, WorldClock.system(), (text, cause) -> cause.printStackTrace())) {
-            SocketLinks links = loops.driver();
+            SocketLinkDriver links = loops.driver();
             Listening listening =
                     links.listen(Multiaddr.parse("/ip4/127.0.0.1/tcp/0"), link -> new Recorder().accepted(link));
             Multiaddr address = listening.addresses().getFirst();
@@ -32,7 +32,7 @@ final class FewSockets {
             tell(dial(links, address));
             tell(dial(links, Multiaddr.parse("/ip4/127.0.0.1/tcp/1")));
             failedAccepts(links);
-            Fault.of(new IOException("x", new IOException("Too many open files")));
+            LinkFault.of(new IOException("x", new IOException("Too many open files")));
             List<FileInputStream> all = useUp();
             tell("transport " + loops.transport);
             tell("port " + address.endpoint().orElseThrow().port());
@@ -57,22 +57,22 @@ final class FewSockets {
         }
     }
 
-    private static int turn(SocketLinks links) throws InterruptedException {
+    private static int turn(SocketLinkDriver links) throws InterruptedException {
         CountDownLatch turned = new CountDownLatch(1);
         links.home().execute(turned::countDown);
         turned.await();
         return 1;
     }
 
-    private static long failedAccepts(SocketLinks links) {
+    private static long failedAccepts(SocketLinkDriver links) {
         return links.counters().getOrDefault("link-accepts-failed", 0L);
     }
 
-    private static long accepted(SocketLinks links) {
+    private static long accepted(SocketLinkDriver links) {
         return links.counters().getOrDefault("links-accepted", 0L);
     }
 
-    private static String dial(SocketLinks links, Multiaddr address) throws InterruptedException {
+    private static String dial(SocketLinkDriver links, Multiaddr address) throws InterruptedException {
         BlockingQueue<String> answer = new ArrayBlockingQueue<>(1);
         links.dial(
                 address,

@@ -22,7 +22,7 @@ final class Ground implements AutoCloseable {
         loops = IoLoops.open(options, WorldClock.system(), (text, cause) -> failures.add(text + ": " + cause));
     }
 
-    SocketLinks links() {
+    SocketLinkDriver links() {
         return loops.driver();
     }
 

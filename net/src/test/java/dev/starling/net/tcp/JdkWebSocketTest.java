@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /** Our WebSocket listener as the JDK's own client sees it. */
 class JdkWebSocketTest {
     private final Ground ground = new Ground(LinkOptions.DEFAULT);
-    private final SocketLinks links = ground.links();
+    private final SocketLinkDriver links = ground.links();
     private final HttpClient http = HttpClient.newHttpClient();
     private final Client client = new Client();
 

@@ -44,7 +44,7 @@ class ProxyTunnelTest implements LinkHandler {
     @Override
     public void closed(String code, String reason) {}
 
-    private void dial(SocketLinks links, String proxy, String host, Predicate<IpAddress> allowed) {
+    private void dial(SocketLinkDriver links, String proxy, String host, Predicate<IpAddress> allowed) {
         ProxySettings proxies = new ProxySettings(Map.of("http_proxy", proxy));
         assertThat(links.dialThroughProxy(proxies, host, 4001, allowed, link -> this, (code, why) -> events.add(why)))
                 .isPresent();
@@ -67,7 +67,7 @@ class ProxyTunnelTest implements LinkHandler {
         try (ServerSocket relay = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
                 LoopbackProxy proxy = new LoopbackProxy(relay.getLocalPort());
                 Ground ground = new Ground(LinkOptions.DEFAULT.epoll(epoll));
-                SocketLinks links = ground.links()) {
+                SocketLinkDriver links = ground.links()) {
             dial(links, proxy.url(), "relay.test", ip -> true);
             try (Socket accepted = relay.accept()) {
                 accepted.getOutputStream().write('x');
@@ -82,7 +82,7 @@ class ProxyTunnelTest implements LinkHandler {
     void a_filtered_address_and_an_invalid_variable_fail_the_dial() throws Exception {
         try (LoopbackProxy proxy = new LoopbackProxy(0);
                 Ground ground = new Ground(LinkOptions.DEFAULT);
-                SocketLinks links = ground.links()) {
+                SocketLinkDriver links = ground.links()) {
             dial(links, proxy.url(), "192.0.2.7", ip -> false);
             assertThat(events.take()).contains("192.0.2.7, port 4001", "not allowed");
             dial(links, "ftp://127.0.0.1:1", "relay.test", ip -> true);

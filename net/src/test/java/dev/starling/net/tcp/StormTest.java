@@ -75,8 +75,8 @@ class StormTest {
     private static void storm(boolean epoll, String kind) throws InterruptedException {
         long before = sockets();
         try (Ground ground = new Ground(LinkOptions.DEFAULT.epoll(epoll))) {
-            SocketLinks from = ground.links();
-            SocketLinks to = ground.links();
+            SocketLinkDriver from = ground.links();
+            SocketLinkDriver to = ground.links();
             Listening listening = to.listen(
                     Multiaddr.parse("/ip4/127.0.0.1/tcp/0" + kind),
                     link -> new Recorder().counting().accepted(link));
@@ -143,7 +143,7 @@ class StormTest {
         // A backlog that is full and stays so: the kernel drops what comes to it, as a firewall would.
         try (ServerSocket deaf = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
                 Ground ground = new Ground(LinkOptions.DEFAULT)) {
-            SocketLinks links = ground.links();
+            SocketLinkDriver links = ground.links();
             long before = sockets();
             Multiaddr address = Multiaddr.parse("/ip4/127.0.0.1/tcp/" + deaf.getLocalPort());
             AtomicInteger called = new AtomicInteger();
@@ -180,8 +180,8 @@ class StormTest {
     }
 
     private static void closeInTheMiddle(Ground ground, int round) {
-        SocketLinks from = ground.links();
-        SocketLinks to = ground.links();
+        SocketLinkDriver from = ground.links();
+        SocketLinkDriver to = ground.links();
         List<Recorder> recorders = new ArrayList<>();
         AtomicReference<String> after = new AtomicReference<>("");
         Multiaddr any = Multiaddr.parse("/ip4/127.0.0.1/tcp/0" + (round % 2 == 0 ? "" : "/ws"));
@@ -196,7 +196,7 @@ class StormTest {
             from.dial(listening.addresses().getFirst(), dialer.acceptor(), (code, reason) -> after.set(reason));
         }
         hesitate(round * 100);
-        SocketLinks first = round % 3 == 0 ? to : from;
+        SocketLinkDriver first = round % 3 == 0 ? to : from;
         first.close();
         (first == to ? from : to).close();
         for (Recorder recorder : recorders) {

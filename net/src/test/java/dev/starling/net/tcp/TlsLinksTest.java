@@ -39,7 +39,7 @@ class TlsLinksTest {
     private static Path key;
 
     private final Ground ground = new Ground(LinkOptions.DEFAULT);
-    private final SocketLinks links = ground.links();
+    private final SocketLinkDriver links = ground.links();
 
     @BeforeAll
     static void certify() throws IOException, GeneralSecurityException {

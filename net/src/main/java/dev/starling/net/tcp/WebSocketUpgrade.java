@@ -20,18 +20,18 @@ import org.jspecify.annotations.Nullable;
  * The WebSocket opening handshake. It is the channel's only handler until a {@link WsLink} replaces it. Confined to its
  * event loop.
  */
-abstract class Upgrade extends ChannelInboundHandlerAdapter {
+abstract class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
     private static final String ENDED = "the connection ended inside the HTTP exchange";
 
-    final SocketLinks driver;
+    final SocketLinkDriver driver;
     final DriverLoop loop;
     final SocketChannel channel;
-    private final LinkAddress.Kind kind;
+    private final TcpAddress.Kind kind;
     private final HttpHead.Collector collector = new HttpHead.Collector();
     private @Nullable Future<?> timeout;
     private boolean over;
 
-    Upgrade(SocketLinks driver, DriverLoop loop, SocketChannel channel, LinkAddress.Kind kind) {
+    WebSocketUpgrade(SocketLinkDriver driver, DriverLoop loop, SocketChannel channel, TcpAddress.Kind kind) {
         this.driver = driver;
         this.loop = loop;
         this.channel = channel;
@@ -42,7 +42,7 @@ abstract class Upgrade extends ChannelInboundHandlerAdapter {
     final void begin(int timesLonger) {
         long ns = timesLonger * driver.options().upgradeTimeout().toNanos();
         timeout = loop.io()
-                .schedule(() -> fail(Fault.TIMEOUT, "the HTTP exchange took too long"), ns, TimeUnit.NANOSECONDS);
+                .schedule(() -> fail(LinkFault.TIMEOUT, "the HTTP exchange took too long"), ns, TimeUnit.NANOSECONDS);
         channel.config().setAutoRead(true);
     }
 
@@ -53,7 +53,7 @@ abstract class Upgrade extends ChannelInboundHandlerAdapter {
     abstract void refuse(HttpException why);
 
     /** Reports that the handshake has failed. The channel is being closed. */
-    abstract void failed(Fault fault, String reason);
+    abstract void failed(LinkFault fault, String reason);
 
     @Override
     public final void channelRead(ChannelHandlerContext context, Object message) {
@@ -67,7 +67,7 @@ abstract class Upgrade extends ChannelInboundHandlerAdapter {
             }
         } catch (HttpException e) {
             over = true;
-            forget();
+            cancelTimeout();
             refuse(e);
         } finally {
             if (!handedOn) {
@@ -89,7 +89,7 @@ abstract class Upgrade extends ChannelInboundHandlerAdapter {
     /** Replaces this handler with the link. */
     final WsLink upgraded(boolean client) {
         over = true;
-        forget();
+        cancelTimeout();
         channel.config().setAutoRead(false);
         WsLink link = new WsLink(driver, loop, channel, kind, client);
         channel.pipeline().replace(this, null, link);
@@ -102,11 +102,11 @@ abstract class Upgrade extends ChannelInboundHandlerAdapter {
         return channel.writeAndFlush(bytes);
     }
 
-    final void fail(Fault fault, String reason) {
+    final void fail(LinkFault fault, String reason) {
         if (!over) {
             over = true;
-            forget();
-            if (fault != Fault.TLS) {
+            cancelTimeout();
+            if (fault != LinkFault.TLS) {
                 // A reset would discard the TLS alert that gives the reason.
                 TcpLink.reset(channel);
             }
@@ -115,7 +115,7 @@ abstract class Upgrade extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void forget() {
+    private void cancelTimeout() {
         Future<?> waiting = timeout;
         if (waiting != null) {
             waiting.cancel(false);
@@ -126,23 +126,23 @@ abstract class Upgrade extends ChannelInboundHandlerAdapter {
     @Override
     public final void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event == ChannelInputShutdownEvent.INSTANCE) {
-            fail(Fault.RESET, ENDED);
+            fail(LinkFault.RESET, ENDED);
         } else if (event instanceof SslHandshakeCompletionEvent done && !done.isSuccess()) {
-            fail(Fault.of(done.cause()), Fault.why(done.cause()));
+            fail(LinkFault.of(done.cause()), LinkFault.explain(done.cause()));
         }
     }
 
     @Override
     public final void channelInactive(ChannelHandlerContext context) {
-        fail(Fault.RESET, ENDED);
+        fail(LinkFault.RESET, ENDED);
     }
 
     @Override
     public final void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (!Fault.ofSystem(cause)) {
+        if (!LinkFault.isSystemError(cause)) {
             driver.failed("a WebSocket handshake failed because of a bug in Starling", cause);
         }
-        fail(Fault.of(cause), Fault.of(cause) == Fault.TLS ? Fault.why(cause) : "cannot read: " + Fault.text(cause));
+        fail(LinkFault.of(cause), LinkFault.of(cause) == LinkFault.TLS ? LinkFault.explain(cause) : "cannot read: " + LinkFault.text(cause));
         context.close();
     }
 }

@@ -14,18 +14,18 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** A bound TCP port, and the only handler of its channel. It assigns accepted connections to the loops round robin. */
-final class TcpListening extends ChannelInboundHandlerAdapter implements Listening {
-    private final SocketLinks driver;
+final class TcpListener extends ChannelInboundHandlerAdapter implements Listening {
+    private final SocketLinkDriver driver;
     private final DriverLoop loop;
     private final ServerSocketChannel channel;
-    private final LinkAddress wanted;
+    private final TcpAddress wanted;
     private final LinkAcceptor acceptor;
 
-    TcpListening(
-            SocketLinks driver,
+    TcpListener(
+            SocketLinkDriver driver,
             DriverLoop loop,
             ServerSocketChannel channel,
-            LinkAddress wanted,
+            TcpAddress wanted,
             LinkAcceptor acceptor) {
         this.driver = driver;
         this.loop = loop;
@@ -60,14 +60,14 @@ final class TcpListening extends ChannelInboundHandlerAdapter implements Listeni
         try {
             DriverLoop to = driver.next();
             driver.configure(child);
-            if (wanted.kind() == LinkAddress.Kind.WSS) {
+            if (wanted.kind() == TcpAddress.Kind.WSS) {
                 child.pipeline().addLast(driver.tls().accepted(EventLoops.buffers(), loop.nowNs()));
             }
             child.pipeline()
                     .addLast(
                             wanted.ws()
                                     ? new ServerUpgrade(driver, to, child, wanted, acceptor)
-                                    : new Accepted(driver, to, child, acceptor));
+                                    : new AcceptedLink(driver, to, child, acceptor));
             to.io().register(child).addListener(registered -> driver.registered(child));
         } catch (RuntimeException e) {
             // The remote peer has disconnected, or the world is closed.
@@ -90,17 +90,17 @@ final class TcpListening extends ChannelInboundHandlerAdapter implements Listeni
     }
 
     /** An accepted plain TCP connection, which needs no upgrade. */
-    private static final class Accepted extends TcpLink {
+    private static final class AcceptedLink extends TcpLink {
         private final LinkAcceptor acceptor;
 
-        Accepted(SocketLinks driver, DriverLoop loop, SocketChannel channel, LinkAcceptor acceptor) {
+        AcceptedLink(SocketLinkDriver driver, DriverLoop loop, SocketChannel channel, LinkAcceptor acceptor) {
             super(driver, loop, channel);
             this.acceptor = acceptor;
         }
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            if (hasEnds(channel)) {
+            if (hasAddresses(channel)) {
                 driver.counts().accepted.increment();
                 begin(acceptor);
             } else {
@@ -112,12 +112,12 @@ final class TcpListening extends ChannelInboundHandlerAdapter implements Listeni
 
     @Override
     public void close() {
-        SocketLinks.refuseOn(loop);
+        SocketLinkDriver.requireOffLoop(loop);
         forget();
         channel.close().awaitUninterruptibly();
         CountDownLatch done = new CountDownLatch(1);
         loop.afterNextPoll(done);
-        SocketLinks.await(done, List.of(loop));
+        SocketLinkDriver.await(done, List.of(loop));
     }
 
     /** Starts to close the listener without waiting for the port to be released. */

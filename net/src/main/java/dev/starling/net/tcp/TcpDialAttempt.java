@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *      └──────────┴───────► CANCELLED
  * </pre>
  */
-final class TcpDialing implements Dialing, ChannelFutureListener {
+final class TcpDialAttempt implements Dialing, ChannelFutureListener {
     private enum State {
         DIALING,
         CONNECTED,
@@ -35,7 +35,7 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
         CANCELLED
     }
 
-    private final SocketLinks driver;
+    private final SocketLinkDriver driver;
     private final DriverLoop loop;
     private final String address;
     private final LinkAcceptor acceptor;
@@ -45,7 +45,7 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
     private @Nullable TcpLink link;
     private @Nullable ClientUpgrade upgrade;
 
-    TcpDialing(SocketLinks driver, DriverLoop loop, String address, LinkAcceptor acceptor, Failure failure) {
+    TcpDialAttempt(SocketLinkDriver driver, DriverLoop loop, String address, LinkAcceptor acceptor, Failure failure) {
         this.driver = driver;
         this.loop = loop;
         this.address = address;
@@ -54,24 +54,24 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
     }
 
     /** Dials from the default local port. Called on the link's loop. */
-    void begin(LinkAddress to) {
-        begin(to, driver.ports.towards(to, loop.nowNs()));
+    void begin(TcpAddress to) {
+        begin(to, driver.ports.sourceFor(to, loop.nowNs()));
     }
 
     /** Dials from the listening port. Called on the link's loop. */
-    void beginFromOwnPort(LinkAddress to) {
-        begin(to, driver.ports.own(to));
+    void beginFromOwnPort(TcpAddress to) {
+        begin(to, driver.ports.listeningSource(to));
     }
 
     /** Dials from an ephemeral port. Called on the link's loop. */
-    void beginFromAnyPort(LinkAddress to) {
+    void beginFromAnyPort(TcpAddress to) {
         begin(to, null);
     }
 
     /** Dials from a given local address. Called on the link's loop. */
-    void beginFromAddress(IpAddress own, LinkAddress to) {
+    void beginFromAddress(IpAddress own, TcpAddress to) {
         if (own.v4() != to.ip().v4()) {
-            failed(Fault.BAD_ADDRESS, "it cannot be reached from " + own);
+            failed(LinkFault.BAD_ADDRESS, "it cannot be reached from " + own);
             return;
         }
         try {
@@ -81,7 +81,7 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
         }
     }
 
-    private void begin(LinkAddress to, @Nullable InetSocketAddress from) {
+    private void begin(TcpAddress to, @Nullable InetSocketAddress from) {
         if (state.get() != State.DIALING) {
             return;
         }
@@ -92,8 +92,8 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
             driver.configure(made);
             if (to.ws()) {
                 upgrade = new ClientUpgrade(driver, loop, made, this, to);
-                if (to.kind() == LinkAddress.Kind.WSS) {
-                    made.pipeline().addLast(driver.tls().dialed(EventLoops.buffers(), to.certified(), to.port()));
+                if (to.kind() == TcpAddress.Kind.WSS) {
+                    made.pipeline().addLast(driver.tls().dialed(EventLoops.buffers(), to.certificateName(), to.port()));
                 }
                 made.pipeline().addLast(upgrade);
             } else {
@@ -108,11 +108,11 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
                 made.connect(to.socket(), from).addListener(this);
             } else {
                 driver.ports.share(made);
-                made.connect(to.socket(), from).addListener((ChannelFuture future) -> fromThere(future, to));
+                made.connect(to.socket(), from).addListener((ChannelFuture future) -> retryIfPortInUse(future, to));
             }
         } catch (RuntimeException e) {
             close();
-            failed(Fault.of(e), Fault.why(e));
+            failed(LinkFault.of(e), LinkFault.explain(e));
         }
     }
 
@@ -136,7 +136,7 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
             registered.addListener(this);
         } catch (RuntimeException e) {
             close();
-            failed(Fault.of(e), Fault.why(e));
+            failed(LinkFault.of(e), LinkFault.explain(e));
         }
     }
 
@@ -144,8 +144,8 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
      * Falls back to an ephemeral port if an existing or recent connection to the destination occupies the listening
      * port.
      */
-    private void fromThere(ChannelFuture future, LinkAddress to) {
-        if (!future.isSuccess() && Fault.of(future.cause()) == Fault.NO_PORT) {
+    private void retryIfPortInUse(ChannelFuture future, TcpAddress to) {
+        if (!future.isSuccess() && LinkFault.of(future.cause()) == LinkFault.NO_PORT) {
             close();
             begin(to, null);
         } else {
@@ -159,18 +159,18 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
         SocketChannel made = channel;
         if (!future.isSuccess()) {
             close();
-            failed(Fault.of(future.cause()), Fault.why(future.cause()));
+            failed(LinkFault.of(future.cause()), LinkFault.explain(future.cause()));
         } else if (state.get() != State.DIALING) {
             close();
-        } else if (made == null || !TcpLink.hasEnds(made)) {
+        } else if (made == null || !TcpLink.hasAddresses(made)) {
             close();
-            failed(Fault.RESET, "the connection was closed at once");
+            failed(LinkFault.RESET, "the connection was closed at once");
         } else if (made.localAddress().equals(made.remoteAddress())) {
             // A TCP self-connect: the kernel chose the dialed port as the local port.
             close();
-            failed(Fault.REFUSED, "nothing listens there; the socket connected to itself");
+            failed(LinkFault.REFUSED, "nothing listens there; the socket connected to itself");
         } else if (upgrade != null) {
-            upgrade.ask();
+            upgrade.sendRequest();
         } else if (link != null) {
             connected(link);
         }
@@ -187,7 +187,7 @@ final class TcpDialing implements Dialing, ChannelFutureListener {
     }
 
     /** Fails the attempt. Thread-safe. */
-    void failed(Fault fault, String reason) {
+    void failed(LinkFault fault, String reason) {
         // Closing the driver cancels its attempts and does not count as their failure.
         State next = driver.isClosing() ? State.CANCELLED : State.FAILING;
         if (!state.compareAndSet(State.DIALING, next) || next == State.CANCELLED) {

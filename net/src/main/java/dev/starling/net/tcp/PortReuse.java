@@ -20,22 +20,22 @@ import org.jspecify.annotations.Nullable;
  * connection on which both act as initiator (simultaneous open, RFC 9293). So does a host without SO_REUSEPORT.
  * Thread-safe.
  */
-final class ListeningPorts {
+final class PortReuse {
     private final NettyTransport transport;
     /** The time for which the interface addresses are cached. */
-    private static final long LOOK_NS = 2_000_000_000L;
+    private static final long CACHE_NS = 2_000_000_000L;
 
     private final Map<SocketProtocolFamily, InetSocketAddress> from = new EnumMap<>(SocketProtocolFamily.class);
     private List<IpAddress> own = List.of();
-    private long lookedNs = Long.MIN_VALUE / 2;
+    private long refreshedNs = Long.MIN_VALUE / 2;
 
-    ListeningPorts(NettyTransport transport) {
+    PortReuse(NettyTransport transport) {
         this.transport = transport;
     }
 
     /** Tests whether a listener on this address should set SO_REUSEPORT. Loopback listeners do not need it. */
-    boolean shares(LinkAddress wanted) {
-        return wanted.kind() == LinkAddress.Kind.PLAIN
+    boolean shares(TcpAddress wanted) {
+        return wanted.kind() == TcpAddress.Kind.PLAIN
                 && !wanted.ip().isLoopback()
                 && wanted.zone().isEmpty()
                 && NettyTransport.SUPPORTS_REUSE_PORT;
@@ -48,7 +48,7 @@ final class ListeningPorts {
     }
 
     /** Registers a listener whose port can be reused. */
-    synchronized void listens(LinkAddress wanted, int port) {
+    synchronized void addListener(TcpAddress wanted, int port) {
         try {
             InetAddress all = InetAddress.getByAddress(new byte[wanted.ip().v4() ? 4 : 16]);
             from.putIfAbsent(wanted.family(), new InetSocketAddress(all, port));
@@ -65,21 +65,21 @@ final class ListeningPorts {
      * Returns the local address to dial from, or null for an ephemeral port. Private destinations and WebSocket servers
      * need no reuse.
      */
-    synchronized @Nullable InetSocketAddress towards(LinkAddress to, long nowNs) {
+    synchronized @Nullable InetSocketAddress sourceFor(TcpAddress to, long nowNs) {
         IpAddress ip = to.ip();
         InetSocketAddress port = from.get(to.family());
         return port == null || to.ws() || ip.isLoopback() || ip.isPrivate() || isPublic(ip.v4(), nowNs) ? null : port;
     }
 
     /** Returns the local address for a hole punch, or null if there is no matching listener. */
-    synchronized @Nullable InetSocketAddress own(LinkAddress to) {
+    synchronized @Nullable InetSocketAddress listeningSource(TcpAddress to) {
         return to.ws() ? null : from.get(to.family());
     }
 
     /** Tests whether this machine has a public address of a family. */
     private boolean isPublic(boolean v4, long nowNs) {
-        if (nowNs - lookedNs > LOOK_NS) {
-            lookedNs = nowNs;
+        if (nowNs - refreshedNs > CACHE_NS) {
+            refreshedNs = nowNs;
             own = InterfaceAddresses.own();
         }
         return own.stream().anyMatch(ip -> ip.v4() == v4 && !ip.isPrivate() && !ip.isLoopback());

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The reason why a link closed or could not be established. The codes appear in events and in counter names. */
-public enum Fault {
+public enum LinkFault {
     /** Both sides finished. */
     FINISHED("finished"),
     /** This side aborted the link. */
@@ -49,7 +49,7 @@ public enum Fault {
     /** The code that appears in events and in counter names. */
     public final String code;
 
-    Fault(String code) {
+    LinkFault(String code) {
         this.code = code;
     }
 
@@ -57,7 +57,7 @@ public enum Fault {
      * Classifies a socket exception. Netty's epoll transport and the JDK use different types, and only the messages are
      * alike.
      */
-    public static Fault of(Throwable cause) {
+    public static LinkFault of(Throwable cause) {
         if (cause instanceof ConnectTimeoutException) {
             return TIMEOUT;
         }
@@ -75,12 +75,12 @@ public enum Fault {
         if (cause instanceof ClosedChannelException) {
             return RESET;
         }
-        Fault told = told(cause);
+        LinkFault classified = fromMessage(cause);
         Throwable inner = cause.getCause();
-        return told == FAILED && inner != null ? of(inner) : told;
+        return classified == FAILED && inner != null ? of(inner) : classified;
     }
 
-    private static Fault told(Throwable cause) {
+    private static LinkFault fromMessage(Throwable cause) {
         String text = text(cause).toLowerCase(Locale.ROOT);
         if (text.contains("refused")) {
             return REFUSED;
@@ -110,13 +110,13 @@ public enum Fault {
     }
 
     /** Tests whether an exception comes from a system call and not from a bug. */
-    static boolean ofSystem(Throwable cause) {
+    static boolean isSystemError(Throwable cause) {
         // Netty's decoders, including the TLS handler, wrap the cause.
         return cause instanceof IOException || cause.getCause() instanceof IOException;
     }
 
     /** Returns an actionable explanation of a failed connection, or the system's message if that is more specific. */
-    public static String why(Throwable cause) {
+    public static String explain(Throwable cause) {
         return switch (of(cause)) {
             case REFUSED -> "connection refused: nothing listens there";
             case UNREACHABLE -> "no route to it: another network, or a firewall on the way";
@@ -131,7 +131,7 @@ public enum Fault {
     }
 
     /** Matches what Netty adds to a system message: the system call with its error number, and the address. */
-    private static final Pattern AROUND = Pattern.compile(
+    private static final Pattern NETTY_DECORATION = Pattern.compile(
             "^(?:null|[a-zA-Z]+\\(\\.\\.\\) failed(?: with error\\(-?[0-9]+\\))?)(?:: |$)|: [^ ]*/[^ ]+:[0-9]+$");
 
     /** Returns the system's message without Netty's additions. */
@@ -142,7 +142,7 @@ public enum Fault {
         if (cause instanceof Errors.NativeIoException nativeCause && nativeCause.getMessage() == null) {
             return "error " + nativeCause.expectedErr();
         }
-        String message = AROUND.matcher(String.valueOf(cause.getMessage())).replaceAll("");
+        String message = NETTY_DECORATION.matcher(String.valueOf(cause.getMessage())).replaceAll("");
         return message.isEmpty() || message.equals("null") ? cause.getClass().getSimpleName() : message;
     }
 }

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  * @param server the DNS name from which the address was resolved, or the empty string
  * @param path the HTTP path, starting with a slash
  */
-record LinkAddress(IpAddress ip, String zone, int port, Kind kind, String server, String path) {
+record TcpAddress(IpAddress ip, String zone, int port, Kind kind, String server, String path) {
     /** The protocol on top of TCP. */
     enum Kind {
         PLAIN,
@@ -48,7 +48,7 @@ record LinkAddress(IpAddress ip, String zone, int port, Kind kind, String server
      *
      * @throws IllegalArgumentException if it is of another kind; the message lists the supported forms
      */
-    static LinkAddress of(Multiaddr address) {
+    static TcpAddress of(Multiaddr address) {
         List<Component> all = new ArrayList<>(address.components());
         String zone = "";
         if (all.size() > 1 && all.getFirst().protocol() == MultiaddrProtocol.IP6ZONE) {
@@ -75,7 +75,7 @@ record LinkAddress(IpAddress ip, String zone, int port, Kind kind, String server
             server = component.protocol() == MultiaddrProtocol.SNI ? ascii(component.text()) : server;
             path = component.protocol() == MultiaddrProtocol.HTTP_PATH ? path(address, component) : path;
         }
-        return new LinkAddress(ip, zone, port, kind, server, path);
+        return new TcpAddress(ip, zone, port, kind, server, path);
     }
 
     /** Returns a name as TLS and HTTP carry it: in Punycode and without a trailing dot. */
@@ -144,8 +144,8 @@ record LinkAddress(IpAddress ip, String zone, int port, Kind kind, String server
     }
 
     /** Returns the address of one end of a socket. */
-    static LinkAddress of(InetSocketAddress socket, Kind kind) {
-        return new LinkAddress(IpAddress.of(socket.getAddress().getAddress()), "", socket.getPort(), kind, "", "/");
+    static TcpAddress of(InetSocketAddress socket, Kind kind) {
+        return new TcpAddress(IpAddress.of(socket.getAddress().getAddress()), "", socket.getPort(), kind, "", "/");
     }
 
     SocketProtocolFamily family() {
@@ -170,18 +170,18 @@ record LinkAddress(IpAddress ip, String zone, int port, Kind kind, String server
         }
     }
 
-    LinkAddress at(IpAddress otherIp, int otherPort) {
-        return new LinkAddress(otherIp, zone, otherPort, kind, server, path);
+    TcpAddress at(IpAddress otherIp, int otherPort) {
+        return new TcpAddress(otherIp, zone, otherPort, kind, server, path);
     }
 
     /** Returns the name for which the server's certificate must be valid. */
-    String certified() {
+    String certificateName() {
         return server.isEmpty() ? ip.toString() : server;
     }
 
     /** Returns the value of the Host header, without the port if it is the scheme's default. */
     String host() {
-        String host = server.isEmpty() && !ip.v4() ? "[" + ip + "]" : certified();
+        String host = server.isEmpty() && !ip.v4() ? "[" + ip + "]" : certificateName();
         return port == (kind == Kind.WSS ? HTTPS : HTTP) ? host : host + ":" + port;
     }
 

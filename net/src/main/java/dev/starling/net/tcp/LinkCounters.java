@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The counters of one link driver. They are updated on its loops and may be read on any thread. */
-public final class LinkCounts {
-    private static final Fault[] FAULTS = Fault.values();
+public final class LinkCounters {
+    private static final LinkFault[] FAULTS = LinkFault.values();
 
     public final LongAdder open = new LongAdder();
     public final LongAdder dialed = new LongAdder();
@@ -28,11 +28,11 @@ public final class LinkCounts {
     private final AtomicLongArray dialsFailed = new AtomicLongArray(FAULTS.length);
     private final AtomicLongArray closed = new AtomicLongArray(FAULTS.length);
 
-    public void dialFailed(Fault fault) {
+    public void dialFailed(LinkFault fault) {
         dialsFailed.incrementAndGet(fault.ordinal());
     }
 
-    public void closed(Fault fault) {
+    public void closed(LinkFault fault) {
         closed.incrementAndGet(fault.ordinal());
     }
 
@@ -48,7 +48,7 @@ public final class LinkCounts {
         all.put("ws-upgrades-refused", upgradesRefused.sum());
         all.put("ws-upgrades-dropped", upgradesDropped.sum());
         all.put("ws-pings-ignored", pingsIgnored.sum());
-        for (Fault fault : FAULTS) {
+        for (LinkFault fault : FAULTS) {
             put(all, "dials-failed-" + fault.code, dialsFailed.get(fault.ordinal()));
             put(all, "links-closed-" + fault.code, closed.get(fault.ordinal()));
         }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * held back and filled further, so many small flushes to a peer that does not read cost only their bytes and not a
  * chunk each.
  */
-final class Outbox implements ChannelFutureListener, Runnable {
+final class SendQueue implements ChannelFutureListener, Runnable {
     /** The size of a full chunk: a pool size class that fits a 65,537-byte Noise message and a WebSocket header. */
     static final int CHUNK_BYTES_MAX = 80 << 10;
 
@@ -29,27 +29,27 @@ final class Outbox implements ChannelFutureListener, Runnable {
     private @Nullable ByteBuf tail;
     private int nextBytes = CHUNK_BYTES_MIN;
     /** The number of chunks that were passed to the channel and have not been sent. */
-    private int handed;
+    private int inFlight;
 
     private int unflushed;
     private boolean tailWanted;
     private boolean finishing;
     private boolean drained;
-    private long untold;
-    private boolean telling;
+    private long unreportedBytes;
+    private boolean reportScheduled;
 
-    Outbox(TcpLink link, Channel channel, int headroom) {
+    SendQueue(TcpLink link, Channel channel, int headroom) {
         this.link = link;
         this.channel = channel;
         this.headroom = headroom;
     }
 
     /** The promise of one chunk, with its payload size and its size on the wire. */
-    private static final class Leaving extends DefaultChannelPromise {
+    private static final class ChunkPromise extends DefaultChannelPromise {
         final int stream;
         final int wire;
 
-        Leaving(Channel channel, int stream, int wire) {
+        ChunkPromise(Channel channel, int stream, int wire) {
             super(channel);
             this.stream = stream;
             this.wire = wire;
@@ -72,16 +72,16 @@ final class Outbox implements ChannelFutureListener, Runnable {
                 data.limit(limit);
             }
             if (to.maxWritableBytes() == 0) {
-                hand();
+                submit();
             }
         }
     }
 
     /** Sends a buffer as a chunk of its own, without copying it. */
-    void lend(ByteBuffer data) {
+    void writeUncopied(ByteBuffer data) {
         if (!finishing && data.hasRemaining()) {
-            hand();
-            hand(Unpooled.wrappedBuffer(data), data.remaining());
+            submit();
+            submit(Unpooled.wrappedBuffer(data), data.remaining());
         }
         data.position(data.limit());
     }
@@ -98,7 +98,7 @@ final class Outbox implements ChannelFutureListener, Runnable {
     }
 
     /** Passes the current chunk to the channel, which sends it on the next flush. */
-    private void hand() {
+    private void submit() {
         ByteBuf chunk = tail;
         if (chunk == null) {
             return;
@@ -110,43 +110,43 @@ final class Outbox implements ChannelFutureListener, Runnable {
         nextBytes = stream > CHUNK_BYTES_MAX / 2
                 ? CHUNK_BYTES_MAX
                 : Math.max(CHUNK_BYTES_MIN, Integer.highestOneBit(stream));
-        link.seal(chunk);
-        hand(chunk, stream);
+        link.frame(chunk);
+        submit(chunk, stream);
     }
 
-    private void hand(ByteBuf chunk, int stream) {
-        handed++;
+    private void submit(ByteBuf chunk, int stream) {
+        inFlight++;
         unflushed++;
-        Leaving leaving = new Leaving(channel, stream, chunk.readableBytes());
-        leaving.addListener(this);
-        channel.write(chunk, leaving);
+        ChunkPromise promise = new ChunkPromise(channel, stream, chunk.readableBytes());
+        promise.addListener(this);
+        channel.write(chunk, promise);
     }
 
     /** Sends a control frame after the complete chunks, and flushes it immediately. */
     void control(ByteBuf bytes) {
-        hand(bytes, 0);
-        flushHanded();
+        submit(bytes, 0);
+        flushSubmitted();
     }
 
     /** Tests whether the socket is currently not writable. */
-    boolean isHeldBack() {
-        return handed > unflushed;
+    boolean isBlocked() {
+        return inFlight > unflushed;
     }
 
     void flush() {
         if (tail != null) {
-            if (isHeldBack()) {
+            if (isBlocked()) {
                 tailWanted = true;
             } else {
-                hand();
+                submit();
             }
         }
         if (unflushed > 0) {
-            flushHanded();
+            flushSubmitted();
         }
     }
 
-    private void flushHanded() {
+    private void flushSubmitted() {
         unflushed = 0;
         channel.flush();
     }
@@ -154,12 +154,12 @@ final class Outbox implements ChannelFutureListener, Runnable {
     /** Sends the remaining data and {@code last}, and then calls {@link TcpLink#drained()}. */
     void finish(@Nullable ByteBuf last) {
         finishing = true;
-        hand();
+        submit();
         if (last != null) {
-            hand(last, 0);
+            submit(last, 0);
         }
-        flushHanded();
-        if (handed == 0) {
+        flushSubmitted();
+        if (inFlight == 0) {
             drained();
         }
     }
@@ -172,7 +172,7 @@ final class Outbox implements ChannelFutureListener, Runnable {
     }
 
     boolean isEmpty() {
-        return tail == null && handed == 0;
+        return tail == null && inFlight == 0;
     }
 
     boolean isFinishing() {
@@ -181,25 +181,25 @@ final class Outbox implements ChannelFutureListener, Runnable {
 
     @Override
     public void operationComplete(ChannelFuture future) {
-        handed--;
+        inFlight--;
         // If a write fails immediately, Netty may complete it before the flush has reset this count.
-        unflushed = Math.min(unflushed, handed);
+        unflushed = Math.min(unflushed, inFlight);
         if (!future.isSuccess()) {
             link.failed(future.cause());
             return;
         }
-        Leaving leaving = (Leaving) future;
-        link.left(leaving.wire);
-        tell(leaving.stream);
-        if (handed == 0) {
+        ChunkPromise promise = (ChunkPromise) future;
+        link.countSent(promise.wire);
+        scheduleReport(promise.stream);
+        if (inFlight == 0) {
             emptied();
         }
     }
 
     private void emptied() {
         if (tailWanted) {
-            hand();
-            flushHanded();
+            submit();
+            flushSubmitted();
         } else if (finishing) {
             drained();
         } else {
@@ -208,25 +208,25 @@ final class Outbox implements ChannelFutureListener, Runnable {
     }
 
     /** Reports sent bytes in a later task, because this may run within a call to the link. */
-    private void tell(int bytes) {
-        untold += bytes;
-        if (untold > 0 && !telling) {
-            telling = link.later(this);
+    private void scheduleReport(int bytes) {
+        unreportedBytes += bytes;
+        if (unreportedBytes > 0 && !reportScheduled) {
+            reportScheduled = link.later(this);
         }
     }
 
     @Override
     public void run() {
-        telling = false;
-        tellNow();
+        reportScheduled = false;
+        reportSent();
     }
 
     /** Reports the sent bytes to the handler. */
-    void tellNow() {
-        while (untold > 0) {
-            int bytes = (int) Math.min(untold, Integer.MAX_VALUE);
-            untold -= bytes;
-            link.tellSent(bytes);
+    void reportSent() {
+        while (unreportedBytes > 0) {
+            int bytes = (int) Math.min(unreportedBytes, Integer.MAX_VALUE);
+            unreportedBytes -= bytes;
+            link.reportSent(bytes);
         }
     }
 

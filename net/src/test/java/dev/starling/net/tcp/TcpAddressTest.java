@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What of an address TLS and HTTP are told. */
-class LinkAddressTest {
+class TcpAddressTest {
     @ParameterizedTest
     @CsvSource({
         "example.org, example.org",
@@ -17,6 +17,6 @@ class LinkAddressTest {
     })
     void a_server_is_named_as_certificates_and_proxies_know_it(String given, String sent) {
         Multiaddr address = Multiaddr.parse("/ip4/127.0.0.1/tcp/443/tls/sni/" + given + "/ws");
-        assertThat(LinkAddress.of(address).server()).isEqualTo(sent);
+        assertThat(TcpAddress.of(address).server()).isEqualTo(sent);
     }
 }

@@ -31,10 +31,10 @@ import org.junit.jupiter.api.condition.OS;
 
 /** What sockets have beyond the contract of links. */
 @Tag("system")
-class SocketLinksTest {
+class SocketLinkDriverTest {
     private final Ground ground = new Ground(LinkOptions.DEFAULT);
-    private final SocketLinks from = ground.links();
-    private final SocketLinks to = ground.links();
+    private final SocketLinkDriver from = ground.links();
+    private final SocketLinkDriver to = ground.links();
     private final Recorder dialer = new Recorder();
     private final Recorder listener = new Recorder();
 
@@ -75,7 +75,7 @@ class SocketLinksTest {
     @Test
     void a_port_that_is_free_is_had_at_the_first_attempt() throws IOException {
         Ground plain = new Ground(LinkOptions.DEFAULT.epoll(false));
-        SocketLinks links = plain.links();
+        SocketLinkDriver links = plain.links();
         try {
             for (int attempt = 0; attempt < 20; attempt++) {
                 int free;
@@ -95,7 +95,7 @@ class SocketLinksTest {
     @Test
     void a_link_that_has_left_its_loop_is_read_and_written_by_who_waits_and_ends_with_its_driver() throws Exception {
         Ground plain = new Ground(LinkOptions.DEFAULT.epoll(false));
-        SocketLinks links = plain.links();
+        SocketLinkDriver links = plain.links();
         int port = links.listen(Multiaddr.parse("/ip4/127.0.0.1/tcp/0"), listener.acceptor())
                 .addresses()
                 .getFirst()
@@ -201,7 +201,7 @@ class SocketLinksTest {
         AtomicBoolean done = new AtomicBoolean();
         dialer.run(link -> done.set(true));
         await(done::get);
-        assertThat(Ground.bufferBytes() - before).isLessThanOrEqualTo(2000 * 100 + 2 * Outbox.CHUNK_BYTES_MAX);
+        assertThat(Ground.bufferBytes() - before).isLessThanOrEqualTo(2000 * 100 + 2 * SendQueue.CHUNK_BYTES_MAX);
         listener.run(link -> link.reading(true));
         await(() -> dialer.unsent() == 0 && listener.received() == (16 << 20) + 200_000);
     }

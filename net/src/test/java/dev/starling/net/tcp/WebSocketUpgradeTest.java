@@ -29,12 +29,12 @@ import org.junit.jupiter.api.Test;
 
 /** WebSocket listeners and dialers against bytes that nobody of ours would send. */
 @Tag("system")
-class UpgradeTest {
+class WebSocketUpgradeTest {
     private static final String REQUEST = "GET / HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
             + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nSec-WebSocket-Version: 13\r\n";
 
     private Ground ground = new Ground(LinkOptions.DEFAULT);
-    private SocketLinks links = ground.links();
+    private SocketLinkDriver links = ground.links();
     private final List<Recorder> recorders = new ArrayList<>();
 
     @AfterEach

@@ -56,13 +56,13 @@ import org.jspecify.annotations.Nullable;
  * The {@link LinkDriver} of one peer on the real network. It runs TCP and WebSocket links on the event loops that the
  * world shares.
  */
-public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelFutureListener {
-    private final LinkCounts counts = new LinkCounts();
+public final class SocketLinkDriver implements LinkDriver, DriverLoop.Owner, ChannelFutureListener {
+    private final LinkCounters counts = new LinkCounters();
     final UpgradeQueue upgrades;
-    final ListeningPorts ports;
+    final PortReuse ports;
 
     private final IoLoops loops;
-    private final RecvByteBufAllocator pieces;
+    private final RecvByteBufAllocator readBuffers;
     private final @Nullable DriverLoop[] views;
     private final DriverLoop home;
     private final AtomicInteger turns = new AtomicInteger();
@@ -73,14 +73,14 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
 
     private @Nullable HttpFetcher http;
     private volatile boolean closing;
-    private volatile boolean silent;
+    private volatile boolean closed;
 
-    SocketLinks(IoLoops loops) {
+    SocketLinkDriver(IoLoops loops) {
         this.loops = loops;
-        ports = new ListeningPorts(loops.transport);
+        ports = new PortReuse(loops.transport);
         upgrades = new UpgradeQueue(loops.options.upgradesMax());
         int most = loops.options.receiveBytesMax();
-        pieces = new AdaptiveRecvByteBufAllocator(512, Math.min(2048, most), most);
+        readBuffers = new AdaptiveRecvByteBufAllocator(512, Math.min(2048, most), most);
         // The last slot is for the NIO loop of a world that uses epoll.
         views = new @Nullable DriverLoop[loops.options.loops() + 1];
         EventLoops.Loop first = loops.home();
@@ -124,7 +124,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
     }
 
     /** Returns the driver's counters, which other transports share. */
-    public LinkCounts counts() {
+    public LinkCounters counts() {
         return counts;
     }
 
@@ -146,7 +146,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
     /** Tests whether the driver is closed, so that no callback may run. */
     @Override
     public boolean isClosed() {
-        return silent;
+        return closed;
     }
 
     // ---- sockets
@@ -206,30 +206,30 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
                 // The kernel or the caller enforces the timeout.
                 .setConnectTimeoutMillis(0)
                 .setAllocator(EventLoops.buffers())
-                .setRecvByteBufAllocator(pieces);
+                .setRecvByteBufAllocator(readBuffers);
     }
 
     @Override
     public boolean dials(Multiaddr address) {
         try {
-            return canBeDialed(LinkAddress.of(address));
+            return canBeDialed(TcpAddress.of(address));
         } catch (IllegalArgumentException e) {
             return false;
         }
     }
 
-    private static boolean canBeDialed(LinkAddress to) {
+    private static boolean canBeDialed(TcpAddress to) {
         return to.port() != 0 && !to.ip().isAny();
     }
 
     @Override
     public Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dial(address, connected, failure, TcpDialing::begin);
+        return dial(address, connected, failure, TcpDialAttempt::begin);
     }
 
     @Override
     public Dialing dialFromOwnPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dial(address, connected, failure, TcpDialing::beginFromOwnPort);
+        return dial(address, connected, failure, TcpDialAttempt::beginFromOwnPort);
     }
 
     @Override
@@ -239,7 +239,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
 
     @Override
     public Dialing dialFromAnyPort(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        return dial(address, connected, failure, TcpDialing::beginFromAnyPort);
+        return dial(address, connected, failure, TcpDialAttempt::beginFromAnyPort);
     }
 
     /** Implements {@link dev.starling.peer.proxy.ProxyDialer} with the given settings. */
@@ -253,7 +253,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
         return ProxyTunnel.to(host, port, proxies).map(tunnel -> {
             DriverLoop loop =
                     closing ? home : transport() == NettyTransport.NIO ? next() : view(loops.nioLoop(), views.length - 1);
-            TcpDialing dialing = new TcpDialing(this, loop, host + ", port " + port, connected, failure);
+            TcpDialAttempt dialing = new TcpDialAttempt(this, loop, host + ", port " + port, connected, failure);
             tunnel.open(allowed, dialing);
             return dialing;
         });
@@ -263,18 +263,18 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
             Multiaddr address,
             LinkAcceptor connected,
             Dialing.Failure failure,
-            BiConsumer<TcpDialing, LinkAddress> begin) {
+            BiConsumer<TcpDialAttempt, TcpAddress> begin) {
         DriverLoop loop = closing ? home : next();
-        TcpDialing dialing = new TcpDialing(this, loop, address.toString(), connected, failure);
+        TcpDialAttempt dialing = new TcpDialAttempt(this, loop, address.toString(), connected, failure);
         try {
-            LinkAddress to = LinkAddress.of(address);
+            TcpAddress to = TcpAddress.of(address);
             if (canBeDialed(to)) {
                 loop.submit(() -> begin.accept(dialing, to));
             } else {
-                dialing.failed(Fault.BAD_ADDRESS, "port 0 and the unspecified address cannot be dialed");
+                dialing.failed(LinkFault.BAD_ADDRESS, "port 0 and the unspecified address cannot be dialed");
             }
         } catch (IllegalArgumentException e) {
-            dialing.failed(Fault.BAD_ADDRESS, Fault.text(e));
+            dialing.failed(LinkFault.BAD_ADDRESS, LinkFault.text(e));
         }
         return dialing;
     }
@@ -312,13 +312,13 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
         if (closing) {
             throw closed();
         }
-        LinkAddress wanted;
+        TcpAddress wanted;
         try {
-            wanted = LinkAddress.of(address);
+            wanted = TcpAddress.of(address);
         } catch (IllegalArgumentException e) {
-            throw new PeerException(PeerException.Code.BAD_ADDRESS, Fault.text(e), e);
+            throw new PeerException(PeerException.Code.BAD_ADDRESS, LinkFault.text(e), e);
         }
-        if (wanted.kind() == LinkAddress.Kind.WSS) {
+        if (wanted.kind() == TcpAddress.Kind.WSS) {
             try {
                 loops.tls().check(home.nowNs());
             } catch (PeerException e) {
@@ -335,22 +335,22 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
         return made;
     }
 
-    private Listening bind(Multiaddr address, LinkAddress wanted, LinkAcceptor acceptor) {
+    private Listening bind(Multiaddr address, TcpAddress wanted, LinkAcceptor acceptor) {
         DriverLoop loop = current();
         ServerSocketChannel socket;
         try {
             socket = loops.transport.server(wanted.family());
         } catch (RuntimeException e) {
-            throw BindErrors.tcp(address, new Endpoint(wanted.ip(), wanted.port()), Fault.text(e), e);
+            throw BindErrors.tcp(address, new Endpoint(wanted.ip(), wanted.port()), LinkFault.text(e), e);
         }
-        TcpListening listening = new TcpListening(this, loop, socket, wanted, acceptor);
+        TcpListener listening = new TcpListener(this, loop, socket, wanted, acceptor);
         track(socket);
         socket.config().setOption(ChannelOption.SO_BACKLOG, options().backlog());
         socket.config().setAllocator(EventLoops.buffers());
         socket.pipeline().addLast(listening);
         ChannelFuture registered = loop.io().register(socket).awaitUninterruptibly();
         registered(socket);
-        Throwable problem = registered.cause() == null ? bound(loop, socket, wanted) : registered.cause();
+        Throwable problem = registered.cause() == null ? bindSocket(loop, socket, wanted) : registered.cause();
         if (problem != null) {
             dispose(socket);
             socket.closeFuture().awaitUninterruptibly();
@@ -358,24 +358,24 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
             if (closing) {
                 throw closed();
             }
-            throw BindErrors.tcp(address, new Endpoint(wanted.ip(), wanted.port()), Fault.text(problem), problem);
+            throw BindErrors.tcp(address, new Endpoint(wanted.ip(), wanted.port()), LinkFault.text(problem), problem);
         }
         return listening;
     }
 
     /** Binds a listener. Returns the failure, or null. */
-    private @Nullable Throwable bound(DriverLoop loop, ServerSocketChannel socket, LinkAddress wanted) {
+    private @Nullable Throwable bindSocket(DriverLoop loop, ServerSocketChannel socket, TcpAddress wanted) {
         if (!ports.shares(wanted)) {
             return socket.bind(wanted.socket()).awaitUninterruptibly().cause();
         }
-        Throwable taken = wanted.port() == 0 ? null : taken(loop, wanted);
+        Throwable taken = wanted.port() == 0 ? null : probePort(loop, wanted);
         if (taken != null) {
             return taken;
         }
         ports.share(socket);
         ChannelFuture bound = socket.bind(wanted.socket()).awaitUninterruptibly();
         if (bound.isSuccess()) {
-            ports.listens(wanted, socket.localAddress().getPort());
+            ports.addListener(wanted, socket.localAddress().getPort());
         }
         return bound.cause();
     }
@@ -384,7 +384,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
      * Probes whether the port is free. With SO_REUSEPORT, the bind would succeed beside another such program, which
      * would get half of the connections.
      */
-    private @Nullable Throwable taken(DriverLoop loop, LinkAddress wanted) {
+    private @Nullable Throwable probePort(DriverLoop loop, TcpAddress wanted) {
         if (loops.transport == NettyTransport.NIO) {
             // A registered channel holds its port after closing until its selector runs again, so the probe is not
             // registered.
@@ -456,7 +456,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
     @Override
     public void close() {
         List<DriverLoop> all = all();
-        all.forEach(SocketLinks::refuseOn);
+        all.forEach(SocketLinkDriver::requireOffLoop);
         closing = true;
         closeHttp();
         for (Channel socket : sockets) {
@@ -464,9 +464,9 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
         }
         awaitSockets();
         // Links are notified in a task that follows the one that closes their socket.
-        round(all);
-        silent = true;
-        round(all);
+        awaitNextPoll(all);
+        closed = true;
+        awaitNextPoll(all);
     }
 
     private synchronized List<DriverLoop> all() {
@@ -500,7 +500,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
         socketClosed.release();
     }
 
-    private static void round(List<DriverLoop> all) {
+    private static void awaitNextPoll(List<DriverLoop> all) {
         CountDownLatch done = new CountDownLatch(all.size());
         all.forEach(loop -> loop.afterNextPoll(done));
         await(done, all);
@@ -524,7 +524,7 @@ public final class SocketLinks implements LinkDriver, DriverLoop.Owner, ChannelF
         }
     }
 
-    static void refuseOn(DriverLoop loop) {
+    static void requireOffLoop(DriverLoop loop) {
         if (loop.inLoop()) {
             throw new IllegalStateException("an event loop cannot wait for itself; close from another thread");
         }
