@@ -5,7 +5,7 @@ import dev.starling.net.discovery.DnsSettings;
 import dev.starling.net.discovery.MdnsOptions;
 import dev.starling.net.loop.EventLoops;
 import dev.starling.net.loop.NettyTransport;
-import dev.starling.net.tls.WebTls;
+import dev.starling.net.tls.WebSocketTls;
 import dev.starling.net.tls.WebTlsOptions;
 import dev.starling.net.udp.WorldClock;
 import dev.starling.peer.PeerException;
@@ -27,7 +27,7 @@ public final class IoLoops implements AutoCloseable {
     private volatile MdnsOptions mdns = MdnsOptions.DEFAULT;
     private DnsSettings nameSettings = DnsSettings.DEFAULT;
     private @Nullable DnsResolver names;
-    private volatile WebTls tls = new WebTls(WebTlsOptions.NONE);
+    private volatile WebSocketTls tls = new WebSocketTls(WebTlsOptions.NONE);
     private int nextHome;
     private boolean closed;
 
@@ -81,11 +81,11 @@ public final class IoLoops implements AutoCloseable {
 
     /** Sets the certificates for secure WebSockets that are opened afterwards. */
     public IoLoops tls(WebTlsOptions options) {
-        tls = new WebTls(options);
+        tls = new WebSocketTls(options);
         return this;
     }
 
-    WebTls tls() {
+    WebSocketTls tls() {
         return tls;
     }
 

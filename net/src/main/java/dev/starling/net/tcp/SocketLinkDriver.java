@@ -14,7 +14,7 @@ import dev.starling.net.loop.DriverLoop;
 import dev.starling.net.loop.EventLoops;
 import dev.starling.net.loop.NettyTransport;
 import dev.starling.net.socket.BindErrors;
-import dev.starling.net.tls.WebTls;
+import dev.starling.net.tls.WebSocketTls;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
@@ -115,7 +115,7 @@ public final class SocketLinkDriver implements LinkDriver, DriverLoop.Owner, Cha
         return loops.options;
     }
 
-    WebTls tls() {
+    WebSocketTls tls() {
         return loops.tls();
     }
 

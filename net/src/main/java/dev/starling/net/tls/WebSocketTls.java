@@ -29,19 +29,19 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the TLS handlers for a world's secure WebSockets. Thread-safe. */
-public final class WebTls {
+public final class WebSocketTls {
     /** The interval at which the certificate files are checked for renewal. */
-    private static final long LOOK_AGAIN_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final long RELOAD_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
     /** The time allowed for sending close_notify to a peer that does not read. */
-    private static final long FAREWELL_MS = 1000;
+    private static final long CLOSE_NOTIFY_TIMEOUT_MS = 1000;
 
     private final WebTlsOptions options;
-    private @Nullable SslContext dialers;
-    private @Nullable SslContext listeners;
+    private @Nullable SslContext clientContext;
+    private @Nullable SslContext serverContext;
     private List<Long> stamps = List.of();
-    private long lookedNs;
+    private long checkedNs;
 
-    public WebTls(WebTlsOptions options) {
+    public WebSocketTls(WebTlsOptions options) {
         this.options = options;
     }
 
@@ -52,7 +52,7 @@ public final class WebTls {
      * @param server the dialed name or IP address
      */
     public SslHandler dialed(ByteBufAllocator buffers, String server, int port) {
-        SslHandler handler = prompt(dialers().newHandler(buffers, server, port));
+        SslHandler handler = prompt(clientContext().newHandler(buffers, server, port));
         if (!NetUtil.isValidIpV4Address(server) && !NetUtil.isValidIpV6Address(server)) {
             // By default the JDK sends SNI only for names with a dot, which excludes localhost and container names.
             SSLParameters parameters = handler.engine().getSSLParameters();
@@ -64,11 +64,11 @@ public final class WebTls {
 
     /** Returns the handler for an inbound connection. */
     public SslHandler accepted(ByteBufAllocator buffers, long nowNs) {
-        return prompt(listeners(nowNs).newHandler(buffers));
+        return prompt(serverContext(nowNs).newHandler(buffers));
     }
 
     private static SslHandler prompt(SslHandler handler) {
-        handler.setCloseNotifyFlushTimeoutMillis(FAREWELL_MS);
+        handler.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_TIMEOUT_MS);
         return handler;
     }
 
@@ -78,11 +78,11 @@ public final class WebTls {
      * @throws PeerException with BAD_ADDRESS and advice
      */
     public void check(long nowNs) {
-        listeners(nowNs);
+        serverContext(nowNs);
     }
 
-    private synchronized SslContext dialers() {
-        SslContext made = dialers;
+    private synchronized SslContext clientContext() {
+        SslContext made = clientContext;
         if (made == null) {
             try {
                 SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
@@ -91,7 +91,7 @@ public final class WebTls {
             } catch (IOException | GeneralSecurityException e) {
                 throw refused("cannot load the trusted certificates: ", e);
             }
-            dialers = made;
+            clientContext = made;
         }
         return made;
     }
@@ -118,12 +118,12 @@ public final class WebTls {
         return factory.getTrustManagers();
     }
 
-    private synchronized SslContext listeners(long nowNs) {
-        SslContext made = listeners;
-        if (made != null && nowNs - lookedNs < LOOK_AGAIN_NS) {
+    private synchronized SslContext serverContext(long nowNs) {
+        SslContext made = serverContext;
+        if (made != null && nowNs - checkedNs < RELOAD_INTERVAL_NS) {
             return made;
         }
-        lookedNs = nowNs;
+        checkedNs = nowNs;
         Path chain = options.certificate();
         if (chain == null) {
             throw new PeerException(
@@ -135,7 +135,7 @@ public final class WebTls {
             List<Long> found = List.of(stamp(chain), stamp(key));
             if (made == null || !found.equals(stamps)) {
                 made = context(chain, key);
-                listeners = made;
+                serverContext = made;
                 stamps = found;
             }
         } catch (IOException e) {

@@ -21,12 +21,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A certificate that is renewed while its host runs, as those of most authorities are every few weeks. */
 @Tag("system")
-class WebTlsTest {
+class WebSocketTlsTest {
     @TempDir
     private Path folder;
 
     /** The name in the certificate that whoever connects at this moment is shown. */
-    private static String shown(WebTls tls, Duration at) throws IOException {
+    private static String shown(WebSocketTls tls, Duration at) throws IOException {
         ByteBufAllocator buffers = ByteBufAllocator.DEFAULT;
         SslHandler asking = SslContextBuilder.forClient()
                 .trustManager(InsecureTrustManagerFactory.INSTANCE)
@@ -68,7 +68,7 @@ class WebTlsTest {
         Path key = folder.resolve("privkey.pem");
         replace(chain, old.certificate(), 1);
         replace(key, old.key(), 1);
-        WebTls tls = new WebTls(WebTlsOptions.NONE.certificate(chain, key));
+        WebSocketTls tls = new WebSocketTls(WebTlsOptions.NONE.certificate(chain, key));
         assertThat(shown(tls, Duration.ZERO)).isEqualTo("CN=old");
 
         replace(chain, renewed.certificate(), 2);
