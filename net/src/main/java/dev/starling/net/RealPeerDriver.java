@@ -1,7 +1,7 @@
 package dev.starling.net;
 
-import dev.starling.net.udp.Networks;
-import dev.starling.net.udp.UdpDatagrams;
+import dev.starling.net.udp.LocalNetworks;
+import dev.starling.net.udp.UdpDatagramDriver;
 import dev.starling.net.udp.WorldClock;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.host.WaitPoint;
@@ -35,7 +35,7 @@ final class RealPeerDriver implements WorldDriver {
             Consumer<Throwable> broken,
             Runnable ended) {}
 
-    private final UdpDatagrams datagrams;
+    private final UdpDatagramDriver datagrams;
     private final Listeners listeners;
     private final HandlerThreads handlers;
     private final WaitPoints waits;
@@ -49,7 +49,7 @@ final class RealPeerDriver implements WorldDriver {
      * @param newLinks creates the peer's transports on first use
      */
     RealPeerDriver(WorldClock clock, Supplier<? extends LinkDriver> newLinks, Listeners listeners) {
-        datagrams = new UdpDatagrams(clock, Networks.DEFAULT);
+        datagrams = new UdpDatagramDriver(clock, LocalNetworks.DEFAULT);
         this.newLinks = newLinks;
         this.listeners = listeners;
         handlers = new HandlerThreads(listeners.threw());

@@ -9,8 +9,8 @@ import dev.starling.net.loop.NettyCheck;
 import dev.starling.net.tcp.IoLoops;
 import dev.starling.net.tcp.LinkOptions;
 import dev.starling.net.tls.WebTlsOptions;
-import dev.starling.net.udp.Networks;
-import dev.starling.net.udp.UdpDatagrams;
+import dev.starling.net.udp.LocalNetworks;
+import dev.starling.net.udp.UdpDatagramDriver;
 import dev.starling.net.udp.WorldClock;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -56,7 +56,7 @@ public final class RealWorld implements World {
     private final HandlerThreads handlers;
     private final Set<Peer> peers = ConcurrentHashMap.newKeySet();
     /** The datagram drivers that belong to no peer. */
-    private final Set<UdpDatagrams> datagrams = ConcurrentHashMap.newKeySet();
+    private final Set<UdpDatagramDriver> datagrams = ConcurrentHashMap.newKeySet();
 
     private @Nullable IoLoops ioLoops;
     private volatile DnsSettings names = DnsSettings.DEFAULT;
@@ -234,7 +234,7 @@ public final class RealWorld implements World {
     @Override
     public DatagramDriver datagrams() {
         refuseIfClosed();
-        UdpDatagrams made = new UdpDatagrams(clock, Networks.DEFAULT, datagrams::remove);
+        UdpDatagramDriver made = new UdpDatagramDriver(clock, LocalNetworks.DEFAULT, datagrams::remove);
         datagrams.add(made);
         if (closed) {
             made.close();
@@ -296,7 +296,7 @@ public final class RealWorld implements World {
         }
         handlers.close();
         closers.forEach(RealWorld::join);
-        datagrams.forEach(UdpDatagrams::close);
+        datagrams.forEach(UdpDatagramDriver::close);
         IoLoops made = madeIoLoops();
         if (made != null) {
             made.close();

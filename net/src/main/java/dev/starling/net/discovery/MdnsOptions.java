@@ -1,6 +1,6 @@
 package dev.starling.net.discovery;
 
-import dev.starling.net.udp.Networks;
+import dev.starling.net.udp.LocalNetworks;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.Set;
@@ -63,7 +63,7 @@ public record MdnsOptions(Set<String> interfaces, boolean ipv4, boolean ipv6, in
 
     boolean permits(NetworkInterface one) {
         try {
-            return interfaces.isEmpty() ? Networks.isShared(one) : one.isUp() && interfaces.contains(one.getName());
+            return interfaces.isEmpty() ? LocalNetworks.isShared(one) : one.isUp() && interfaces.contains(one.getName());
         } catch (SocketException goneMeanwhile) {
             return false;
         }

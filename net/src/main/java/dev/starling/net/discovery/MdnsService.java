@@ -4,8 +4,8 @@ import dev.starling.discovery.MdnsConfig;
 import dev.starling.discovery.MdnsEvent;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
-import dev.starling.net.udp.Networks;
-import dev.starling.net.udp.UdpDatagrams;
+import dev.starling.net.udp.LocalNetworks;
+import dev.starling.net.udp.UdpDatagramDriver;
 import dev.starling.net.udp.WorldClock;
 import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.local.LocalSearch;
@@ -18,10 +18,10 @@ import java.util.function.Consumer;
  * {@link MdnsOptions#scanNs()}. This class is thread-safe.
  */
 public final class MdnsService implements LocalDiscovery {
-    private final UdpDatagrams datagrams;
+    private final UdpDatagramDriver datagrams;
     private final LocalSearch search;
 
-    private MdnsService(UdpDatagrams datagrams, LocalSearch search) {
+    private MdnsService(UdpDatagramDriver datagrams, LocalSearch search) {
         this.datagrams = datagrams;
         this.search = search;
     }
@@ -38,8 +38,8 @@ public final class MdnsService implements LocalDiscovery {
             MdnsOptions options,
             Consumer<? super MdnsEvent> events,
             Consumer<? super String> warnings) {
-        UdpDatagrams datagrams = new UdpDatagrams(
-                WorldClock.system(), new Networks(options::permits, options.ipv4(), options.ipv6(), options.scanNs()));
+        UdpDatagramDriver datagrams = new UdpDatagramDriver(
+                WorldClock.system(), new LocalNetworks(options::permits, options.ipv4(), options.ipv6(), options.scanNs()));
         return new MdnsService(datagrams, LocalSearch.open(datagrams, self, config, options.port(), events, warnings));
     }
 

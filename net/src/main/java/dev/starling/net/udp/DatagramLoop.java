@@ -45,10 +45,10 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
     private final String name;
     private final LoopOptions options;
     private final WorldClock clock;
-    private final Counts counts = new Counts();
+    private final UdpCounters counts = new UdpCounters();
     private final Selector selector;
     private final SocketTable sockets;
-    private final List<UdpSocket> first = new ArrayList<>();
+    private final List<UdpSocket> initialSockets = new ArrayList<>();
     private final LoopQueue<C> queue;
     private final AtomicBoolean woken = new AtomicBoolean();
     private final AtomicBoolean begun = new AtomicBoolean();
@@ -57,9 +57,9 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
     private volatile boolean closing;
     private volatile @Nullable Thread thread;
     /** The running machine. Confined to the loop. */
-    private @Nullable MachineRun<C, E> running;
+    private @Nullable MachineRunner<C, E> running;
     /** The backlog, if the machine prioritizes its datagrams. Confined to the loop. */
-    private @Nullable Backlog backlog;
+    private @Nullable ReceiveBacklog backlog;
 
     private DatagramLoop(String name, LoopOptions options, WorldClock clock) throws IOException {
         this.name = name;
@@ -72,9 +72,9 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
 
     private void bind(Endpoint listen) {
         try {
-            int number = first.size();
+            int number = initialSockets.size();
             int bufferBytes = number == MAIN ? options.mainBufferBytes() : options.otherBufferBytes();
-            first.add(sockets.open(number, listen, bufferBytes));
+            initialSockets.add(sockets.open(number, listen, bufferBytes));
         } catch (IOException | RuntimeException e) {
             release();
             throw BindErrors.udp(listen, e);
@@ -137,7 +137,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
             return false;
         }
         if (!queue.offer(command)) {
-            counts.add(Count.COMMAND_QUEUE_FULL);
+            counts.add(UdpCounter.COMMAND_QUEUE_FULL);
             return false;
         }
         wake();
@@ -166,7 +166,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
 
     /** Returns the local endpoint of an initial socket. */
     public Endpoint local(int socket) {
-        return first.get(socket).local();
+        return initialSockets.get(socket).local();
     }
 
     /**
@@ -174,7 +174,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
      * the loop.
      */
     void join(int socket, String interfaceName, Endpoint group) {
-        MachineRun<C, E> run = running;
+        MachineRunner<C, E> run = running;
         if (run != null && !closing) {
             run.join(socket, interfaceName, group);
         }
@@ -190,7 +190,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
         SortedMap<String, Long> all = counts.byName();
         OptionalLong kernel = KernelDrops.of(sockets.locals());
         if (kernel.isPresent()) {
-            all.put(Count.KERNEL_DROPS, kernel.getAsLong());
+            all.put(UdpCounter.KERNEL_DROPS, kernel.getAsLong());
         }
         return all;
     }
@@ -241,20 +241,20 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
             Consumer<? super Throwable> onFailure) {
         Throwable failure = null;
         try {
-            Endpoint base = first.isEmpty() ? ANY : localEndpoint();
-            MachineRun<C, E> run = new MachineRun<>(machine, events, sockets, base, options, counts, clock);
+            Endpoint base = initialSockets.isEmpty() ? ANY : localEndpoint();
+            MachineRunner<C, E> run = new MachineRunner<>(machine, events, sockets, base, options, counts, clock);
             running = run;
-            backlog = machine instanceof Triage triage ? new Backlog(triage, run, counts) : null;
-            for (UdpSocket socket : first) {
+            backlog = machine instanceof Triage triage ? new ReceiveBacklog(triage, run, counts) : null;
+            for (UdpSocket socket : initialSockets) {
                 run.feed(new DatagramInput.SocketOpened<>(socket.number(), socket.local()));
             }
             onStart.run();
             started.countDown();
             List<UdpSocket> ready = new ArrayList<>();
             while (!closing) {
-                round(run, ready);
+                iterate(run, ready);
             }
-            farewell(run);
+            drainCommands(run);
         } catch (Throwable broken) {
             // Any failure ends only this peer.
             failure = broken;
@@ -267,7 +267,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
         }
     }
 
-    private void round(MachineRun<C, E> run, List<UdpSocket> ready) throws IOException {
+    private void iterate(MachineRunner<C, E> run, List<UdpSocket> ready) throws IOException {
         sockets.flush();
         select(run, ready);
         woken.set(false);
@@ -279,13 +279,13 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
         }
         ready.clear();
         if (backlog != null) {
-            backlog.work(options.datagramsPerSocketAndRound());
+            backlog.drain(options.datagramsPerSocketAndRound());
         }
         run.feedAnswers();
         run.tick();
     }
 
-    private void receive(UdpSocket socket, MachineRun<C, E> run) {
+    private void receive(UdpSocket socket, MachineRunner<C, E> run) {
         boolean more = isBehind() || sockets.receive(socket, run);
         for (int i = 0; more && backlog != null && i < READ_AHEAD; i++) {
             more = sockets.receive(socket, backlog);
@@ -296,7 +296,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
         return backlog != null && !backlog.isEmpty();
     }
 
-    private boolean work(MachineRun<C, E> run) {
+    private boolean work(MachineRunner<C, E> run) {
         switch (queue.poll()) {
             case null -> {
                 return false;
@@ -307,7 +307,7 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
         return true;
     }
 
-    private void select(MachineRun<C, E> run, List<UdpSocket> ready) throws IOException {
+    private void select(MachineRunner<C, E> run, List<UdpSocket> ready) throws IOException {
         long idleNs = queue.isEmpty() && !isBehind() ? run.idleNs() : 0;
         Consumer<SelectionKey> collect = key -> ready.add((UdpSocket) key.attachment());
         if (idleNs == 0) {
@@ -322,8 +322,8 @@ public final class DatagramLoop<C, E> implements AutoCloseable {
         Thread.interrupted();
     }
 
-    private void farewell(MachineRun<C, E> run) {
-        long until = clock.nowNs() + options.farewellNs();
+    private void drainCommands(MachineRunner<C, E> run) {
+        long until = clock.nowNs() + options.drainTimeoutNs();
         for (int left = options.commands(); left > 0 && clock.nowNs() < until && work(run); left--) {
             // Handles final commands, such as one that announces the departure.
         }

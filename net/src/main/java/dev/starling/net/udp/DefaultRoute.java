@@ -15,30 +15,30 @@ import java.util.concurrent.TimeUnit;
 final class DefaultRoute {
     private static final Path LINUX = Path.of("/proc/net/route");
     private static final int TABLE_BYTES_MAX = 1 << 20;
-    private static final int PATIENCE_SECONDS = 3;
+    private static final int TIMEOUT_SECONDS = 3;
     /** The flag of a route through a gateway (RTF_GATEWAY). */
-    private static final int BY_ROUTER = 2;
+    private static final int RTF_GATEWAY = 2;
 
     private DefaultRoute() {}
 
     /** Returns the gateway, or empty if there is none or it cannot be determined. */
     static Optional<IpAddress> now() {
         try {
-            return Files.exists(LINUX) ? ofLinux(Files.readString(LINUX)) : ofNetstat(printed("netstat", "-rn"));
-        } catch (IOException unknownHere) {
+            return Files.exists(LINUX) ? ofLinux(Files.readString(LINUX)) : ofNetstat(outputOf("netstat", "-rn"));
+        } catch (IOException unavailable) {
             return Optional.empty();
         }
     }
 
-    private static String printed(String... command) throws IOException {
+    private static String outputOf(String... command) throws IOException {
         Process program = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         program.getOutputStream().close();
         try (InputStream out = program.getInputStream()) {
             String table = new String(out.readNBytes(TABLE_BYTES_MAX), StandardCharsets.US_ASCII);
-            return program.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS) ? table : "";
-        } catch (InterruptedException nobodyWantsToKnowAnyMore) {
+            return program.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS) ? table : "";
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             return "";
         } finally {
@@ -57,7 +57,7 @@ final class DefaultRoute {
                 .filter(route -> route.length > 7
                         && route[1].equals("00000000")
                         && route[7].equals("00000000")
-                        && (Integer.parseInt(route[3], 16) & BY_ROUTER) != 0)
+                        && (Integer.parseInt(route[3], 16) & RTF_GATEWAY) != 0)
                 .min(Comparator.comparingLong(route -> Long.parseLong(route[6])))
                 .map(route -> IpAddress.ofIpv4(Integer.reverseBytes(Integer.parseUnsignedInt(route[2], 16))));
     }

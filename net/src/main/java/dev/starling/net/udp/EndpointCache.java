@@ -54,8 +54,8 @@ final class EndpointCache {
     static InetSocketAddress addressOf(Endpoint endpoint) {
         try {
             return new InetSocketAddress(InetAddress.getByAddress(endpoint.ip().toArray()), endpoint.port());
-        } catch (UnknownHostException fourOrSixteenBytesAreNeverUnknown) {
-            throw new IllegalStateException(fourOrSixteenBytesAreNeverUnknown);
+        } catch (UnknownHostException impossible) {
+            throw new IllegalStateException(impossible);
         }
     }
 }

@@ -52,14 +52,14 @@ final class KernelDrops {
      */
     static final class Table {
         private static final int SHORT_LINES = 256;
-        private static final int KEPT_TIMES = 50;
+        private static final int CACHE_FACTOR = 50;
         private static final Pattern SPACES = Pattern.compile(" +");
 
         private final Path file;
         private final LongSupplier clockNs;
         private final Map<String, Long> drops = new HashMap<>();
         private long readAtNs;
-        private long keptNs;
+        private long cacheNs;
 
         Table(Path file, LongSupplier clockNs) {
             this.file = file;
@@ -67,7 +67,7 @@ final class KernelDrops {
         }
 
         synchronized long sum(Set<String> sockets) throws IOException {
-            if (keptNs == 0 || clockNs.getAsLong() - readAtNs >= keptNs) {
+            if (cacheNs == 0 || clockNs.getAsLong() - readAtNs >= cacheNs) {
                 read();
             }
             return sockets.stream()
@@ -87,7 +87,7 @@ final class KernelDrops {
                 }
             }
             readAtNs = clockNs.getAsLong();
-            keptNs = lines.size() <= SHORT_LINES ? 0 : KEPT_TIMES * (readAtNs - beganNs);
+            cacheNs = lines.size() <= SHORT_LINES ? 0 : CACHE_FACTOR * (readAtNs - beganNs);
         }
     }
 

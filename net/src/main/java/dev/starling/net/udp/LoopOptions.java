@@ -11,7 +11,7 @@ package dev.starling.net.udp;
  * @param datagramBytesMax the largest datagram that is delivered; longer ones are dropped
  * @param mainBufferBytes the requested kernel buffer size of the main socket, in each direction
  * @param otherBufferBytes the requested kernel buffer size of the other sockets
- * @param farewellNs the time for handling queued commands when the loop closes
+ * @param drainTimeoutNs the time for handling queued commands when the loop closes
  */
 public record LoopOptions(
         int sockets,
@@ -22,7 +22,7 @@ public record LoopOptions(
         int datagramBytesMax,
         int mainBufferBytes,
         int otherBufferBytes,
-        long farewellNs) {
+        long drainTimeoutNs) {
     /**
      * The defaults. They allow 1,100 sockets, because SRP's pool has 256 and may open 1,024 ports. A receive buffer of
      * 2 MiB holds about 900 of SRP's largest datagrams with kernel overhead, which is a burst of 100 ms at 8,000 per
@@ -42,7 +42,7 @@ public record LoopOptions(
                 datagramBytesMax,
                 mainBufferBytes,
                 otherBufferBytes,
-                farewellNs);
+                drainTimeoutNs);
     }
 
     /** Returns a copy with another limit on sockets. */
@@ -56,7 +56,7 @@ public record LoopOptions(
                 datagramBytesMax,
                 mainBufferBytes,
                 otherBufferBytes,
-                farewellNs);
+                drainTimeoutNs);
     }
 
     /** Returns a copy with another maximum datagram size. */
@@ -70,7 +70,7 @@ public record LoopOptions(
                 value,
                 mainBufferBytes,
                 otherBufferBytes,
-                farewellNs);
+                drainTimeoutNs);
     }
 
     /** Returns a copy with this kernel buffer size for every socket. */
@@ -84,6 +84,6 @@ public record LoopOptions(
                 datagramBytesMax,
                 bytes,
                 bytes,
-                farewellNs);
+                drainTimeoutNs);
     }
 }

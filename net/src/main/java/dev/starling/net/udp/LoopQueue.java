@@ -117,7 +117,7 @@ final class LoopQueue<C> {
                 if (next instanceof Work.Task<C>(Runnable task)) {
                     try {
                         task.run();
-                    } catch (RuntimeException nobodyIsLeftToTell) {
+                    } catch (RuntimeException ignored) {
                         // A failed machine may throw when a task inspects it.
                     }
                 }

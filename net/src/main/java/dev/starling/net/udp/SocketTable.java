@@ -39,7 +39,7 @@ final class SocketTable {
 
     private final Selector selector;
     private final LoopOptions options;
-    private final Counts counts;
+    private final UdpCounters counts;
     private final ConcurrentSkipListMap<Integer, UdpSocket> open = new ConcurrentSkipListMap<>();
     private final EndpointCache cache = new EndpointCache();
     private final ByteBuffer receiveBuffer;
@@ -48,9 +48,9 @@ final class SocketTable {
     private long busyRounds;
 
     /** The batcher of the main socket, once it has been busy. */
-    private volatile @Nullable Batches batches;
+    private volatile @Nullable DatagramBatcher batches;
 
-    SocketTable(Selector selector, LoopOptions options, Counts counts) {
+    SocketTable(Selector selector, LoopOptions options, UdpCounters counts) {
         this.selector = selector;
         this.options = options;
         this.counts = counts;
@@ -125,10 +125,10 @@ final class SocketTable {
     void send(int number, Endpoint to, byte[] data) {
         UdpSocket socket = open.get(number);
         if (socket == null) {
-            counts.add(Count.SEND_NO_SOCKET);
+            counts.add(UdpCounter.SEND_NO_SOCKET);
             return;
         }
-        Batches busy = batches;
+        DatagramBatcher busy = batches;
         if (++sentInRound > AT_ONCE && busy != null && busy.socket.equals(socket)) {
             busy.add(to, data);
         } else {
@@ -138,7 +138,7 @@ final class SocketTable {
 
     /** Ends an iteration by sending the batched datagrams. */
     void flush() {
-        Batches busy = batches;
+        DatagramBatcher busy = batches;
         if (busy != null) {
             busy.flush();
         } else if (sentInRound >= BUSY_DATAGRAMS && ++busyRounds == BUSY_ROUNDS) {
@@ -151,7 +151,7 @@ final class SocketTable {
         UdpSocket main = open.get(DatagramLoop.MAIN);
         if (main != null) {
             batches = SegmentOption.of(main.local())
-                    .map(option -> new Batches(main, option, cache, counts, (to, data) -> send(main, to, data)))
+                    .map(option -> new DatagramBatcher(main, option, cache, counts, (to, data) -> send(main, to, data)))
                     .orElse(null);
         }
     }
@@ -162,17 +162,17 @@ final class SocketTable {
                     ? sendBuffer.clear().put(data).flip()
                     : ByteBuffer.wrap(data);
             if (to.port() == 0) {
-                counts.add(Count.SEND_UNREACHABLE);
+                counts.add(UdpCounter.SEND_UNREACHABLE);
             } else if (socket.channel().send(bytes, cache.address(to)) == 0 && data.length > 0) {
-                counts.add(Count.SEND_WOULD_BLOCK);
+                counts.add(UdpCounter.SEND_WOULD_BLOCK);
             } else {
-                counts.add(Count.SENT);
-                counts.add(Count.SENT_BYTES, data.length);
+                counts.add(UdpCounter.SENT);
+                counts.add(UdpCounter.SENT_BYTES, data.length);
             }
         } catch (IOException e) {
-            counts.add(unreachable(e) ? Count.SEND_UNREACHABLE : Count.SEND_FAILED);
-        } catch (UnsupportedAddressTypeException anIpv6TargetOfAnIpv4Socket) {
-            counts.add(Count.SEND_UNREACHABLE);
+            counts.add(unreachable(e) ? UdpCounter.SEND_UNREACHABLE : UdpCounter.SEND_FAILED);
+        } catch (UnsupportedAddressTypeException wrongFamily) {
+            counts.add(UdpCounter.SEND_UNREACHABLE);
         }
     }
 
@@ -196,7 +196,7 @@ final class SocketTable {
                 return false;
             } catch (IOException e) {
                 // A pending socket error, which this read has cleared.
-                counts.add(Count.RECEIVE_FAILED);
+                counts.add(UdpCounter.RECEIVE_FAILED);
                 return false;
             }
             if (from == null) {
@@ -204,13 +204,13 @@ final class SocketTable {
             }
             receiveBuffer.flip();
             if (receiveBuffer.remaining() > options.datagramBytesMax()) {
-                counts.add(Count.RECEIVE_OVERSIZE);
+                counts.add(UdpCounter.RECEIVE_OVERSIZE);
                 continue;
             }
             byte[] data = new byte[receiveBuffer.remaining()];
             receiveBuffer.get(data);
-            counts.add(Count.RECEIVED);
-            counts.add(Count.RECEIVED_BYTES, data.length);
+            counts.add(UdpCounter.RECEIVED);
+            counts.add(UdpCounter.RECEIVED_BYTES, data.length);
             sink.received(socket.number(), cache.endpoint(from), data);
         }
         return socket.channel().isOpen();

@@ -20,8 +20,8 @@ record UdpSocket(int number, DatagramChannel channel, Endpoint local) {
                 DatagramChannel.open(to.ip().v4() ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
         try {
             channel.configureBlocking(false);
-            ask(channel, StandardSocketOptions.SO_RCVBUF, bufferBytes);
-            ask(channel, StandardSocketOptions.SO_SNDBUF, bufferBytes);
+            trySet(channel, StandardSocketOptions.SO_RCVBUF, bufferBytes);
+            trySet(channel, StandardSocketOptions.SO_SNDBUF, bufferBytes);
             channel.bind(EndpointCache.addressOf(to));
             Endpoint local = EndpointCache.endpointOf((InetSocketAddress) channel.getLocalAddress());
             return new UdpSocket(number, channel, local);
@@ -31,10 +31,10 @@ record UdpSocket(int number, DatagramChannel channel, Endpoint local) {
         }
     }
 
-    private static void ask(DatagramChannel channel, SocketOption<Integer> option, int value) {
+    private static void trySet(DatagramChannel channel, SocketOption<Integer> option, int value) {
         try {
             channel.setOption(option, value);
-        } catch (IOException | UnsupportedOperationException aSmallerBufferOnlyDropsMore) {
+        } catch (IOException | UnsupportedOperationException ignored) {
             // A smaller buffer only causes more drops, which are counted.
         }
     }

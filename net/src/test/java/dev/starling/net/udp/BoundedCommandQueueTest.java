@@ -30,7 +30,7 @@ class BoundedCommandQueueTest {
                 assertThat(loop.loop.command("c" + i)).isTrue();
             }
             assertThat(loop.loop.command("one too many")).isFalse();
-            assertThat(loop.count(Count.COMMAND_QUEUE_FULL)).isEqualTo(1);
+            assertThat(loop.count(UdpCounter.COMMAND_QUEUE_FULL)).isEqualTo(1);
 
             goOn.countDown();
             assertThat(loop.event()).isEqualTo("block");

@@ -39,23 +39,23 @@ class BurstTest {
                 sender.loop.command("burst");
             }
             sender.settle();
-            while (sender.count(Count.SENT) + sender.count(Count.SEND_WOULD_BLOCK) < BURST) {
+            while (sender.count(UdpCounter.SENT) + sender.count(UdpCounter.SEND_WOULD_BLOCK) < BURST) {
                 sender.settle();
             }
             goOn.countDown();
-            long sent = sender.count(Count.SENT);
-            while (victim.count(Count.RECEIVED) + kernelDrops(victim) < sent) {
+            long sent = sender.count(UdpCounter.SENT);
+            while (victim.count(UdpCounter.RECEIVED) + kernelDrops(victim) < sent) {
                 victim.settle();
             }
-            assertThat(victim.count(Count.RECEIVED) + kernelDrops(victim)).isEqualTo(sent);
+            assertThat(victim.count(UdpCounter.RECEIVED) + kernelDrops(victim)).isEqualTo(sent);
             assertThat(kernelDrops(victim)).isPositive();
-            assertThat(victim.count(Count.RECEIVED)).isPositive();
+            assertThat(victim.count(UdpCounter.RECEIVED)).isPositive();
             assertThat(victim.failures).isEmpty();
         }
     }
 
     private static long kernelDrops(TestLoop loop) {
-        return loop.loop.counters().get(Count.KERNEL_DROPS);
+        return loop.loop.counters().get(UdpCounter.KERNEL_DROPS);
     }
 
     private static void await(CountDownLatch latch) {

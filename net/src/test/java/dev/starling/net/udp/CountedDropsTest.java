@@ -27,29 +27,29 @@ class CountedDropsTest {
     @Test
     void a_send_from_a_socket_that_is_not_open() throws InterruptedException {
         try (TestLoop loop = sending(5, ELSEWHERE, 10)) {
-            assertThat(loop.count(Count.SEND_NO_SOCKET)).isEqualTo(1);
+            assertThat(loop.count(UdpCounter.SEND_NO_SOCKET)).isEqualTo(1);
         }
     }
 
     @Test
     void a_send_to_an_address_of_the_other_family() throws InterruptedException {
         try (TestLoop loop = sending(0, Endpoint.parse("[2001:db8::1]:9"), 10)) {
-            assertThat(loop.count(Count.SEND_UNREACHABLE)).isEqualTo(1);
+            assertThat(loop.count(UdpCounter.SEND_UNREACHABLE)).isEqualTo(1);
         }
     }
 
     @Test
     void a_send_to_port_zero() throws InterruptedException {
         try (TestLoop loop = sending(0, Endpoint.parse("127.0.0.1:0"), 10)) {
-            assertThat(loop.count(Count.SEND_UNREACHABLE)).isEqualTo(1);
+            assertThat(loop.count(UdpCounter.SEND_UNREACHABLE)).isEqualTo(1);
         }
     }
 
     @Test
     void a_send_longer_than_any_datagram() throws InterruptedException {
         try (TestLoop loop = sending(0, ELSEWHERE, 70_000)) {
-            assertThat(loop.count(Count.SEND_FAILED)).isEqualTo(1);
-            assertThat(loop.count(Count.SENT)).isZero();
+            assertThat(loop.count(UdpCounter.SEND_FAILED)).isEqualTo(1);
+            assertThat(loop.count(UdpCounter.SENT)).isZero();
             assertThat(loop.failures).isEmpty();
         }
     }
@@ -57,7 +57,7 @@ class CountedDropsTest {
     @Test
     void a_send_to_the_broadcast_address() throws InterruptedException {
         try (TestLoop loop = sending(0, Endpoint.parse("255.255.255.255:9"), 10)) {
-            assertThat(loop.count(Count.SEND_FAILED) + loop.count(Count.SEND_UNREACHABLE))
+            assertThat(loop.count(UdpCounter.SEND_FAILED) + loop.count(UdpCounter.SEND_UNREACHABLE))
                     .isEqualTo(1);
         }
     }
@@ -71,7 +71,7 @@ class CountedDropsTest {
                 });
                 TestLoop sender = sending(0, receiver.endpoint(), 0)) {
             assertThat(receiver.event()).isEqualTo("length 0");
-            assertThat(sender.count(Count.SENT)).isEqualTo(1);
+            assertThat(sender.count(UdpCounter.SENT)).isEqualTo(1);
         }
     }
 
@@ -87,9 +87,9 @@ class CountedDropsTest {
                 TestLoop much = sending(0, receiver.endpoint(), 60_000);
                 TestLoop longest = sending(0, receiver.endpoint(), max)) {
             assertThat(receiver.event()).isEqualTo("length " + max);
-            assertThat(receiver.count(Count.RECEIVE_OVERSIZE)).isEqualTo(2);
-            assertThat(receiver.count(Count.RECEIVED)).isEqualTo(1);
-            assertThat(tooLong.count(Count.SENT) + much.count(Count.SENT) + longest.count(Count.SENT))
+            assertThat(receiver.count(UdpCounter.RECEIVE_OVERSIZE)).isEqualTo(2);
+            assertThat(receiver.count(UdpCounter.RECEIVED)).isEqualTo(1);
+            assertThat(tooLong.count(UdpCounter.SENT) + much.count(UdpCounter.SENT) + longest.count(UdpCounter.SENT))
                     .isEqualTo(3);
         }
     }

@@ -73,7 +73,7 @@ class FurtherSocketsTest {
             loop.settle();
             loop.settle();
             awaitFree(port);
-            assertThat(loop.count(Count.SEND_NO_SOCKET)).isEqualTo(1);
+            assertThat(loop.count(UdpCounter.SEND_NO_SOCKET)).isEqualTo(1);
 
             loop.loop.command("open 7");
             assertThat(loop.event()).startsWith("opened 7 ");
@@ -93,7 +93,7 @@ class FurtherSocketsTest {
             loop.loop.command("close 2");
             loop.loop.command("open 3");
             assertThat(loop.event()).startsWith("opened 3");
-            assertThat(loop.count(Count.SOCKET_FAILED)).isEqualTo(2);
+            assertThat(loop.count(UdpCounter.SOCKET_FAILED)).isEqualTo(2);
         }
     }
 

@@ -80,10 +80,10 @@ class LoopBench {
             double wallS = (System.nanoTime() - began) / 1e9;
             System.out.printf(
                     "flood of 500 bytes: sent %,.0f/s, received %,.0f/s, dropped by the kernel %d of %d%n",
-                    sender.count(Count.SENT) / wallS,
-                    receiver.count(Count.RECEIVED) / wallS,
-                    receiver.loop.counters().getOrDefault(Count.KERNEL_DROPS, -1L),
-                    sender.count(Count.SENT));
+                    sender.count(UdpCounter.SENT) / wallS,
+                    receiver.count(UdpCounter.RECEIVED) / wallS,
+                    receiver.loop.counters().getOrDefault(UdpCounter.KERNEL_DROPS, -1L),
+                    sender.count(UdpCounter.SENT));
         }
     }
 

@@ -65,7 +65,7 @@ class TasksTest {
                 d.datagramBytesMax(),
                 d.mainBufferBytes(),
                 d.otherBufferBytes(),
-                d.farewellNs());
+                d.drainTimeoutNs());
         try (TestLoop loop = new TestLoop(three, WorldClock.system()).start((input, env) -> {})) {
             AtomicInteger ran = new AtomicInteger();
             CountDownLatch all = new CountDownLatch(8 * 500);

@@ -78,7 +78,7 @@ final class TestLoop implements AutoCloseable {
         return event;
     }
 
-    long count(Count what) {
+    long count(UdpCounter what) {
         return loop.counters().get(what.text);
     }
 

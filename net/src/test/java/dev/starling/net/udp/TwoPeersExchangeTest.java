@@ -26,10 +26,10 @@ class TwoPeersExchangeTest {
             assertThat(asking.loop.command("hello")).isTrue();
 
             assertThat(asking.event()).isEqualTo("0 " + echo.endpoint() + " hello");
-            assertThat(echo.count(Count.RECEIVED)).isEqualTo(1);
-            assertThat(echo.count(Count.RECEIVED_BYTES)).isEqualTo(5);
-            assertThat(asking.count(Count.SENT)).isEqualTo(1);
-            assertThat(asking.count(Count.SENT_BYTES)).isEqualTo(5);
+            assertThat(echo.count(UdpCounter.RECEIVED)).isEqualTo(1);
+            assertThat(echo.count(UdpCounter.RECEIVED_BYTES)).isEqualTo(5);
+            assertThat(asking.count(UdpCounter.SENT)).isEqualTo(1);
+            assertThat(asking.count(UdpCounter.SENT_BYTES)).isEqualTo(5);
         }
     }
 

@@ -24,11 +24,11 @@ import org.junit.jupiter.api.condition.OS;
 @EnabledForJreRange(min = JRE.JAVA_22, disabledReason = "batches need the foreign function API")
 @Timeout(60)
 @Tag("system")
-class BatchesTest {
+class DatagramBatcherTest {
     private static final Endpoint HERE = new Endpoint(IpAddress.LOOPBACK, 0);
     private static final int[] LENGTHS = {0, 1, 40, 500, 501, 1100};
 
-    private final Counts counts = new Counts();
+    private final UdpCounters counts = new UdpCounters();
     private Selector selector;
     private SocketTable table;
 
@@ -38,7 +38,7 @@ class BatchesTest {
         table = new SocketTable(selector, LoopOptions.DEFAULT, counts);
         table.open(DatagramLoop.MAIN, HERE, 1 << 20);
         Endpoint deaf = table.open(9, HERE, 1).local();
-        while (counts.get(Count.SENT_IN_BATCHES) == 0 && !Thread.currentThread().isInterrupted()) {
+        while (counts.get(UdpCounter.SENT_IN_BATCHES) == 0 && !Thread.currentThread().isInterrupted()) {
             send(deaf, 100);
             table.flush();
         }
@@ -68,7 +68,7 @@ class BatchesTest {
     void each_endpoint_gets_its_datagrams_whole_and_in_their_order_whatever_their_lengths() throws IOException {
         List<UdpSocket> others = List.of(table.open(1, HERE, 1 << 20), table.open(2, HERE, 1 << 20));
         SplittableRandom random = new SplittableRandom(1);
-        long before = counts.get(Count.SENT);
+        long before = counts.get(UdpCounter.SENT);
         for (int round = 1; round <= 100; round++) {
             List<List<byte[]>> sent = List.of(new ArrayList<>(), new ArrayList<>());
             int length = 1100;
@@ -85,8 +85,8 @@ class BatchesTest {
                 assertThat(received(others.get(to), sent.get(to).size())).containsExactlyElementsOf(sent.get(to));
             }
         }
-        assertThat(counts.get(Count.SENT) - before).isEqualTo(9_000);
-        assertThat(counts.get(Count.SENT_IN_BATCHES)).isGreaterThan(4_500);
+        assertThat(counts.get(UdpCounter.SENT) - before).isEqualTo(9_000);
+        assertThat(counts.get(UdpCounter.SENT_IN_BATCHES)).isGreaterThan(4_500);
     }
 
     @Test
@@ -102,16 +102,16 @@ class BatchesTest {
         send(HERE, 30);
         send(new Endpoint(IpAddress.parse("::1"), 9), 30);
         table.flush();
-        assertThat(counts.get(Count.SEND_UNREACHABLE)).isEqualTo(60);
+        assertThat(counts.get(UdpCounter.SEND_UNREACHABLE)).isEqualTo(60);
     }
 
     @Test
     void a_way_that_has_refused_a_batch_gets_none_for_a_while() {
-        send(HERE, Batches.REFUSED_FOR);
+        send(HERE, DatagramBatcher.REFUSED_FOR);
         table.flush();
-        assertThat(counts.get(Count.BATCHES_REFUSED)).isEqualTo(1);
+        assertThat(counts.get(UdpCounter.BATCHES_REFUSED)).isEqualTo(1);
         send(HERE, 200);
         table.flush();
-        assertThat(counts.get(Count.BATCHES_REFUSED)).isEqualTo(2);
+        assertThat(counts.get(UdpCounter.BATCHES_REFUSED)).isEqualTo(2);
     }
 }

@@ -19,12 +19,12 @@ import java.util.function.Predicate;
  * @param ipv6 whether IPv6 networks are included
  * @param scanNs the polling interval
  */
-public record Networks(Predicate<NetworkInterface> permitted, boolean ipv4, boolean ipv6, long scanNs) {
+public record LocalNetworks(Predicate<NetworkInterface> permitted, boolean ipv4, boolean ipv6, long scanNs) {
     /** The default interval, so that a peer that changes networks is discovered within two seconds. */
     private static final long SCAN_NS = 1_500_000_000L;
 
     /** All multicast-capable interfaces that are up, except loopback and point-to-point links. */
-    public static final Networks DEFAULT = new Networks(Networks::isShared, true, true, SCAN_NS);
+    public static final LocalNetworks DEFAULT = new LocalNetworks(LocalNetworks::isShared, true, true, SCAN_NS);
 
     /** Tests whether an interface is a shared medium that supports multicast. */
     public static boolean isShared(NetworkInterface one) {
@@ -73,6 +73,6 @@ public record Networks(Predicate<NetworkInterface> permitted, boolean ipv4, bool
 
     /** Reports the networks immediately and after each poll, on a shared thread, until the watch is closed. */
     Watch watch(Consumer<? super List<LocalNetwork>> watcher) {
-        return NetworkLooks.watch(this, watcher);
+        return InterfacePoller.watch(this, watcher);
     }
 }

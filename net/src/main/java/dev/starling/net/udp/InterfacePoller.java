@@ -14,40 +14,40 @@ import java.util.function.Consumer;
  * Polls the network interfaces on one thread for all watchers with the same settings, so that a thousand peers in a
  * process cost one poll. The thread ends with the last watcher.
  */
-final class NetworkLooks {
+final class InterfacePoller {
     /** The pollers by settings. Its monitor guards the fields of all of them. */
-    private static final Map<Networks, NetworkLooks> ALL = new HashMap<>(2);
+    private static final Map<LocalNetworks, InterfacePoller> ALL = new HashMap<>(2);
 
-    private final Networks networks;
+    private final LocalNetworks networks;
     private final List<Watcher> watchers = new ArrayList<>(4);
     /** Signals that a watcher was added or the last one was removed. */
     private final Semaphore changed = new Semaphore(0);
 
-    private NetworkLooks(Networks networks) {
+    private InterfacePoller(LocalNetworks networks) {
         this.networks = networks;
     }
 
     private static final class Watcher {
-        final Consumer<? super List<LocalNetwork>> told;
+        final Consumer<? super List<LocalNetwork>> listener;
         boolean isNew = true;
 
-        Watcher(Consumer<? super List<LocalNetwork>> told) {
-            this.told = told;
+        Watcher(Consumer<? super List<LocalNetwork>> listener) {
+            this.listener = listener;
         }
     }
 
-    static Watch watch(Networks networks, Consumer<? super List<LocalNetwork>> told) {
-        Watcher watcher = new Watcher(told);
+    static Watch watch(LocalNetworks networks, Consumer<? super List<LocalNetwork>> listener) {
+        Watcher watcher = new Watcher(listener);
         synchronized (ALL) {
-            NetworkLooks looks = ALL.get(networks);
-            if (looks == null) {
-                looks = new NetworkLooks(networks);
-                ALL.put(networks, looks);
-                Thread.ofVirtual().name("starling-networks").start(looks::run);
+            InterfacePoller poller = ALL.get(networks);
+            if (poller == null) {
+                poller = new InterfacePoller(networks);
+                ALL.put(networks, poller);
+                Thread.ofVirtual().name("starling-networks").start(poller::run);
             }
-            looks.watchers.add(watcher);
-            looks.changed.release();
-            NetworkLooks joined = looks;
+            poller.watchers.add(watcher);
+            poller.changed.release();
+            InterfacePoller joined = poller;
             return () -> joined.leave(watcher);
         }
     }
@@ -77,7 +77,7 @@ final class NetworkLooks {
                     List<LocalNetwork> now = networks.now();
                     last = now.equals(last) ? last : List.copyOf(now);
                     for (Watcher watcher : due) {
-                        tell(watcher, last);
+                        notifyWatcher(watcher, last);
                     }
                 }
                 synchronized (ALL) {
@@ -89,7 +89,7 @@ final class NetworkLooks {
                     changed.drainPermits();
                 }
             }
-        } catch (InterruptedException nobodyWantsToKnowAnyMore) {
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
     }
@@ -104,9 +104,9 @@ final class NetworkLooks {
     }
 
     /** Notifies a watcher. One that throws is removed and does not affect the others. */
-    private void tell(Watcher watcher, List<LocalNetwork> now) {
+    private void notifyWatcher(Watcher watcher, List<LocalNetwork> now) {
         try {
-            watcher.told.accept(now);
+            watcher.listener.accept(now);
         } catch (RuntimeException e) {
             leave(watcher);
             Thread thread = Thread.currentThread();

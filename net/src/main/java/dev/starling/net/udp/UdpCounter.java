@@ -1,7 +1,7 @@
 package dev.starling.net.udp;
 
 /** The counters of a UDP loop. Their names appear in a peer's status. */
-enum Count {
+enum UdpCounter {
     RECEIVED("socket.received"),
     RECEIVED_BYTES("socket.receivedBytes"),
     SENT("socket.sent"),
@@ -31,7 +31,7 @@ enum Count {
 
     final String text;
 
-    Count(String text) {
+    UdpCounter(String text) {
         this.text = text;
     }
 }

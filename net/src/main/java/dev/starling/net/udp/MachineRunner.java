@@ -18,13 +18,13 @@ import java.util.random.RandomGenerator;
  * Feeds inputs to a state machine one at a time, and performs the outputs of each in order. Confined to the loop's
  * thread.
  */
-final class MachineRun<C, E> implements SocketTable.Sink {
+final class MachineRunner<C, E> implements SocketTable.Sink {
     private final Machine<DatagramInput<C>, DatagramOutput<E>> machine;
     private final Consumer<? super E> events;
     private final SocketTable sockets;
     private final Endpoint base;
     private final LoopOptions options;
-    private final Counts counts;
+    private final UdpCounters counts;
     private final WorldClock clock;
     private final Environment env = new Environment();
     private final List<DatagramOutput<E>> outputs = new ArrayList<>();
@@ -36,13 +36,13 @@ final class MachineRun<C, E> implements SocketTable.Sink {
      *
      * @param base the address on which additional sockets are opened
      */
-    MachineRun(
+    MachineRunner(
             Machine<DatagramInput<C>, DatagramOutput<E>> machine,
             Consumer<? super E> events,
             SocketTable sockets,
             Endpoint base,
             LoopOptions options,
-            Counts counts,
+            UdpCounters counts,
             WorldClock clock) {
         this.machine = machine;
         this.events = events;
@@ -122,7 +122,7 @@ final class MachineRun<C, E> implements SocketTable.Sink {
         try {
             return new DatagramInput.SocketOpened<>(number, opening.open().local());
         } catch (IOException e) {
-            counts.add(Count.SOCKET_FAILED);
+            counts.add(UdpCounter.SOCKET_FAILED);
             return new DatagramInput.SocketFailed<>(number, BindErrors.reason(e));
         }
     }

@@ -9,7 +9,7 @@ import java.util.Deque;
  * Queues low-priority datagrams while the state machine is behind, so that urgent ones reach it first. Confined to the
  * loop's thread.
  */
-final class Backlog implements SocketTable.Sink {
+final class ReceiveBacklog implements SocketTable.Sink {
     /** The capacity, which holds two large SRP messages. */
     static final int WAITING_MAX = 2048;
 
@@ -17,10 +17,10 @@ final class Backlog implements SocketTable.Sink {
 
     private final Triage triage;
     private final SocketTable.Sink machine;
-    private final Counts counts;
+    private final UdpCounters counts;
     private final Deque<Waiting> waiting = new ArrayDeque<>(0);
 
-    Backlog(Triage triage, SocketTable.Sink machine, Counts counts) {
+    ReceiveBacklog(Triage triage, SocketTable.Sink machine, UdpCounters counts) {
         this.triage = triage;
         this.machine = machine;
         this.counts = counts;
@@ -33,7 +33,7 @@ final class Backlog implements SocketTable.Sink {
         } else if (waiting.size() < WAITING_MAX) {
             waiting.add(new Waiting(socket, from, data));
         } else {
-            counts.add(Count.RECEIVE_OVERLOAD);
+            counts.add(UdpCounter.RECEIVE_OVERLOAD);
         }
     }
 
@@ -42,7 +42,7 @@ final class Backlog implements SocketTable.Sink {
     }
 
     /** Delivers up to this many of the oldest datagrams. */
-    void work(int most) {
+    void drain(int most) {
         for (int i = 0; i < most && !waiting.isEmpty(); i++) {
             Waiting next = waiting.remove();
             machine.received(next.socket(), next.from(), next.data());

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("system")
-class BacklogTest {
+class ReceiveBacklogTest {
     private static final byte CAN_WAIT = 1;
     private static final byte URGENT = 0;
 
@@ -61,16 +61,16 @@ class BacklogTest {
 
     @Test
     void what_finds_no_room_is_counted_and_urgent_ones_need_none() {
-        Counts counts = new Counts();
+        UdpCounters counts = new UdpCounters();
         List<Byte> handled = new ArrayList<>();
-        Backlog backlog = new Backlog(new Sorting(), (socket, from, data) -> handled.add(data[0]), counts);
-        for (int i = 0; i < Backlog.WAITING_MAX + 5; i++) {
+        ReceiveBacklog backlog = new ReceiveBacklog(new Sorting(), (socket, from, data) -> handled.add(data[0]), counts);
+        for (int i = 0; i < ReceiveBacklog.WAITING_MAX + 5; i++) {
             backlog.received(0, TestLoop.ANY_PORT, new byte[] {CAN_WAIT});
         }
         backlog.received(0, TestLoop.ANY_PORT, new byte[] {URGENT});
         assertThat(handled).containsExactly(URGENT);
         assertThat(counts.byName()).containsEntry("socket.drop.receiveOverload", 5L);
-        backlog.work(Integer.MAX_VALUE);
-        assertThat(handled).hasSize(Backlog.WAITING_MAX + 1);
+        backlog.drain(Integer.MAX_VALUE);
+        assertThat(handled).hasSize(ReceiveBacklog.WAITING_MAX + 1);
     }
 }

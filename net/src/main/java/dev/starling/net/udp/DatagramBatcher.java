@@ -17,7 +17,7 @@ import java.util.function.BiConsumer;
  * endpoint share a system call. On the wire they are ordinary datagrams, in order per endpoint, but may lack IPv4's
  * Don't Fragment bit. Confined to the loop's thread.
  */
-final class Batches {
+final class DatagramBatcher {
     /**
      * The number of segments that every kernel with GSO accepts. Older kernels count the header towards their limit of
      * 64.
@@ -36,7 +36,7 @@ final class Batches {
     final UdpSocket socket;
     private final SegmentOption segments;
     private final EndpointCache cache;
-    private final Counts counts;
+    private final UdpCounters counts;
     private final BiConsumer<Endpoint, byte[]> singly;
     private final ByteBuffer joined = ByteBuffer.allocateDirect(BYTES_MAX);
     private final Map<Endpoint, List<byte[]>> waiting = new LinkedHashMap<>();
@@ -49,11 +49,11 @@ final class Batches {
      *
      * @param singly sends or drops one datagram, and counts it
      */
-    Batches(
+    DatagramBatcher(
             UdpSocket socket,
             SegmentOption segments,
             EndpointCache cache,
-            Counts counts,
+            UdpCounters counts,
             BiConsumer<Endpoint, byte[]> singly) {
         this.socket = socket;
         this.segments = segments;
@@ -129,14 +129,14 @@ final class Batches {
                 return false;
             }
         } catch (IOException | UnsupportedAddressTypeException refused) {
-            counts.add(Count.BATCHES_REFUSED, 1);
+            counts.add(UdpCounter.BATCHES_REFUSED, 1);
             refusing.add(to);
             sinceRefusal += batch.size();
             return false;
         }
-        counts.add(Count.SENT, batch.size());
-        counts.add(Count.SENT_IN_BATCHES, batch.size());
-        counts.add(Count.SENT_BYTES, joined.limit());
+        counts.add(UdpCounter.SENT, batch.size());
+        counts.add(UdpCounter.SENT_IN_BATCHES, batch.size());
+        counts.add(UdpCounter.SENT_BYTES, joined.limit());
         return true;
     }
 }

@@ -15,15 +15,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /** The {@link DatagramDriver} of one peer on real UDP sockets. Each machine gets a {@link DatagramLoop}. */
-public final class UdpDatagrams implements DatagramDriver {
+public final class UdpDatagramDriver implements DatagramDriver {
     private final WorldClock clock;
-    private final Networks networks;
+    private final LocalNetworks networks;
     private final List<Run<?, ?>> runs = new CopyOnWriteArrayList<>();
     private final List<Watch> watches = new CopyOnWriteArrayList<>();
     /** The counters of the machines that have ended. Guarded by itself. */
     private final SortedMap<String, Long> past = new TreeMap<>();
 
-    private final Consumer<? super UdpDatagrams> whenClosed;
+    private final Consumer<? super UdpDatagramDriver> whenClosed;
     private volatile boolean closed;
 
     /**
@@ -31,7 +31,7 @@ public final class UdpDatagrams implements DatagramDriver {
      *
      * @param networks selects the interfaces that count as local networks
      */
-    public UdpDatagrams(WorldClock clock, Networks networks) {
+    public UdpDatagramDriver(WorldClock clock, LocalNetworks networks) {
         this(clock, networks, any -> {});
     }
 
@@ -40,7 +40,7 @@ public final class UdpDatagrams implements DatagramDriver {
      *
      * @param whenClosed called when the driver has been closed
      */
-    public UdpDatagrams(WorldClock clock, Networks networks, Consumer<? super UdpDatagrams> whenClosed) {
+    public UdpDatagramDriver(WorldClock clock, LocalNetworks networks, Consumer<? super UdpDatagramDriver> whenClosed) {
         this.clock = clock;
         this.networks = networks;
         this.whenClosed = whenClosed;

@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 
 /** Whoever wants to know the machine's networks is told at once and after each look, and all together cost one look. */
 @Tag("system")
-class NetworkLooksTest {
+class InterfacePollerTest {
     private static final long SOON_NS = 10_000_000L;
 
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
 
-    private Watch watch(Networks networks, BlockingQueue<Integer> told) {
+    private Watch watch(LocalNetworks networks, BlockingQueue<Integer> told) {
         return networks.watch(now -> {
             threads.add(Thread.currentThread());
             told.add(now.size());
@@ -34,7 +34,7 @@ class NetworkLooksTest {
 
     @Test
     void all_who_ask_for_the_same_share_a_thread_that_ends_with_the_last_of_them() throws InterruptedException {
-        Networks networks = new Networks(one -> true, true, true, SOON_NS);
+        LocalNetworks networks = new LocalNetworks(one -> true, true, true, SOON_NS);
         BlockingQueue<Integer> first = new LinkedBlockingQueue<>();
         BlockingQueue<Integer> second = new LinkedBlockingQueue<>();
         Watch one = watch(networks, first);
@@ -60,7 +60,7 @@ class NetworkLooksTest {
 
     @Test
     void while_nothing_changes_each_look_tells_the_same_list() throws InterruptedException {
-        Networks loopback = new Networks(one -> one.getName().startsWith("lo"), true, true, SOON_NS);
+        LocalNetworks loopback = new LocalNetworks(one -> one.getName().startsWith("lo"), true, true, SOON_NS);
         BlockingQueue<List<LocalNetwork>> told = new LinkedBlockingQueue<>();
         try (Watch ignored = loopback.watch(told::add)) {
             List<LocalNetwork> first = told.poll(20, TimeUnit.SECONDS);
@@ -71,7 +71,7 @@ class NetworkLooksTest {
 
     @Test
     void who_comes_later_is_told_before_the_next_look() throws InterruptedException {
-        Networks networks = new Networks(one -> true, true, true, TimeUnit.HOURS.toNanos(1));
+        LocalNetworks networks = new LocalNetworks(one -> true, true, true, TimeUnit.HOURS.toNanos(1));
         BlockingQueue<Integer> first = new LinkedBlockingQueue<>();
         BlockingQueue<Integer> second = new LinkedBlockingQueue<>();
         try (Watch ignored = watch(networks, first)) {
@@ -85,7 +85,7 @@ class NetworkLooksTest {
 
     @Test
     void one_that_fails_is_told_no_more_and_the_others_are() throws InterruptedException {
-        Networks networks = new Networks(one -> true, true, true, SOON_NS);
+        LocalNetworks networks = new LocalNetworks(one -> true, true, true, SOON_NS);
         BlockingQueue<Integer> told = new LinkedBlockingQueue<>();
         BlockingQueue<Integer> failing = new LinkedBlockingQueue<>();
         Watch broken = networks.watch(now -> {
