@@ -21,8 +21,8 @@ import java.util.Optional;
  * @param token the access token, which is never printed
  */
 public record LocalCall(URI page, String token) {
-    private static final Duration CONNECT = Duration.ofSeconds(5);
-    private static final Duration ANSWER = Duration.ofSeconds(90);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(90);
     private static final String FRAGMENT = "token=";
 
     /** An HTTP response. */
@@ -58,7 +58,7 @@ public record LocalCall(URI page, String token) {
      * @throws IOException if the server does not respond
      */
     public Answer get(String path) throws IOException {
-        return ask(path, Optional.empty());
+        return request(path, Optional.empty());
     }
 
     /**
@@ -68,21 +68,21 @@ public record LocalCall(URI page, String token) {
      * @throws IOException if the server does not respond
      */
     public Answer post(String path, String json) throws IOException {
-        return ask(path, Optional.of(json));
+        return request(path, Optional.of(json));
     }
 
     /** The server is always a {@link LocalServer}, so there are no proxies, redirects or transfer codings. */
-    private Answer ask(String path, Optional<String> json) throws IOException {
+    private Answer request(String path, Optional<String> json) throws IOException {
         if (token.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException("the token has a control character");
         }
         HttpUrl url = HttpUrl.parse(page.resolve(path).toString());
         byte[] body = json.orElse("").getBytes(StandardCharsets.UTF_8);
         String head = (json.isPresent() ? "POST " : "GET ") + url.target() + " HTTP/1.1\r\nHost: " + url.authority()
-                + "\r\nOrigin: " + url.origin() + "\r\n" + Gatekeeper.TOKEN_HEADER + ": " + token
+                + "\r\nOrigin: " + url.origin() + "\r\n" + LocalAccessControl.TOKEN_HEADER + ": " + token
                 + (json.isPresent() ? "\r\nContent-Type: application/json\r\nContent-Length: " + body.length : "")
                 + "\r\nConnection: close\r\n\r\n";
-        TcpConnector connector = new TcpConnector(ProxySettings.NONE, ip -> true, Optional.empty(), CONNECT);
+        TcpConnector connector = new TcpConnector(ProxySettings.NONE, ip -> true, Optional.empty(), CONNECT_TIMEOUT);
         try (Socket socket = connector.connect(url).socket()) {
             socket.getOutputStream().write(head.getBytes(StandardCharsets.ISO_8859_1));
             socket.getOutputStream().write(body);
@@ -93,7 +93,7 @@ public record LocalCall(URI page, String token) {
     }
 
     private Answer read(Socket socket) throws IOException, HttpException {
-        HttpHead head = HttpHead.read(socket, ANSWER);
+        HttpHead head = HttpHead.read(socket, RESPONSE_TIMEOUT);
         String length = head.only("content-length");
         if (!head.line().matches("HTTP/1\\.1 [0-9]{3}.*") || !length.matches("[0-9]{1,9}")) {
             throw new IOException(page + " is not a server of Starling: its response has no status or no length");

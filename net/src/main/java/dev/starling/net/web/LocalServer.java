@@ -80,7 +80,7 @@ public final class LocalServer implements AutoCloseable {
 
     private final List<ServerSocket> listeners;
     private final HttpServer server;
-    private final Gatekeeper gatekeeper;
+    private final LocalAccessControl accessControl;
     private final Site site;
     private final Set<EventStream> streams = ConcurrentHashMap.newKeySet();
 
@@ -88,7 +88,7 @@ public final class LocalServer implements AutoCloseable {
         this.listeners = listeners;
         this.site = site;
         server = new HttpServer(listeners, limits);
-        gatekeeper = new Gatekeeper(settings.token(), server.port(), settings.bodyBytesMax());
+        accessControl = new LocalAccessControl(settings.token(), server.port(), settings.bodyBytesMax());
     }
 
     /**
@@ -152,7 +152,7 @@ public final class LocalServer implements AutoCloseable {
         }
         String path = String.valueOf(target.getPath());
         Optional<WebAnswer> refusal =
-                gatekeeper.refusal(exchange.method(), path, exchange.head().headers());
+                accessControl.refusal(exchange.method(), path, exchange.head().headers());
         if (refusal.isPresent()) {
             exchange.closeAfterResponse();
             return refusal.get();

@@ -22,9 +22,9 @@ public final class MailboxDoor implements AutoCloseable {
     private static final int MESSAGE_BYTES_MAX = 4 << 20;
     private static final int WAITING_BYTES_MAX = 8 << 20;
     private static final long WAITING_BYTES_ALL = 64 << 20;
-    private static final int QUIET_MS = 60_000;
-    private static final int LEAVING = 1001;
-    private static final int NONSENSE = 1008;
+    private static final int PING_INTERVAL_MS = 60_000;
+    private static final int GOING_AWAY = 1001;
+    private static final int POLICY_VIOLATION = 1008;
 
     private final HttpServer server;
     private final Mailboxes mailboxes;
@@ -44,9 +44,9 @@ public final class MailboxDoor implements AutoCloseable {
      */
     public static MailboxDoor open(Mailboxes mailboxes, String host, int port) throws IOException {
         ServerSocket socket = ListeningSocket.open(host, port);
-        MailboxDoor door = new MailboxDoor(socket, mailboxes);
-        door.server.start("mailbox server", door::handle);
-        return door;
+        MailboxDoor server = new MailboxDoor(socket, mailboxes);
+        server.server.start("mailbox server", server::handle);
+        return server;
     }
 
     public int port() {
@@ -65,7 +65,7 @@ public final class MailboxDoor implements AutoCloseable {
         connections.add(connection);
         try (connection) {
             if (!server.isListening()) {
-                connection.dismiss(LEAVING, "this server is leaving");
+                connection.dismiss(GOING_AWAY, "this server is leaving");
             }
             visit(connection);
         } finally {
@@ -83,7 +83,7 @@ public final class MailboxDoor implements AutoCloseable {
 
             @Override
             public void dismiss(String reason) {
-                connection.dismiss(NONSENSE, reason);
+                connection.dismiss(POLICY_VIOLATION, reason);
             }
         });
         try {
@@ -99,7 +99,7 @@ public final class MailboxDoor implements AutoCloseable {
                             visit.said(message);
                         }
                     },
-                    QUIET_MS);
+                    PING_INTERVAL_MS);
         } finally {
             visit.left();
         }
@@ -109,6 +109,6 @@ public final class MailboxDoor implements AutoCloseable {
     @Override
     public void close() {
         server.stopListening();
-        List.copyOf(connections).forEach(connection -> connection.dismiss(LEAVING, "this server is leaving"));
+        List.copyOf(connections).forEach(connection -> connection.dismiss(GOING_AWAY, "this server is leaving"));
     }
 }

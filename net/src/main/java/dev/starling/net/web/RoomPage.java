@@ -58,7 +58,7 @@ public final class RoomPage implements Site {
             case "/-/invite.json" ->
                 // A URL needs no JSON escaping.
                 WebAnswer.json(("{\"address\":\"" + address.get() + "\"}").getBytes(StandardCharsets.UTF_8));
-            case Visitors.ICE -> {
+            case OriginPolicy.ICE -> {
                 String servers = ice.apply(request.query().getOrDefault("password", ""));
                 yield servers.isEmpty()
                         ? WebAnswer.refusal(403, "another password is needed")

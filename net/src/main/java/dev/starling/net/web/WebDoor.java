@@ -41,7 +41,7 @@ public final class WebDoor implements AutoCloseable {
     /** The divisor of the maximum heap size that gives the memory limit for all slow browsers together. */
     private static final int MEMORY_SHARE = 4;
 
-    private static final int QUIET_MS = 5_000;
+    private static final int PING_INTERVAL_MS = 5_000;
     private static final int MESSAGES_PER_SECOND_MAX = 500;
     /** The WebSocket close code for an oversized message. */
     private static final int TOO_BIG = 1009;
@@ -49,9 +49,9 @@ public final class WebDoor implements AutoCloseable {
      * The close code that makes {@code y-websocket} give up. After a code below 4400 it reconnects and resends the
      * message.
      */
-    private static final int TOO_LONG_FOR_GOOD = 4413;
+    private static final int TOO_BIG_FINAL = 4413;
 
-    private static final int LEAVING = 1001;
+    private static final int GOING_AWAY = 1001;
 
     private static final Map<String, String> HEADERS = Map.of(
             "Content-Security-Policy",
@@ -98,7 +98,7 @@ public final class WebDoor implements AutoCloseable {
     private final BrowserRooms rooms;
     private final Site site;
     private final List<String> addresses;
-    private final Visitors visitors;
+    private final OriginPolicy originPolicy;
     private final Set<WebSocketConnection> connections = ConcurrentHashMap.newKeySet();
     private final AtomicLong refusals = new AtomicLong();
     private final Backlog backlog;
@@ -117,7 +117,7 @@ public final class WebDoor implements AutoCloseable {
         this.settings = settings;
         this.rooms = rooms;
         this.site = site;
-        visitors = new Visitors(settings.origins(), rooms::isDoor);
+        originPolicy = new OriginPolicy(settings.origins(), rooms::isDoor);
         addresses = addresses(listening);
     }
 
@@ -147,10 +147,10 @@ public final class WebDoor implements AutoCloseable {
 
     static WebDoor open(BrowserRooms rooms, Settings settings, Site site, Backlog backlog) throws IOException {
         ServerSocket socket = ListeningSocket.open(settings.host(), settings.port());
-        WebDoor door = new WebDoor(socket, settings, rooms, site, backlog);
-        rooms.listening(door.addresses, true);
-        door.server.start("room server", door.new Requests());
-        return door;
+        WebDoor server = new WebDoor(socket, settings, rooms, site, backlog);
+        rooms.listening(server.addresses, true);
+        server.server.start("room server", server.new Requests());
+        return server;
     }
 
     /** Returns the bound port. */
@@ -181,7 +181,7 @@ public final class WebDoor implements AutoCloseable {
         public void handle(HttpExchange exchange) throws IOException, HttpException {
             exchange.requireNoBody();
             RequestTarget target = RequestTarget.parse(exchange.target());
-            String refusal = visitors.refusal(exchange, target);
+            String refusal = originPolicy.refusal(exchange, target);
             if (!refusal.isEmpty()) {
                 refused(refusal);
                 respond(exchange, WebAnswer.refusal(403, refusal));
@@ -208,7 +208,7 @@ public final class WebDoor implements AutoCloseable {
         connections.add(connection);
         try (connection) {
             if (!server.isListening()) {
-                connection.dismiss(LEAVING, "this peer is leaving");
+                connection.dismiss(GOING_AWAY, "this peer is leaving");
             }
             visit(connection, exchange, target);
         } finally {
@@ -241,11 +241,11 @@ public final class WebDoor implements AutoCloseable {
     // ---- rooms
 
     /** A connected browser. It also forwards rejections to the callback in the settings. */
-    private final class Connected implements Browser {
+    private final class BrowserConnection implements Browser {
         private final WebSocketConnection connection;
         private final String who;
 
-        Connected(WebSocketConnection connection, String room) {
+        BrowserConnection(WebSocketConnection connection, String room) {
             this.connection = connection;
             who = room.isEmpty() ? "a browser at the signalling" : "a browser in the room \"" + room + "\"";
         }
@@ -262,7 +262,7 @@ public final class WebDoor implements AutoCloseable {
 
         @Override
         public void dismiss(int code, String why) {
-            if (code != LEAVING) {
+            if (code != GOING_AWAY) {
                 refused(why);
             }
             connection.dismiss(code, why);
@@ -277,7 +277,7 @@ public final class WebDoor implements AutoCloseable {
     private void visit(WebSocketConnection connection, HttpExchange request, RequestTarget target) throws IOException {
         String room = target.path().substring(1);
         String password = target.query().getOrDefault("password", "");
-        Connected browser = new Connected(connection, room);
+        BrowserConnection browser = new BrowserConnection(connection, room);
         boolean signals = room.isEmpty();
         Optional<Visit> signalling = signals ? rooms.signal(password, browser) : Optional.empty();
         if (signals && signalling.isEmpty()) {
@@ -288,29 +288,29 @@ public final class WebDoor implements AutoCloseable {
             return;
         }
         connection.start();
-        Pace pace = new Pace();
+        RateLimiter limiter = new RateLimiter();
         Visit visit = signalling.orElseGet(() -> enter(room, password, browser));
         try {
             connection.read(
                     new WebSocketConnection.Listener() {
                         @Override
                         public void binary(byte[] message) {
-                            pace.keep();
+                            limiter.acquire();
                             visit.said(Bytes.wrap(message));
                         }
 
                         @Override
                         public void text(String message) {
-                            pace.keep();
+                            limiter.acquire();
                             visit.said(message);
                         }
 
                         @Override
                         public void refused(int code, String why) {
-                            browser.dismiss(code == TOO_BIG ? TOO_LONG_FOR_GOOD : code, why);
+                            browser.dismiss(code == TOO_BIG ? TOO_BIG_FINAL : code, why);
                         }
                     },
-                    QUIET_MS);
+                    PING_INTERVAL_MS);
         } finally {
             if (connection.isLeftBehind()) {
                 refused(browser.who + " reads too slowly");
@@ -330,11 +330,11 @@ public final class WebDoor implements AutoCloseable {
     }
 
     /** Throttles a client that exceeds the message rate. TCP backpressure holds back the rest. */
-    private static final class Pace {
+    private static final class RateLimiter {
         private long secondNs = System.nanoTime();
         private int count;
 
-        void keep() {
+        void acquire() {
             long past = System.nanoTime() - secondNs;
             if (past >= 1_000_000_000L) {
                 secondNs += past;
@@ -351,7 +351,7 @@ public final class WebDoor implements AutoCloseable {
         rooms.listening(addresses, false);
         server.stopListening();
         for (WebSocketConnection connection : List.copyOf(connections)) {
-            connection.dismiss(LEAVING, "this peer is leaving");
+            connection.dismiss(GOING_AWAY, "this peer is leaving");
         }
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * DNS rebinding, forms, images and WebSockets. The Host header must therefore name this server, the Origin must be its
  * own page, and API requests must carry the token of this run.
  */
-final class Gatekeeper {
+final class LocalAccessControl {
     /** The header that carries the token. */
     static final String TOKEN_HEADER = "X-Starling-Token";
 
@@ -24,7 +24,7 @@ final class Gatekeeper {
     private final int port;
     private final int bodyBytesMax;
 
-    Gatekeeper(String token, int port, int bodyBytesMax) {
+    LocalAccessControl(String token, int port, int bodyBytesMax) {
         this.token = token;
         guard = RequestGuard.forLoopback(port);
         this.port = port;

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /** The access policy of a {@link WebDoor}. Any site may load its scripts, but only allowed origins may join a room or read credentials. */
-final class Visitors {
+final class OriginPolicy {
     /** This route returns TURN passwords. */
     static final String ICE = "/-/ice.json";
 
@@ -18,7 +18,7 @@ final class Visitors {
      *
      * @param peers tests whether an origin belongs to another peer in the same rooms
      */
-    Visitors(Set<String> origins, Predicate<String> peers) {
+    OriginPolicy(Set<String> origins, Predicate<String> peers) {
         guard = RequestGuard.forOrigins(origins, peers);
     }
 
