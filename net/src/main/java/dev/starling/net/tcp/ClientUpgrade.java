@@ -34,7 +34,7 @@ final class ClientUpgrade extends WebSocketUpgrade {
 
     @Override
     void complete(HttpHead head) throws HttpException {
-        WsHandshake.checkAnswer(head, key);
+        WsHandshake.checkResponse(head, key);
         dialing.connected(upgraded(true));
     }
 

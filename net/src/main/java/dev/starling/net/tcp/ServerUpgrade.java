@@ -46,7 +46,7 @@ final class ServerUpgrade extends WebSocketUpgrade {
     @Override
     void complete(HttpHead head) throws HttpException {
         String key = WsHandshake.checkRequest(head, path);
-        send(WsHandshake.answer(key));
+        send(WsHandshake.response(key));
         WsLink link = upgraded(false);
         driver.counts().accepted.increment();
         link.begin(acceptor);

@@ -3,8 +3,8 @@ package dev.starling.net.tcp;
 import dev.starling.core.Env;
 import dev.starling.net.loop.DriverLoop;
 import dev.starling.net.websocket.FrameException;
-import dev.starling.net.websocket.FrameHead;
-import dev.starling.net.websocket.FrameReader;
+import dev.starling.net.websocket.FrameEncoder;
+import dev.starling.net.websocket.FrameDecoder;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.socket.SocketChannel;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A link over a WebSocket (RFC 6455; libp2p <i>websockets</i>). The byte stream is the concatenation of the binary
  * messages. Each chunk of the send queue becomes one message, and a Close frame ends one direction.
  */
-final class WsLink extends TcpLink implements FrameReader.Sink {
+final class WsLink extends TcpLink implements FrameDecoder.Sink {
     /** The burst size of the token bucket that limits pongs. Pings beyond the rate get no response. */
     private static final int PONGS_MAX = 10;
 
@@ -27,7 +27,7 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
 
     private final TcpAddress.Kind kind;
     private final boolean client;
-    private final FrameReader frames;
+    private final FrameDecoder frames;
     private int pongs = PONGS_MAX;
     private long pongsAtNs = Env.NEVER;
     /** The payload of the latest ping, to be answered when the socket is writable again. */
@@ -39,10 +39,10 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
      * @param client whether this side is the client, which masks its frames
      */
     WsLink(SocketLinkDriver driver, DriverLoop loop, SocketChannel channel, TcpAddress.Kind kind, boolean client) {
-        super(driver, loop, channel, FrameHead.headroom(client));
+        super(driver, loop, channel, FrameEncoder.headroom(client));
         this.kind = kind;
         this.client = client;
-        frames = new FrameReader(!client, this);
+        frames = new FrameDecoder(!client, this);
     }
 
     @Override
@@ -52,7 +52,7 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
 
     @Override
     void frame(ByteBuf chunk) {
-        FrameHead.seal(chunk, FrameHead.BINARY, client, mask());
+        FrameEncoder.frame(chunk, FrameEncoder.BINARY, client, mask());
     }
 
     private int mask() {
@@ -60,12 +60,12 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
     }
 
     private ByteBuf control(int opcode, byte[] payload) {
-        return FrameHead.control(opcode, payload, client, mask());
+        return FrameEncoder.control(opcode, payload, client, mask());
     }
 
     @Override
     ByteBuf closeFrame() {
-        return control(FrameHead.CLOSE, FrameHead.closing(FrameHead.NORMAL, ""));
+        return control(FrameEncoder.CLOSE, FrameEncoder.closePayload(FrameEncoder.NORMAL, ""));
     }
 
     /** The TCP connection stays open in both directions until the remote peer's Close arrives. */
@@ -103,7 +103,7 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
         if (sendQueue.isBlocked()) {
             pong = payload;
         } else if (mayPong()) {
-            sendQueue.control(control(FrameHead.PONG, payload));
+            sendQueue.control(control(FrameEncoder.PONG, payload));
         } else {
             driver.counts().pingsIgnored.increment();
         }
@@ -114,7 +114,7 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
         byte[] payload = pong;
         pong = null;
         if (payload != null && !isEnding() && mayPong()) {
-            sendQueue.control(control(FrameHead.PONG, payload));
+            sendQueue.control(control(FrameEncoder.PONG, payload));
         }
     }
 
@@ -137,7 +137,7 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
 
     @Override
     public void close(int code, String reason) {
-        boolean inOrder = code == FrameHead.NORMAL || code == 1001 || code == 1005 || code >= 3000;
+        boolean inOrder = code == FrameEncoder.NORMAL || code == 1001 || code == 1005 || code >= 3000;
         if (inOrder) {
             peerFinished();
         } else {
@@ -177,7 +177,7 @@ final class WsLink extends TcpLink implements FrameReader.Sink {
     private void refuse(FrameException fault) {
         ending(LinkFault.BAD_FRAME, "the other side sent " + fault.reason);
         sendQueue.release();
-        ByteBuf close = control(FrameHead.CLOSE, FrameHead.closing(fault.closeCode, fault.reason));
+        ByteBuf close = control(FrameEncoder.CLOSE, FrameEncoder.closePayload(fault.closeCode, fault.reason));
         channel.writeAndFlush(close).addListener(ChannelFutureListener.CLOSE);
         // The Close frame may never be sent.
         unlessClosed(channel::close);

@@ -4,7 +4,7 @@ import dev.starling.net.http.HttpException;
 import dev.starling.net.http.HttpExchange;
 import dev.starling.net.http.HttpServer;
 import dev.starling.net.http.ServerLimits;
-import dev.starling.net.websocket.Backlog;
+import dev.starling.net.websocket.MemoryBudget;
 import dev.starling.net.websocket.WebSocketConnection;
 import dev.starling.peer.link.TextServer;
 import dev.starling.transfer.Mailboxes;
@@ -28,7 +28,7 @@ public final class MailboxDoor implements AutoCloseable {
 
     private final HttpServer server;
     private final Mailboxes mailboxes;
-    private final Backlog backlog = new Backlog(WAITING_BYTES_MAX, WAITING_BYTES_ALL);
+    private final MemoryBudget backlog = new MemoryBudget(WAITING_BYTES_MAX, WAITING_BYTES_ALL);
     private final Set<WebSocketConnection> connections = ConcurrentHashMap.newKeySet();
 
     private MailboxDoor(ServerSocket listening, Mailboxes mailboxes) {

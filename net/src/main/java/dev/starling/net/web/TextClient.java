@@ -4,7 +4,7 @@ import dev.starling.net.http.HttpUrl;
 import dev.starling.net.http.ProxySettings;
 import dev.starling.net.http.TcpConnector;
 import dev.starling.net.socket.BindErrors;
-import dev.starling.net.websocket.FrameHead;
+import dev.starling.net.websocket.FrameEncoder;
 import dev.starling.net.websocket.WebSocketClient;
 import dev.starling.net.websocket.WebSocketConnection;
 import dev.starling.peer.PeerException;
@@ -102,7 +102,7 @@ public final class TextClient implements TextLink {
         early.forEach(open::send);
         early.clear();
         if (over.get()) {
-            open.dismiss(FrameHead.NORMAL, "");
+            open.dismiss(FrameEncoder.NORMAL, "");
         }
         open.start();
     }
@@ -134,7 +134,7 @@ public final class TextClient implements TextLink {
     @Override
     public synchronized void close() {
         if (over.compareAndSet(false, true) && connection != null) {
-            connection.dismiss(FrameHead.NORMAL, "");
+            connection.dismiss(FrameEncoder.NORMAL, "");
         }
     }
 

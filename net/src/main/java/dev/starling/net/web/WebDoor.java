@@ -11,7 +11,7 @@ import dev.starling.net.http.HttpServer;
 import dev.starling.net.http.RequestTarget;
 import dev.starling.net.http.ServerLimits;
 import dev.starling.net.tcp.InterfaceAddresses;
-import dev.starling.net.websocket.Backlog;
+import dev.starling.net.websocket.MemoryBudget;
 import dev.starling.net.websocket.WebSocketConnection;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -101,7 +101,7 @@ public final class WebDoor implements AutoCloseable {
     private final OriginPolicy originPolicy;
     private final Set<WebSocketConnection> connections = ConcurrentHashMap.newKeySet();
     private final AtomicLong refusals = new AtomicLong();
-    private final Backlog backlog;
+    private final MemoryBudget backlog;
     /** Runs key derivation on one platform thread, which ends after a second without work. */
     private final Executor entering = new ThreadPoolExecutor(
             0,
@@ -111,7 +111,7 @@ public final class WebDoor implements AutoCloseable {
             new LinkedBlockingQueue<>(),
             Thread.ofPlatform().name("starling-rooms").daemon().factory());
 
-    private WebDoor(ServerSocket listening, Settings settings, BrowserRooms rooms, Site site, Backlog backlog) {
+    private WebDoor(ServerSocket listening, Settings settings, BrowserRooms rooms, Site site, MemoryBudget backlog) {
         this.backlog = backlog;
         server = new HttpServer(List.of(listening), ServerLimits.forNetwork(CONNECTIONS_MAX, CONNECTIONS_MAX));
         this.settings = settings;
@@ -142,10 +142,10 @@ public final class WebDoor implements AutoCloseable {
      */
     public static WebDoor open(BrowserRooms rooms, Settings settings, Site site) throws IOException {
         long together = Runtime.getRuntime().maxMemory() / MEMORY_SHARE;
-        return open(rooms, settings, site, new Backlog(WAITING_BYTES_MAX, together));
+        return open(rooms, settings, site, new MemoryBudget(WAITING_BYTES_MAX, together));
     }
 
-    static WebDoor open(BrowserRooms rooms, Settings settings, Site site, Backlog backlog) throws IOException {
+    static WebDoor open(BrowserRooms rooms, Settings settings, Site site, MemoryBudget backlog) throws IOException {
         ServerSocket socket = ListeningSocket.open(settings.host(), settings.port());
         WebDoor server = new WebDoor(socket, settings, rooms, site, backlog);
         rooms.listening(server.addresses, true);
@@ -312,7 +312,7 @@ public final class WebDoor implements AutoCloseable {
                     },
                     PING_INTERVAL_MS);
         } finally {
-            if (connection.isLeftBehind()) {
+            if (connection.isDropped()) {
                 refused(browser.who + " reads too slowly");
                 visit.tooSlow();
             }

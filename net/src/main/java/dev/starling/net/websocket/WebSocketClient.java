@@ -32,10 +32,10 @@ public record WebSocketClient(TcpConnector connector, Supplier<SSLSocketFactory>
             String key = WsHandshake.newKey(random);
             String request = WsHandshake.request(url.authority(), url.target(), key);
             socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
-            WsHandshake.checkAnswer(HttpHead.read(socket, connector.timeout()), key);
+            WsHandshake.checkResponse(HttpHead.read(socket, connector.timeout()), key);
             upgraded = true;
             return new WebSocketConnection(
-                    socket, messageBytesMax, new Backlog(QUEUED_BYTES_MAX, QUEUED_BYTES_MAX), random);
+                    socket, messageBytesMax, new MemoryBudget(QUEUED_BYTES_MAX, QUEUED_BYTES_MAX), random);
         } catch (HttpException refused) {
             throw new IOException(refused.reason, refused);
         } finally {

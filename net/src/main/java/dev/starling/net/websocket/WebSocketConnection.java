@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A WebSocket of whole messages on a blocking socket, as client or server. One thread reads in {@link #read}, and a thread of the
- * connection writes. Sending is thread-safe and never blocks: messages wait in a queue that a {@link Backlog} bounds.
+ * connection writes. Sending is thread-safe and never blocks: messages wait in a queue that a {@link MemoryBudget} bounds.
  */
 public final class WebSocketConnection implements AutoCloseable {
     private static final int READ_BYTES = 16 << 10;
@@ -56,7 +56,7 @@ public final class WebSocketConnection implements AutoCloseable {
 
     private final Socket socket;
     private final int messageBytesMax;
-    private final Backlog backlog;
+    private final MemoryBudget budget;
     /** The source of masking keys for a client; null for a server. */
     private final @Nullable RandomGenerator masks;
 
@@ -77,26 +77,26 @@ public final class WebSocketConnection implements AutoCloseable {
     private int held;
 
     private boolean closing;
-    private boolean leftBehind;
+    private boolean dropped;
     private boolean closed;
 
-    WebSocketConnection(Socket socket, int messageBytesMax, Backlog backlog, @Nullable RandomGenerator masks) {
+    WebSocketConnection(Socket socket, int messageBytesMax, MemoryBudget budget, @Nullable RandomGenerator masks) {
         this.socket = socket;
         this.messageBytesMax = messageBytesMax;
-        this.backlog = backlog;
+        this.budget = budget;
         this.masks = masks;
-        backlog.joins(this);
+        budget.add(this);
     }
 
     /**
      * Checks an upgrade request and returns the server's side. Nothing is sent before {@link #start}, so the caller can still respond
      * with an error instead.
      */
-    public static WebSocketConnection forRequest(HttpExchange exchange, int messageBytesMax, Backlog backlog)
+    public static WebSocketConnection forRequest(HttpExchange exchange, int messageBytesMax, MemoryBudget budget)
             throws HttpException {
         String key = WsHandshake.checkRequest(exchange.head(), "/");
-        WebSocketConnection connection = new WebSocketConnection(exchange.socket(), messageBytesMax, backlog, null);
-        connection.handshakeResponse = WsHandshake.answer(key, WsHandshake.subprotocol(exchange.head()));
+        WebSocketConnection connection = new WebSocketConnection(exchange.socket(), messageBytesMax, budget, null);
+        connection.handshakeResponse = WsHandshake.response(key, WsHandshake.subprotocol(exchange.head()));
         return connection;
     }
 
@@ -115,7 +115,7 @@ public final class WebSocketConnection implements AutoCloseable {
     public void read(Listener listener, int idleMs) throws IOException {
         socket.setSoTimeout(idleMs);
         Assembler assembler = new Assembler(listener);
-        FrameReader frames = new FrameReader(masks == null, true, assembler);
+        FrameDecoder frames = new FrameDecoder(masks == null, true, assembler);
         InputStream in = socket.getInputStream();
         byte[] bytes = new byte[READ_BYTES];
         boolean pinged = false;
@@ -125,12 +125,12 @@ public final class WebSocketConnection implements AutoCloseable {
                 try {
                     count = in.read(bytes);
                 } catch (SocketTimeoutException idle) {
-                    if (pinged || isLeftBehind()) {
+                    if (pinged || isDropped()) {
                         listener.timedOut();
                         return;
                     }
                     pinged = true;
-                    put(new Frame(FrameHead.PING, new byte[0]));
+                    put(new Frame(FrameEncoder.PING, new byte[0]));
                     continue;
                 }
                 if (count < 0) {
@@ -151,7 +151,7 @@ public final class WebSocketConnection implements AutoCloseable {
     }
 
     /** Assembles messages from the pieces of their frames. */
-    private final class Assembler implements FrameReader.Sink {
+    private final class Assembler implements FrameDecoder.Sink {
         private final Listener listener;
         private ByteArrayOutputStream message = new ByteArrayOutputStream();
         private boolean over;
@@ -192,7 +192,7 @@ public final class WebSocketConnection implements AutoCloseable {
         @Override
         public void ping(byte[] payload) {
             synchronized (lock) {
-                pong = new Frame(FrameHead.PONG, payload);
+                pong = new Frame(FrameEncoder.PONG, payload);
             }
             wakeWriter();
         }
@@ -201,23 +201,23 @@ public final class WebSocketConnection implements AutoCloseable {
         public void close(int code, String reason) {
             over = true;
             listener.closed(reason);
-            dismiss(FrameHead.NORMAL, "");
+            dismiss(FrameEncoder.NORMAL, "");
         }
     }
 
     /** Queues a binary message. The caller must not change the array afterwards. */
     public void send(byte[] message) {
-        put(new Frame(FrameHead.BINARY, message));
+        put(new Frame(FrameEncoder.BINARY, message));
     }
 
     /** Queues a text message. */
     public void send(String message) {
-        put(new Frame(FrameHead.TEXT, message.getBytes(StandardCharsets.UTF_8)));
+        put(new Frame(FrameEncoder.TEXT, message.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Queues a Close frame. Later messages are discarded. */
     public void dismiss(int code, String reason) {
-        put(new Frame(FrameHead.CLOSE, FrameHead.closing(code, reason)));
+        put(new Frame(FrameEncoder.CLOSE, FrameEncoder.closePayload(code, reason)));
     }
 
     private void put(Frame frame) {
@@ -227,13 +227,13 @@ public final class WebSocketConnection implements AutoCloseable {
             }
             waiting.add(frame);
             hold(frame);
-            closing = frame.opcode == FrameHead.CLOSE;
+            closing = frame.opcode == FrameEncoder.CLOSE;
         }
         wakeWriter();
-        if (held() > backlog.eachMax()) {
-            leaveBehind();
+        if (held() > budget.eachMax()) {
+            dropAsTooSlow();
         }
-        backlog.relieve();
+        budget.enforce();
     }
 
     private void wakeWriter() {
@@ -243,37 +243,37 @@ public final class WebSocketConnection implements AutoCloseable {
     }
 
     /** Tests whether the connection was dropped because the peer reads too slowly. */
-    public boolean isLeftBehind() {
+    public boolean isDropped() {
         synchronized (lock) {
-            return leftBehind;
+            return dropped;
         }
     }
 
     /** Returns the bytes that dropping this connection would free. */
     int held() {
         synchronized (lock) {
-            return leftBehind ? 0 : held;
+            return dropped ? 0 : held;
         }
     }
 
     /** Returns the bytes of a dropped connection, which will be free shortly. */
-    int heldForNothing() {
+    int heldAfterDrop() {
         synchronized (lock) {
-            return leftBehind ? held : 0;
+            return dropped ? held : 0;
         }
     }
 
     /** Discards the queue, tries to send a Close frame, and closes the socket shortly afterwards. */
-    void leaveBehind() {
+    void dropAsTooSlow() {
         synchronized (lock) {
-            if (leftBehind || closed) {
+            if (dropped || closed) {
                 return;
             }
-            leftBehind = true;
+            dropped = true;
             closing = true;
             waiting.forEach(this::release);
             waiting.clear();
-            Frame close = new Frame(FrameHead.CLOSE, FrameHead.closing(TRY_AGAIN_LATER, "too far behind"));
+            Frame close = new Frame(FrameEncoder.CLOSE, FrameEncoder.closePayload(TRY_AGAIN_LATER, "too far behind"));
             waiting.add(close);
             hold(close);
         }
@@ -291,23 +291,23 @@ public final class WebSocketConnection implements AutoCloseable {
 
     private void hold(Frame frame) {
         held += FRAME_BYTES + frame.payload.length;
-        backlog.hold(FRAME_BYTES);
-        backlog.hold(frame.payload);
+        budget.hold(FRAME_BYTES);
+        budget.hold(frame.payload);
     }
 
     private void release(Frame frame) {
         held -= FRAME_BYTES + frame.payload.length;
-        backlog.hold(-FRAME_BYTES);
-        backlog.release(frame.payload);
+        budget.hold(-FRAME_BYTES);
+        budget.release(frame.payload);
     }
 
     private void holdInbound(int bytes) {
         synchronized (lock) {
             held += bytes;
         }
-        backlog.hold(bytes);
+        budget.hold(bytes);
         if (bytes > 0) {
-            backlog.relieve();
+            budget.enforce();
         }
     }
 
@@ -328,7 +328,7 @@ public final class WebSocketConnection implements AutoCloseable {
                     batch.forEach(this::release);
                 }
             }
-        } while (batch.getLast().opcode != FrameHead.CLOSE);
+        } while (batch.getLast().opcode != FrameEncoder.CLOSE);
         if (masks == null) {
             // The server closes the TCP connection first (RFC 6455 §7.1.1).
             socket.shutdownOutput();
@@ -371,14 +371,14 @@ public final class WebSocketConnection implements AutoCloseable {
         for (Frame frame : frames) {
             int at = 0;
             do {
-                if (bytesSincePing >= FRAGMENT_BYTES && frame.opcode != FrameHead.CLOSE) {
+                if (bytesSincePing >= FRAGMENT_BYTES && frame.opcode != FrameEncoder.CLOSE) {
                     bytesSincePing = 0;
-                    append(buffer, FrameHead.PING, true, new byte[0], 0, 0);
+                    append(buffer, FrameEncoder.PING, true, new byte[0], 0, 0);
                     buffer.writeTo(out);
                     buffer.reset();
                 }
                 int length = Math.min(FRAGMENT_BYTES, frame.payload.length - at);
-                int opcode = at == 0 ? frame.opcode : FrameHead.CONTINUATION;
+                int opcode = at == 0 ? frame.opcode : FrameEncoder.CONTINUATION;
                 append(buffer, opcode, at + length == frame.payload.length, frame.payload, at, length);
                 at += length;
                 bytesSincePing += length;
@@ -389,13 +389,13 @@ public final class WebSocketConnection implements AutoCloseable {
 
     private void append(ByteArrayOutputStream buffer, int opcode, boolean last, byte[] payload, int at, int length) {
         if (masks == null) {
-            buffer.writeBytes(FrameHead.head(opcode, length, last));
+            buffer.writeBytes(FrameEncoder.head(opcode, length, last));
             buffer.write(payload, at, length);
         } else {
             int mask = masks.nextInt();
             byte[] masked = Arrays.copyOfRange(payload, at, at + length);
-            FrameHead.xor(ByteBuffer.wrap(masked), mask);
-            buffer.writeBytes(FrameHead.maskedHead(opcode, length, last, mask));
+            FrameEncoder.xor(ByteBuffer.wrap(masked), mask);
+            buffer.writeBytes(FrameEncoder.maskedHead(opcode, length, last, mask));
             buffer.writeBytes(masked);
         }
     }
@@ -415,7 +415,7 @@ public final class WebSocketConnection implements AutoCloseable {
     }
 
     private void abort() {
-        backlog.leaves(this);
+        budget.remove(this);
         synchronized (lock) {
             closed = true;
             waiting.forEach(this::release);

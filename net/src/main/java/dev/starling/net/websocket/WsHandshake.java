@@ -85,11 +85,11 @@ public final class WsHandshake {
                 .orElse("");
     }
 
-    public static String answer(String key) {
-        return answer(key, "");
+    public static String response(String key) {
+        return response(key, "");
     }
 
-    public static String answer(String key, String subprotocol) {
+    public static String response(String key, String subprotocol) {
         return "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: "
                 + accept(key) + (subprotocol.isEmpty() ? "" : "\r\nSec-WebSocket-Protocol: " + subprotocol)
                 + "\r\n\r\n";
@@ -116,7 +116,7 @@ public final class WsHandshake {
      *
      * @throws HttpException if it is not a valid upgrade
      */
-    public static void checkAnswer(HttpHead head, String key) throws HttpException {
+    public static void checkResponse(HttpHead head, String key) throws HttpException {
         String[] line = head.line().split(" ", 3);
         require(line.length >= 2 && line[0].startsWith("HTTP/1."), 400, "it does not speak HTTP/1.1");
         require(line[1].equals("101"), 400, "it answered with status " + printable(line[1]) + advice(line[1]));

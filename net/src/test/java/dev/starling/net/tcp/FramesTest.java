@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.starling.net.websocket.FrameException;
-import dev.starling.net.websocket.FrameHead;
-import dev.starling.net.websocket.FrameReader;
+import dev.starling.net.websocket.FrameEncoder;
+import dev.starling.net.websocket.FrameDecoder;
 import dev.starling.testing.Seeds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -23,7 +23,7 @@ class FramesTest {
     private static final int FINAL = 0x80;
 
     /** What a reader told. */
-    private static final class Told implements FrameReader.Sink {
+    private static final class Told implements FrameDecoder.Sink {
         final ByteArrayOutputStream data = new ByteArrayOutputStream();
         final List<String> events = new ArrayList<>();
         int pieces;
@@ -50,7 +50,7 @@ class FramesTest {
 
     private static Told read(boolean masked, byte[]... pieces) throws FrameException {
         Told told = new Told();
-        FrameReader reader = new FrameReader(masked, told);
+        FrameDecoder reader = new FrameDecoder(masked, told);
         for (byte[] piece : pieces) {
             ByteBuffer in = ByteBuffer.wrap(piece.clone());
             while (in.hasRemaining()) {
@@ -182,13 +182,13 @@ class FramesTest {
     }
 
     private static byte[] sealed(byte[] payload, boolean masked, int mask) {
-        int headroom = FrameHead.headroom(masked);
+        int headroom = FrameEncoder.headroom(masked);
         ByteBuf chunk = Unpooled.buffer(headroom + payload.length);
         chunk.setIndex(headroom, headroom).writeBytes(payload);
-        FrameHead.seal(chunk, FrameHead.BINARY, masked, mask);
+        FrameEncoder.frame(chunk, FrameEncoder.BINARY, masked, mask);
         byte[] frame = new byte[chunk.readableBytes()];
         chunk.readBytes(frame);
-        assertThat(frame[0] & 0xff).isEqualTo(FINAL | FrameHead.BINARY);
+        assertThat(frame[0] & 0xff).isEqualTo(FINAL | FrameEncoder.BINARY);
         return frame;
     }
 }

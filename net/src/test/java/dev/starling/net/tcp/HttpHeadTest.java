@@ -43,7 +43,7 @@ class HttpHeadTest {
     @Test
     void the_key_of_the_rfc_is_answered_as_in_the_rfc() throws HttpException {
         assertThat(WsHandshake.checkRequest(head(GOOD), "/")).isEqualTo(KEY);
-        assertThat(WsHandshake.answer(KEY)).contains("\r\nSec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n");
+        assertThat(WsHandshake.response(KEY)).contains("\r\nSec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=\r\n");
     }
 
     @Test
@@ -128,8 +128,8 @@ class HttpHeadTest {
 
     @Test
     void an_answer_has_to_agree_to_what_was_asked() throws HttpException {
-        String good = WsHandshake.answer(KEY);
-        WsHandshake.checkAnswer(head(good), KEY);
+        String good = WsHandshake.response(KEY);
+        WsHandshake.checkResponse(head(good), KEY);
         for (String bad : new String[] {
             good.replace("101", "200"),
             good.replace("101", "\u00e9\u00e9\u00e9"),
@@ -153,14 +153,14 @@ class HttpHeadTest {
             {"200", "it answered with status 200"}
         }) {
             assertThatExceptionOfType(HttpException.class)
-                    .isThrownBy(() -> WsHandshake.checkAnswer(head("HTTP/1.1 " + known[0] + " x\r\n\r\n"), KEY))
+                    .isThrownBy(() -> WsHandshake.checkResponse(head("HTTP/1.1 " + known[0] + " x\r\n\r\n"), KEY))
                     .satisfies(e -> assertThat(e.reason).contains(known[1]));
         }
     }
 
     private static boolean refusedAnswer(String text) {
         try {
-            WsHandshake.checkAnswer(head(text), KEY);
+            WsHandshake.checkResponse(head(text), KEY);
             return false;
         } catch (HttpException e) {
             return true;

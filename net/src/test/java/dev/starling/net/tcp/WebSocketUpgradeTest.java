@@ -323,7 +323,7 @@ class WebSocketUpgradeTest {
         for (String answer : List.of(
                 "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n",
                 "\u0013/multistream/1.0.0\n",
-                WsHandshake.answer("another key"))) {
+                WsHandshake.response("another key"))) {
             assertThat(dialOfServerThatSays(answer)).startsWith("not-websocket ");
         }
         assertThat(dialOfServerThatSays("")).startsWith("reset ");

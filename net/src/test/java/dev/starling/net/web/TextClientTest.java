@@ -9,7 +9,7 @@ import dev.starling.net.http.LoopbackProxy;
 import dev.starling.net.http.ProxySettings;
 import dev.starling.net.http.ServerLimits;
 import dev.starling.net.tls.Certified;
-import dev.starling.net.websocket.Backlog;
+import dev.starling.net.websocket.MemoryBudget;
 import dev.starling.net.websocket.WebSocketConnection;
 import dev.starling.peer.link.TextLink;
 import java.io.IOException;
@@ -64,7 +64,7 @@ class TextClientTest implements TextLink.Handler {
             throw new HttpException(404, "unknown path");
         }
         try (WebSocketConnection connection =
-                WebSocketConnection.forRequest(exchange, 1 << 20, new Backlog(4 << 20, 4 << 20))) {
+                WebSocketConnection.forRequest(exchange, 1 << 20, new MemoryBudget(4 << 20, 4 << 20))) {
             connection.send(exchange.header("host").orElseThrow());
             connection.start();
             connection.read(

@@ -9,7 +9,7 @@ import dev.starling.documents.BrowserRooms;
 import dev.starling.documents.Documents;
 import dev.starling.documents.OpenDocument;
 import dev.starling.net.RealWorld;
-import dev.starling.net.websocket.Backlog;
+import dev.starling.net.websocket.MemoryBudget;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
 import dev.starling.testing.Eventually;
@@ -189,7 +189,7 @@ class WebDoorTest {
     @Test
     void of_slow_browsers_that_hold_too_much_together_the_slowest_goes_first_and_who_reads_stays() throws Exception {
         door.close();
-        Backlog backlog = new Backlog(64 << 20, 20 << 20);
+        MemoryBudget backlog = new MemoryBudget(64 << 20, 20 << 20);
         BrowserRooms rooms = BrowserRooms.on(peer);
         WebDoor.Settings settings = new WebDoor.Settings("127.0.0.1", 0, Set.of(), refused::add);
         door = WebDoor.open(rooms, settings, request -> WebAnswer.refusal(404, ""), backlog);

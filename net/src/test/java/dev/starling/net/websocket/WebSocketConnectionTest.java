@@ -32,7 +32,7 @@ class WebSocketConnectionTest {
             @Override
             public void shutdownOutput() {}
         };
-        return new WebSocketConnection(socket, 64 << 20, new Backlog(1 << 20, 1 << 30), null);
+        return new WebSocketConnection(socket, 64 << 20, new MemoryBudget(1 << 20, 1 << 30), null);
     }
 
     private record AtText(Runnable then) implements WebSocketConnection.Listener {
@@ -67,7 +67,7 @@ class WebSocketConnectionTest {
             for (int i = 0; i < 30_000; i++) {
                 connection.send("");
             }
-            assertThat(connection.isLeftBehind()).isTrue();
+            assertThat(connection.isDropped()).isTrue();
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * per connection and a total limit. When the total is exceeded, the connection that holds the most is dropped.
  * Thread-safe.
  */
-public final class Backlog {
+public final class MemoryBudget {
     /** A message of at least this size is counted once, however many queues share its array. */
     private static final int LONG_BYTES = 4 << 10;
 
@@ -28,7 +28,7 @@ public final class Backlog {
      *
      * @param allMax the total limit in bytes
      */
-    public Backlog(int eachMax, long allMax) {
+    public MemoryBudget(int eachMax, long allMax) {
         this.eachMax = eachMax;
         this.allMax = allMax;
     }
@@ -44,11 +44,11 @@ public final class Backlog {
         }
     }
 
-    void joins(WebSocketConnection connection) {
+    void add(WebSocketConnection connection) {
         connections.add(connection);
     }
 
-    void leaves(WebSocketConnection connection) {
+    void remove(WebSocketConnection connection) {
         connections.remove(connection);
     }
 
@@ -76,11 +76,11 @@ public final class Backlog {
     }
 
     /** Drops connections until the total is within the limit. The caller must not hold a connection's lock. */
-    synchronized void relieve() {
+    synchronized void enforce() {
         // A dropped connection holds its memory for a moment longer, so it is not counted.
         while (bytes()
                         - connections.stream()
-                                .mapToLong(WebSocketConnection::heldForNothing)
+                                .mapToLong(WebSocketConnection::heldAfterDrop)
                                 .sum()
                 > allMax) {
             Optional<WebSocketConnection> most = connections.stream()
@@ -89,7 +89,7 @@ public final class Backlog {
             if (most.isEmpty()) {
                 return;
             }
-            most.get().leaveBehind();
+            most.get().dropAsTooSlow();
         }
     }
 }

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
  * An incremental decoder of WebSocket frames (RFC 6455 §5). It passes data on as it arrives and buffers only a header
  * and a control frame's payload, so long frames need no memory.
  */
-public final class FrameReader {
+public final class FrameDecoder {
     /** The maximum frame length. Frames are not buffered, so this is only a sanity limit. */
     public static final long FRAME_BYTES_MAX = 1L << 30;
 
@@ -55,7 +55,7 @@ public final class FrameReader {
      *
      * @param masked whether the frames come from a client, which masks them
      */
-    public FrameReader(boolean masked, Sink sink) {
+    public FrameDecoder(boolean masked, Sink sink) {
         this(masked, false, sink);
     }
 
@@ -64,7 +64,7 @@ public final class FrameReader {
      *
      * @param texts whether text messages are allowed
      */
-    public FrameReader(boolean masked, boolean texts, Sink sink) {
+    public FrameDecoder(boolean masked, boolean texts, Sink sink) {
         this.masked = masked;
         this.texts = texts;
         this.sink = sink;
@@ -105,7 +105,7 @@ public final class FrameReader {
         }
         inPayload = true;
         if (!isControl()) {
-            inText = (head[0] & 0x0f) == FrameHead.CONTINUATION ? inText : (head[0] & 0x0f) == FrameHead.TEXT;
+            inText = (head[0] & 0x0f) == FrameEncoder.CONTINUATION ? inText : (head[0] & 0x0f) == FrameEncoder.TEXT;
             inMessage = (head[0] & FINAL) == 0;
         } else if (left > 0) {
             control = new byte[(int) left];
@@ -128,18 +128,18 @@ public final class FrameReader {
         require((head[0] & RESERVED) == 0, "a reserved bit is set, and no extension was agreed");
         require((head[1] & MASKED) != 0 == masked, masked ? "a client's frame is not masked" : "a server's is masked");
         switch (opcode) {
-            case FrameHead.CONTINUATION -> require(inMessage, "a continuation without a message");
-            case FrameHead.BINARY -> require(!inMessage, "a message inside a message");
-            case FrameHead.TEXT -> {
+            case FrameEncoder.CONTINUATION -> require(inMessage, "a continuation without a message");
+            case FrameEncoder.BINARY -> require(!inMessage, "a message inside a message");
+            case FrameEncoder.TEXT -> {
                 if (!texts) {
                     throw new FrameException(
                             FrameException.UNSUPPORTED_DATA, "a text message; libp2p sends binary ones");
                 }
                 require(!inMessage, "a message inside a message");
             }
-            case FrameHead.CLOSE, FrameHead.PING, FrameHead.PONG -> {
+            case FrameEncoder.CLOSE, FrameEncoder.PING, FrameEncoder.PONG -> {
                 require((head[0] & FINAL) != 0, "a control frame in fragments");
-                require((head[1] & 0x7f) <= FrameHead.CONTROL_BYTES_MAX, "a control frame of more than 125 bytes");
+                require((head[1] & 0x7f) <= FrameEncoder.CONTROL_BYTES_MAX, "a control frame of more than 125 bytes");
             }
             default -> require(false, "unknown opcode " + opcode);
         }
@@ -175,7 +175,7 @@ public final class FrameReader {
         }
         ByteBuffer piece = in.slice(in.position(), length);
         if (masked) {
-            FrameHead.xor(piece, mask);
+            FrameEncoder.xor(piece, mask);
             mask = Integer.rotateLeft(mask, 8 * (length & 3));
         }
         in.position(in.position() + length);
@@ -211,11 +211,11 @@ public final class FrameReader {
         control = NOTHING;
         next();
         if (masked) {
-            FrameHead.xor(ByteBuffer.wrap(payload), mask);
+            FrameEncoder.xor(ByteBuffer.wrap(payload), mask);
         }
-        if (opcode == FrameHead.PING) {
+        if (opcode == FrameEncoder.PING) {
             sink.ping(payload);
-        } else if (opcode == FrameHead.CLOSE) {
+        } else if (opcode == FrameEncoder.CLOSE) {
             closed = true;
             close(payload);
         } else if (opcode < CONTROL && !inMessage) {

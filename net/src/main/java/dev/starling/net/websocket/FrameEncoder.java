@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** Encodes the headers of outgoing WebSocket frames and applies masks (RFC 6455 §5.2, §5.3). */
-public final class FrameHead {
+public final class FrameEncoder {
     public static final int CONTINUATION = 0;
     public static final int TEXT = 1;
     public static final int BINARY = 2;
@@ -27,7 +27,7 @@ public final class FrameHead {
     private static final int LENGTH_64 = 127;
     private static final int MASK_BYTES = 4;
 
-    private FrameHead() {}
+    private FrameEncoder() {}
 
     /** Returns the size of the largest header. */
     public static int headroom(boolean masked) {
@@ -39,7 +39,7 @@ public final class FrameHead {
      *
      * @param mask the masking key, if {@code masked}
      */
-    public static void seal(ByteBuf bytes, int opcode, boolean masked, int mask) {
+    public static void frame(ByteBuf bytes, int opcode, boolean masked, int mask) {
         int length = bytes.readableBytes();
         if (masked) {
             xor(bytes.nioBuffer(), mask);
@@ -91,12 +91,12 @@ public final class FrameHead {
         int headroom = headroom(masked);
         ByteBuf frame = EventLoops.buffers().directBuffer(headroom + payload.length);
         frame.setIndex(headroom, headroom).writeBytes(payload);
-        seal(frame, opcode, masked, mask);
+        frame(frame, opcode, masked, mask);
         return frame;
     }
 
     /** Returns the payload of a Close frame. */
-    public static byte[] closing(int code, String reason) {
+    public static byte[] closePayload(int code, String reason) {
         byte[] text = reason.getBytes(StandardCharsets.US_ASCII);
         byte[] payload = new byte[2 + Math.min(text.length, CONTROL_BYTES_MAX - 2)];
         payload[0] = (byte) (code >>> 8);
