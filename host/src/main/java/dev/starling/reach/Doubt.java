@@ -4,7 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
-import dev.starling.path.PathTalk;
+import dev.starling.path.PathSignallingStream;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
@@ -90,7 +90,7 @@ final class Doubt {
         AWAKE;
 
         ByteBuffer framed() {
-            return PathTalk.framed(Bytes.of((byte) (ordinal() + 1)));
+            return PathSignallingStream.framed(Bytes.of((byte) (ordinal() + 1)));
         }
 
         static boolean isAwake(ByteBuffer message) {
@@ -136,13 +136,13 @@ final class Doubt {
      * event loop.
      */
     static void greet(HostConnection on) {
-        OpenedStream stream = on.open(List.of(LostWays.PROTOCOL), StreamUse.of(new PathTalk()));
+        OpenedStream stream = on.open(List.of(LostWays.PROTOCOL), StreamUse.of(new PathSignallingStream()));
         stream.write(Word.THERE.framed());
         stream.finish();
     }
 
     private static void ask(HostConnection on, Question question) {
-        on.open(List.of(LostWays.PROTOCOL), new StreamUse<>(new PathTalk(), question));
+        on.open(List.of(LostWays.PROTOCOL), new StreamUse<>(new PathSignallingStream(), question));
     }
 
     /** One probe message. It runs on its connection's event loop and reports to the host's event loop. */

@@ -3,7 +3,7 @@ package dev.starling.reach;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
-import dev.starling.path.PathTalk;
+import dev.starling.path.PathSignallingStream;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkLoop;
@@ -64,12 +64,12 @@ final class Introductions implements HostProtocol {
     /** Called on the relay connection's event loop when this host has requested a circuit to a peer. */
     void calls(HostConnection relay, PeerId wanted) {
         ProtocolHost present = host;
-        if (present == null || !relay.speaks(PathTalk.WITNESS)) {
+        if (present == null || !relay.speaks(PathSignallingStream.WITNESS)) {
             return;
         }
         long askedNs = relay.loop().nowNs();
         Question.ask(relay, Optional.of(wanted), testimony -> {
-            List<Multiaddr> to = HolePuncher.worthDialing(testimony.ways(), relay);
+            List<Multiaddr> to = HolePuncher.worthDialing(testimony.addresses(), relay);
             long marginNs = to.stream().anyMatch(Introductions::isTcp) ? COMES_NS : MARGIN_NS;
             Duration within = Duration.ofNanos(ROUND_TRIPS * (relay.loop().nowNs() - askedNs) + marginNs);
             if (!to.isEmpty()) {

@@ -4,7 +4,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
-import dev.starling.path.PathTalk;
+import dev.starling.path.PathSignallingStream;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkLoop;
@@ -339,7 +339,7 @@ final class LostWays implements HostProtocol {
 
     @Override
     public Map<String, StreamService> serves() {
-        return Map.of(PROTOCOL, connection -> new StreamUse<>(new PathTalk(), new Answering(connection)));
+        return Map.of(PROTOCOL, connection -> new StreamUse<>(new PathSignallingStream(), new Answering(connection)));
     }
 
     /** Responds to one probe. Runs on the connection's event loop. */

@@ -2,8 +2,8 @@ package dev.starling.reach;
 
 import dev.starling.core.Bytes;
 import dev.starling.encoding.PeerId;
-import dev.starling.path.PathTalk;
-import dev.starling.path.Testimony;
+import dev.starling.path.PathSignallingStream;
+import dev.starling.path.ObservedAddressReply;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.OpenedStream;
 import dev.starling.peer.protocol.StreamUse;
@@ -13,23 +13,23 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Asks a relay for its STUN ports and for a peer's observed address. Runs on the connection's event loop. */
-record Question(Bytes question, Consumer<Testimony> answer) implements StreamUse.Result<Boolean> {
+record Question(Bytes question, Consumer<ObservedAddressReply> answer) implements StreamUse.Result<Boolean> {
     /**
      * Sends the query, about a peer or only for the STUN ports. May be called from any thread, and the callback runs on
      * the relay connection's event loop.
      *
-     * @param relay a relay that supports {@link PathTalk#WITNESS}
+     * @param relay a relay that supports {@link PathSignallingStream#WITNESS}
      */
-    static void ask(HostConnection relay, Optional<PeerId> about, Consumer<Testimony> answer) {
+    static void ask(HostConnection relay, Optional<PeerId> about, Consumer<ObservedAddressReply> answer) {
         relay.loop()
                 .execute(() -> relay.open(
-                        List.of(PathTalk.WITNESS),
-                        new StreamUse<>(new PathTalk(), new Question(Testimony.question(about), answer))));
+                        List.of(PathSignallingStream.WITNESS),
+                        new StreamUse<>(new PathSignallingStream(), new Question(ObservedAddressReply.encodeRequest(about), answer))));
     }
 
     @Override
     public void opened(OpenedStream stream) {
-        stream.write(PathTalk.framed(question));
+        stream.write(PathSignallingStream.framed(question));
         stream.finish();
     }
 
@@ -38,7 +38,7 @@ record Question(Bytes question, Consumer<Testimony> answer) implements StreamUse
         byte[] said = new byte[data.remaining()];
         data.get(said);
         try {
-            answer.accept(Testimony.of(Bytes.wrap(said)));
+            answer.accept(ObservedAddressReply.of(Bytes.wrap(said)));
         } catch (IllegalArgumentException malformed) {
             // A malformed response is treated as no response.
         }

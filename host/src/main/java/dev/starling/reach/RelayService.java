@@ -6,7 +6,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
-import dev.starling.path.PathTalk;
+import dev.starling.path.PathSignallingStream;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
@@ -118,7 +118,7 @@ public final class RelayService implements HostProtocol {
         return Map.of(
                 RelayCodec.HOP.protocol(),
                 from -> new StreamUse<>(RelayTalk.answering(RelayCodec.HOP), new Asker(from)),
-                PathTalk.WITNESS,
+                PathSignallingStream.WITNESS,
                 witness::asked);
     }
 

@@ -5,7 +5,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
-import dev.starling.path.Side;
+import dev.starling.path.NatDescription;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
@@ -25,9 +25,9 @@ final class Sides implements HostProtocol {
     private static final int OTHERS_MAX = 256;
 
     private final SeenAddresses seen;
-    private final Recent<PeerId, Side> others = new Recent<>(OTHERS_MAX);
+    private final Recent<PeerId, NatDescription> others = new Recent<>(OTHERS_MAX);
     private volatile @Nullable ProtocolHost host;
-    private volatile @Nullable Side searched;
+    private volatile @Nullable NatDescription searched;
     /** The observed addresses of this host, most observed first. */
     private volatile List<Multiaddr> seenAt = List.of();
 
@@ -51,7 +51,7 @@ final class Sides implements HostProtocol {
     }
 
     /** Records the NAT types that a traversal attempt has found. May be called from any thread. */
-    void found(Optional<Side> own, PeerId peer, Optional<Side> other) {
+    void found(Optional<NatDescription> own, PeerId peer, Optional<NatDescription> other) {
         own.ifPresent(side -> searched = side);
         other.ifPresent(side -> others.put(peer, side));
     }
@@ -79,7 +79,7 @@ final class Sides implements HostProtocol {
         if (places(present.bound()).anyMatch(own -> own.ip().equals(at.ip()))) {
             return Optional.empty();
         }
-        Side known = searched;
+        NatDescription known = searched;
         if (known != null && known.at().equals(at.ip())) {
             return Optional.of(known.text());
         }
@@ -96,7 +96,7 @@ final class Sides implements HostProtocol {
         String nat = ports > 1
                 ? "a symmetric NAT"
                 : kept ? "a router that keeps its ports" : "a NAT that changes its ports, perhaps a symmetric one";
-        return Optional.of(new Side(at.ip(), nat).text());
+        return Optional.of(new NatDescription(at.ip(), nat).text());
     }
 
     private String ownAtWorst(ProtocolHost present) {

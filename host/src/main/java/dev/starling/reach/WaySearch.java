@@ -8,7 +8,7 @@ import dev.starling.path.PathCommand;
 import dev.starling.path.PathConfig;
 import dev.starling.path.PathEvent;
 import dev.starling.path.PathMachine;
-import dev.starling.path.PathTalk;
+import dev.starling.path.PathSignallingStream;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
@@ -94,7 +94,7 @@ final class WaySearch implements StreamUse.Result<Boolean> {
     @Override
     public void opened(OpenedStream open) {
         stream = open;
-        unsaid.forEach(message -> open.write(PathTalk.framed(message)));
+        unsaid.forEach(message -> open.write(PathSignallingStream.framed(message)));
         unsaid.clear();
         if (eager) {
             begin();
@@ -103,7 +103,7 @@ final class WaySearch implements StreamUse.Result<Boolean> {
 
     private void vouched(IpAddress address) {
         if (ways.bursts().permits(address, host().home().nowNs())) {
-            command(new PathCommand.Vouched(address));
+            command(new PathCommand.AddressConfirmed(address));
         } else {
             host().count("way-left-alone");
         }
@@ -116,14 +116,14 @@ final class WaySearch implements StreamUse.Result<Boolean> {
         }
         byte[] message = new byte[data.remaining()];
         data.get(message);
-        command(new PathCommand.Heard(Bytes.wrap(message)));
+        command(new PathCommand.MessageReceived(Bytes.wrap(message)));
     }
 
     @Override
     public void ended(String code, String reason) {
         stream = null;
         if (isRunning()) {
-            command(new PathCommand.Alone());
+            command(new PathCommand.RelayLost());
         } else {
             end("way-not-spoken");
         }
@@ -183,12 +183,12 @@ final class WaySearch implements StreamUse.Result<Boolean> {
             ways.sides().found(machine.ownSide(), connection.remote(), machine.otherSide());
         }
         switch (event) {
-            case PathEvent.Say(Bytes message) -> say(message);
-            case PathEvent.Sprays(IpAddress to) ->
+            case PathEvent.SendMessage(Bytes message) -> say(message);
+            case PathEvent.SprayStarted(IpAddress to) ->
                 host().home()
                         .execute(() -> ways.bursts().begins(to, host().home().nowNs()));
             case PathEvent.Failed(String code) -> {
-                machine.obstacle().ifPresent(why -> ways.paths().obstructed(connection.remote(), why));
+                machine.diagnosis().ifPresent(why -> ways.paths().obstructed(connection.remote(), why));
                 end("way-" + code);
             }
             case PathEvent.Found found -> {
@@ -203,7 +203,7 @@ final class WaySearch implements StreamUse.Result<Boolean> {
         connection.loop().execute(() -> {
             OpenedStream open = stream;
             if (open != null) {
-                open.write(PathTalk.framed(message));
+                open.write(PathSignallingStream.framed(message));
             } else if (unsaid.isEmpty()) {
                 unsaid.add(message);
             }
@@ -254,7 +254,7 @@ final class WaySearch implements StreamUse.Result<Boolean> {
                     })
                     .at(home.nowNs() + CONNECTED_WITHIN.toNanos());
         });
-        say(found.goOn());
+        say(found.selection());
     }
 
     // ---- shutdown

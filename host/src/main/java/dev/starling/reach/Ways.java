@@ -6,7 +6,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
-import dev.starling.path.PathTalk;
+import dev.starling.path.PathSignallingStream;
 import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostConnection;
@@ -88,7 +88,7 @@ final class Ways implements HostProtocol {
 
     @Override
     public Map<String, StreamService> serves() {
-        return Map.of(PathTalk.PROTOCOL, this::asked);
+        return Map.of(PathSignallingStream.PROTOCOL, this::asked);
     }
 
     /**
@@ -112,10 +112,10 @@ final class Ways implements HostProtocol {
     @Override
     public void identified(HostConnection connection, Identified said) {
         if (!connection.relayed()) {
-            if (connection.speaks(PathTalk.WITNESS) && !reflectors.containsKey(connection.remote())) {
+            if (connection.speaks(PathSignallingStream.WITNESS) && !reflectors.containsKey(connection.remote())) {
                 learn(connection);
             }
-        } else if (!connection.speaks(PathTalk.PROTOCOL)) {
+        } else if (!connection.speaks(PathSignallingStream.PROTOCOL)) {
             end(connection.remote(), "way-not-spoken");
         } else if (!connection.outbound()) {
             begin(connection);
@@ -147,12 +147,12 @@ final class Ways implements HostProtocol {
                 host().connections().stream()
                         .filter(one ->
                                 !one.relayed() && Optional.of(one.remote()).equals(relay))
-                        .filter(one -> one.speaks(PathTalk.WITNESS))
+                        .filter(one -> one.speaks(PathSignallingStream.WITNESS))
                         .findFirst()
                         .ifPresent(one -> Question.ask(
                                 one,
                                 Optional.of(connection.remote()),
-                                testimony -> testimony.at().ifPresent(answer)));
+                                testimony -> testimony.observedIp().ifPresent(answer)));
                 return;
             }
         }
@@ -222,7 +222,7 @@ final class Ways implements HostProtocol {
 
     /** Starts or queues an attempt on an inbound relayed connection. */
     void begin(HostConnection connection) {
-        if (!connection.speaks(PathTalk.PROTOCOL)) {
+        if (!connection.speaks(PathSignallingStream.PROTOCOL)) {
             return;
         }
         WaySearch prepared = searches.get(connection.remote());
@@ -231,7 +231,7 @@ final class Ways implements HostProtocol {
             connection
                     .loop()
                     .execute(
-                            () -> connection.open(List.of(PathTalk.PROTOCOL), new StreamUse<>(new PathTalk(), search)));
+                            () -> connection.open(List.of(PathSignallingStream.PROTOCOL), new StreamUse<>(new PathSignallingStream(), search)));
         } else if (connection.isOpen()
                 && !isDirect(connection.remote())
                 && (search == null || search.connection().number() != connection.number())) {
@@ -271,7 +271,7 @@ final class Ways implements HostProtocol {
         inviting = true;
         HostConnection connection = next.get();
         turnedAway.remove(connection.remote());
-        connection.loop().execute(() -> connection.open(List.of(PathTalk.PROTOCOL), withoutMessage()));
+        connection.loop().execute(() -> connection.open(List.of(PathSignallingStream.PROTOCOL), withoutMessage()));
         LinkLoop home = host().home();
         home.timer(() -> {
                     inviting = false;
@@ -282,7 +282,7 @@ final class Ways implements HostProtocol {
 
     /** Returns an empty stream, whose opening is the whole signal. */
     static StreamUse<Boolean> withoutMessage() {
-        return new StreamUse<>(new PathTalk(), new StreamUse.Result<Boolean>() {
+        return new StreamUse<>(new PathSignallingStream(), new StreamUse.Result<Boolean>() {
             @Override
             public void opened(OpenedStream open) {
                 open.finish();
@@ -304,7 +304,7 @@ final class Ways implements HostProtocol {
         }
         WaySearch prepared = searches.get(connection.remote());
         if (prepared != null && !prepared.chooses() && prepared.takesStream(connection)) {
-            return new StreamUse<>(new PathTalk(), prepared);
+            return new StreamUse<>(new PathSignallingStream(), prepared);
         }
         WaySearch search = new WaySearch(this, connection, /* chooses= */ false, /* eager= */ false);
         host().home().execute(() -> {
@@ -318,7 +318,7 @@ final class Ways implements HostProtocol {
                 }
             }
         });
-        return new StreamUse<>(new PathTalk(), search);
+        return new StreamUse<>(new PathSignallingStream(), search);
     }
 
     /** Called when an attempt has ended. Retries with backoff while the connection is still relayed. */
@@ -333,7 +333,7 @@ final class Ways implements HostProtocol {
                 || !connection.isOpen()
                 || isDirect(peer)
                 || !search.chooses()
-                || !connection.speaks(PathTalk.PROTOCOL)) {
+                || !connection.speaks(PathSignallingStream.PROTOCOL)) {
             return;
         }
         LinkLoop home = host().home();

@@ -9,8 +9,8 @@ import dev.starling.core.Machine;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
-import dev.starling.path.PathTalk;
-import dev.starling.path.Testimony;
+import dev.starling.path.PathSignallingStream;
+import dev.starling.path.ObservedAddressReply;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
@@ -90,14 +90,14 @@ final class Witness {
         }
     }
 
-    private synchronized Testimony about(PeerId asker, Optional<PeerId> peer) {
+    private synchronized ObservedAddressReply about(PeerId asker, Optional<PeerId> peer) {
         List<Multiaddr> ways =
                 peer.filter(one -> joins.test(asker, one)).map(this::ways).orElse(List.of());
         Optional<IpAddress> at = ways.stream()
                 .flatMap(way -> way.endpoint().stream())
                 .map(Endpoint::ip)
                 .findFirst();
-        return new Testimony(ports, at, ways);
+        return new ObservedAddressReply(ports, at, ways);
     }
 
     /**
@@ -141,7 +141,7 @@ final class Witness {
 
     /** Serves a query stream. Runs on the connection's event loop. */
     StreamUse<?> asked(HostConnection connection) {
-        return new StreamUse<>(new PathTalk(), new StreamUse.Result<Boolean>() {
+        return new StreamUse<>(new PathSignallingStream(), new StreamUse.Result<Boolean>() {
             private @Nullable OpenedStream stream;
 
             @Override
@@ -166,7 +166,7 @@ final class Witness {
 
             private void answer(OpenedStream open, Bytes question) {
                 try {
-                    open.write(PathTalk.framed(about(connection.remote(), Testimony.about(question))
+                    open.write(PathSignallingStream.framed(about(connection.remote(), ObservedAddressReply.requestedPeer(question))
                             .encoded()));
                     open.finish();
                 } catch (IllegalArgumentException malformed) {

@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
  *   4 | 1 request, 2 response | receiver's tag, 8 bytes | sender's tag, 8 | sender's socket, 2 | receiver's socket, 2
  * </pre>
  *
- * @param asks whether this is a request
+ * @param isRequest whether this is a request
  * @param tag in a request, the tag that the receiver announced over the relay; in a response, the request's
- *     {@code answerTag}
- * @param answerTag the value that the response must echo. It is sent only to this one address, so a response proves
+ *     {@code responseTag}
+ * @param responseTag the value that the response must echo. It is sent only to this one address, so a response proves
  *     ownership of that address
  * @param from the number of the sender's socket
  * @param to in a response, the number of the socket that sent the request; 0 in a request
  */
-record PathCheck(boolean asks, long tag, long answerTag, int from, int to) {
+record PathCheck(boolean isRequest, long tag, long responseTag, int from, int to) {
     /** The first byte, which RFC 7983 assigns to no other protocol. */
     private static final int NO_PROTOCOL = 4;
 
@@ -27,9 +27,9 @@ record PathCheck(boolean asks, long tag, long answerTag, int from, int to) {
     byte[] encoded() {
         return ByteBuffer.allocate(BYTES)
                 .put((byte) NO_PROTOCOL)
-                .put((byte) (asks ? 1 : 2))
+                .put((byte) (isRequest ? 1 : 2))
                 .putLong(tag)
-                .putLong(answerTag)
+                .putLong(responseTag)
                 .putShort((short) from)
                 .putShort((short) to)
                 .array();

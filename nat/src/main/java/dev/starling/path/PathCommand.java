@@ -6,14 +6,14 @@ import dev.starling.core.IpAddress;
 /** A command for a {@link PathMachine}. */
 public sealed interface PathCommand {
     /** A message that the remote peer has sent over the relay. */
-    record Heard(Bytes message) implements PathCommand {}
+    record MessageReceived(Bytes message) implements PathCommand {}
 
     /**
      * A third party confirms that the remote peer is connected from this address, so probes to it do not hit an
      * uninvolved host.
      */
-    record Vouched(IpAddress address) implements PathCommand {}
+    record AddressConfirmed(IpAddress address) implements PathCommand {}
 
     /** The relayed connection has ended. */
-    record Alone() implements PathCommand {}
+    record RelayLost() implements PathCommand {}
 }

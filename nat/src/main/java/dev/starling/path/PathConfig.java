@@ -3,30 +3,30 @@ package dev.starling.path;
 /**
  * The configuration of a traversal attempt. Times are in nanoseconds.
  *
- * @param lookNs the timeout for the reflectors' responses
+ * @param reflectNs the timeout for the reflectors' responses
  * @param sampleNs the same timeout for the sockets that sample the port assignment
- * @param tryNs the timeout of the search for a path
+ * @param searchNs the timeout of the search for a path
  * @param settleNs the time to wait for responses after the last probe of a spray
- * @param askNs the interval between checks to the remote peer's observed endpoint
- * @param asks the number of checks at that interval, after which the interval is 16 times as long; a path that is not
+ * @param checkIntervalNs the interval between checks to the remote peer's observed endpoint
+ * @param checks the number of checks at that interval, after which the interval is 16 times as long; a path that is not
  *     found by then needs a spray
- * @param shotNs the interval between the probes of a spray; 1,000 per second stay below the port scan thresholds of
+ * @param probeIntervalNs the interval between the probes of a spray; 1,000 per second stay below the port scan thresholds of
  *     firewalls
- * @param blockShotNs the same interval if both sides use small port blocks, which takes more probes
- * @param payBytes the padding sent every {@code askNs} to raise the remote peer's amplification limit; three times this
+ * @param blockProbeIntervalNs the same interval if both sides use small port blocks, which takes more probes
+ * @param paddingBytes the padding sent every {@code checkIntervalNs} to raise the remote peer's amplification limit; three times this
  *     amount exceeds what that peer sends in the interval
  * @param messageNs the timeout for a message from the remote peer
  */
 public record PathConfig(
-        long lookNs,
+        long reflectNs,
         long sampleNs,
-        long tryNs,
+        long searchNs,
         long settleNs,
-        long askNs,
-        int asks,
-        long shotNs,
-        long blockShotNs,
-        int payBytes,
+        long checkIntervalNs,
+        int checks,
+        long probeIntervalNs,
+        long blockProbeIntervalNs,
+        int paddingBytes,
         long messageNs) {
     private static final long MS = 1_000_000L;
 
@@ -36,14 +36,14 @@ public record PathConfig(
 
     /** Checks the bounds. */
     public PathConfig {
-        if (lookNs < 1 || sampleNs < 1 || tryNs < 1 || askNs < 1 || asks < 1 || messageNs < 1) {
+        if (reflectNs < 1 || sampleNs < 1 || searchNs < 1 || checkIntervalNs < 1 || checks < 1 || messageNs < 1) {
             throw new IllegalArgumentException("the timeouts and the number of checks must be positive");
         }
-        if (payBytes < 1 || payBytes > PathMessage.PREPAID_BYTES) {
+        if (paddingBytes < 1 || paddingBytes > PathMessage.INITIAL_PADDING_BYTES) {
             throw new IllegalArgumentException(
-                    "the padding per message must be 1 to " + PathMessage.PREPAID_BYTES + " bytes");
+                    "the padding per message must be 1 to " + PathMessage.INITIAL_PADDING_BYTES + " bytes");
         }
-        if (shotNs < MS / 2 || blockShotNs < MS / 2) {
+        if (probeIntervalNs < MS / 2 || blockProbeIntervalNs < MS / 2) {
             throw new IllegalArgumentException("the probe rate must not exceed 2,000 per second");
         }
     }

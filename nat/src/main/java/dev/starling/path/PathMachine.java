@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
  * socket is open, and ends with {@link PathEvent.Found} or {@link PathEvent.Failed}.
  *
  * <p>The remote peer's own claims cause only a few small datagrams to one public endpoint. Probes to many ports are
- * sent only to an address that a third party has confirmed ({@link PathCommand.Vouched}), and only within the
- * amplification limit ({@link Allowance}).
+ * sent only to an address that a third party has confirmed ({@link PathCommand.AddressConfirmed}), and only within the
+ * amplification limit ({@link AmplificationLimit}).
  */
 public final class PathMachine implements Machine<DatagramInput<PathCommand>, DatagramOutput<PathEvent>> {
     /** The maximum size of a received datagram. */
     public static final int DATAGRAM_BYTES_MAX = 512;
 
     /** The maximum number of probes per input, so that a late timer does not cause a burst. */
-    private static final int SHOTS_AT_ONCE = 8;
+    private static final int PROBES_PER_INPUT_MAX = 8;
 
     private static final int SOCKETS_MAX = 600;
     private static final int ADDRESSES_MAX = 16;
@@ -45,55 +45,55 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
     }
 
     private final PathConfig config;
-    private final boolean chooses;
-    private final Outlook outlook;
+    private final boolean selectsPath;
+    private final NatSampler sampler;
     private final Map<Integer, Integer> ports = new HashMap<>();
     /** A pair of a local and a remote socket between which a datagram has passed. */
-    private record Ends(int own, int theirs) {}
+    private record SocketPair(int local, int remote) {}
 
     /** The source endpoint of the remote peer's checks, for each socket pair. */
-    private final Map<Ends, Endpoint> partners = new HashMap<>();
+    private final Map<SocketPair, Endpoint> partners = new HashMap<>();
 
-    private final Set<Endpoint> asked = new HashSet<>();
+    private final Set<Endpoint> checkedEndpoints = new HashSet<>();
     /** The tag that a response from each address must echo. */
     private final Map<IpAddress, Long> proofs = new HashMap<>();
 
-    private final Set<IpAddress> answered = new HashSet<>();
-    private final Allowance allowance = new Allowance();
-    private final Payment payment;
+    private final Set<IpAddress> validatedAddresses = new HashSet<>();
+    private final AmplificationLimit amplificationLimit = new AmplificationLimit();
+    private final AmplificationPadding padding;
     /** The target ports of the probes whose sockets are still being opened. */
-    private final Map<Integer, Integer> loaded = new HashMap<>();
+    private final Map<Integer, Integer> pendingProbes = new HashMap<>();
 
     private Stage stage = Stage.LOOKING;
     private long tag;
-    private Outlook.@Nullable View own;
-    private PathMessage.@Nullable Facts theirs;
-    private Optional<IpAddress> vouched = Optional.empty();
+    private NatSampler.@Nullable Result localNat;
+    private PathMessage.@Nullable NatInfo remoteNat;
+    private Optional<IpAddress> confirmedAddress = Optional.empty();
     private @Nullable PortSpray spray;
     private long endNs = Env.NEVER;
-    private long askNs = Env.NEVER;
-    private long shotNs = Env.NEVER;
+    private long nextCheckNs = Env.NEVER;
+    private long nextProbeNs = Env.NEVER;
     /** The time at which an ambiguous mapping is assumed to be address-dependent. */
-    private long doubtNs = Env.NEVER;
+    private long fallbackNs = Env.NEVER;
 
-    private int asks;
-    private boolean proven;
-    private PathMessage.@Nullable GoOn chosen;
+    private int checksSent;
+    private boolean validated;
+    private PathMessage.@Nullable Selection chosen;
     private boolean sprayed;
     private int sent;
-    private @Nullable String obstacle;
+    private @Nullable String diagnosis;
 
     /**
      * Creates one side of an attempt.
      *
-     * @param chooses whether this side selects the path; exactly one of the two sides does
+     * @param selectsPath whether this side selects the path; exactly one of the two sides does
      * @param reflectors the STUN servers: at least two on different ports, preferably at different addresses
      */
-    public PathMachine(boolean chooses, List<Endpoint> reflectors, PathConfig config) {
-        this.chooses = chooses;
+    public PathMachine(boolean selectsPath, List<Endpoint> reflectors, PathConfig config) {
+        this.selectsPath = selectsPath;
         this.config = config;
-        outlook = new Outlook(reflectors, config);
-        payment = new Payment(config);
+        sampler = new NatSampler(reflectors, config);
+        padding = new AmplificationPadding(config);
     }
 
     /** Returns the number of datagrams sent to the remote peer, including responses. */
@@ -105,26 +105,26 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
      * Returns a human-readable diagnosis with advice after {@link PathEvent.Failed}, or empty if the network was not
      * the cause.
      */
-    public Optional<String> obstacle() {
-        return Optional.ofNullable(obstacle);
+    public Optional<String> diagnosis() {
+        return Optional.ofNullable(diagnosis);
     }
 
     /** Returns the description of this side, once the reflectors have responded. */
-    public Optional<Side> ownSide() {
-        return Optional.ofNullable(own).map(view -> Obstacle.side(view.seen(), view.facing()));
+    public Optional<NatDescription> ownSide() {
+        return Optional.ofNullable(localNat).map(view -> TraversalDiagnosis.side(view.observed(), view.profile()));
     }
 
     /** Returns the description of the remote side, once it has sent its measurements. */
-    public Optional<Side> otherSide() {
-        return Optional.ofNullable(theirs).map(facts -> Obstacle.side(facts.seen(), facts.facing()));
+    public Optional<NatDescription> otherSide() {
+        return Optional.ofNullable(remoteNat).map(facts -> TraversalDiagnosis.side(facts.observed(), facts.profile()));
     }
 
     @Override
     public long deadlineNs() {
         return switch (stage) {
-            case LOOKING -> Math.min(endNs, outlook.deadlineNs());
+            case LOOKING -> Math.min(endNs, sampler.deadlineNs());
             case WAITING -> endNs;
-            case TRYING -> Math.min(Math.min(endNs, doubtNs), Math.min(askNs, Math.min(shotNs, payNs())));
+            case TRYING -> Math.min(Math.min(endNs, fallbackNs), Math.min(nextCheckNs, Math.min(nextProbeNs, nextPaddingNs())));
             case OVER -> Env.NEVER;
         };
     }
@@ -137,9 +137,9 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
         switch (input) {
             case DatagramInput.Received<PathCommand>(int socket, Endpoint from, byte[] data) -> {
                 if (StunCodec.isStun(data)) {
-                    outlook.received(socket, from, data, env);
+                    sampler.received(socket, from, data, env);
                 } else {
-                    checked(socket, from, PathCheck.of(data), env);
+                    onCheck(socket, from, PathCheck.of(data), env);
                 }
             }
             case DatagramInput.SocketOpened<PathCommand>(int socket, Endpoint local) -> opened(socket, local, env);
@@ -149,20 +149,20 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
                 }
             }
             case DatagramInput.Tick<PathCommand>() -> {}
-            case DatagramInput.Command<PathCommand>(PathCommand.Heard(var message)) -> {
-                allowance.paid(message.length());
-                shootOn(env);
+            case DatagramInput.Command<PathCommand>(PathCommand.MessageReceived(var message)) -> {
+                amplificationLimit.addCredit(message.length());
+                resumeSpray(env);
                 try {
-                    heard(PathMessage.of(message), env);
+                    onMessage(PathMessage.of(message), env);
                 } catch (IllegalArgumentException malformed) {
                     fail("malformed", env);
                 }
             }
-            case DatagramInput.Command<PathCommand>(PathCommand.Vouched(IpAddress address)) -> {
-                vouched = Optional.of(address);
-                shootOn(env);
+            case DatagramInput.Command<PathCommand>(PathCommand.AddressConfirmed(IpAddress address)) -> {
+                confirmedAddress = Optional.of(address);
+                resumeSpray(env);
             }
-            case DatagramInput.Command<PathCommand>(PathCommand.Alone()) -> fail("alone", env);
+            case DatagramInput.Command<PathCommand>(PathCommand.RelayLost()) -> fail("alone", env);
         }
         advance(env);
     }
@@ -173,38 +173,38 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
             tag = env.random().nextLong();
             endNs = env.nowNs() + config.messageNs();
         }
-        Integer port = loaded.remove(socket);
-        PathMessage.Facts facts = theirs;
+        Integer port = pendingProbes.remove(socket);
+        PathMessage.NatInfo facts = remoteNat;
         if (port != null && facts != null) {
-            ask(socket, new Endpoint(facts.seen().ip(), port), facts.tag(), env);
+            sendCheck(socket, new Endpoint(facts.observed().ip(), port), facts.tag(), env);
         } else if (stage == Stage.LOOKING) {
-            outlook.opened(socket, local, env);
+            sampler.opened(socket, local, env);
         }
     }
 
     // ---- messages over the relay
 
-    private void heard(PathMessage message, Env<? super DatagramOutput<PathEvent>> env) {
+    private void onMessage(PathMessage message, Env<? super DatagramOutput<PathEvent>> env) {
         switch (message) {
-            case PathMessage.Facts facts -> {
-                if (!isPublic(facts.seen())) {
+            case PathMessage.NatInfo facts -> {
+                if (!isPublic(facts.observed())) {
                     fail("no-address", env);
-                } else if (theirs == null) {
-                    theirs = facts;
+                } else if (remoteNat == null) {
+                    remoteNat = facts;
                 }
             }
-            case PathMessage.GoOn goOn -> {
-                if (chooses || !partners.containsKey(new Ends(goOn.socket(), goOn.theirs()))) {
+            case PathMessage.Selection selection -> {
+                if (selectsPath || !partners.containsKey(new SocketPair(selection.socket(), selection.senderSocket()))) {
                     fail("unexpected", env);
                 } else {
-                    chosen = goOn;
+                    chosen = selection;
                 }
             }
-            case PathMessage.None() -> {
-                obstacle = Obstacle.NO_UDP_THERE;
+            case PathMessage.NoUdp() -> {
+                diagnosis = TraversalDiagnosis.NO_UDP_THERE;
                 fail("no-udp-there", env);
             }
-            case PathMessage.Paid paid -> {}
+            case PathMessage.Padding paid -> {}
         }
     }
 
@@ -220,35 +220,35 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
     // ---- progress
 
     private void advance(Env<? super DatagramOutput<PathEvent>> env) {
-        if (stage == Stage.LOOKING && ports.containsKey(0) && outlook.isDone(env)) {
-            tell(env);
+        if (stage == Stage.LOOKING && ports.containsKey(0) && sampler.isDone(env)) {
+            announceNat(env);
         }
-        PathMessage.Facts facts = theirs;
-        Outlook.View view = own;
+        PathMessage.NatInfo facts = remoteNat;
+        NatSampler.Result view = localNat;
         if (stage == Stage.WAITING && facts != null && view != null) {
             stage = Stage.TRYING;
-            askNs = env.nowNs();
-            TraversalStrategy approach = choose(view.facing(), facts.facing(), facts, env);
-            boolean doubtful = approach == TraversalStrategy.DIRECT && (view.doubtful() || facts.doubtful());
-            doubtNs = doubtful ? env.nowNs() + config.asks() * config.askNs() : Env.NEVER;
+            nextCheckNs = env.nowNs();
+            TraversalStrategy strategy = choose(view.profile(), facts.profile(), facts, env);
+            boolean ambiguous = strategy == TraversalStrategy.DIRECT && (view.ambiguous() || facts.ambiguous());
+            fallbackNs = ambiguous ? env.nowNs() + config.checks() * config.checkIntervalNs() : Env.NEVER;
         }
-        if (facts != null && view != null && env.nowNs() >= doubtNs) {
-            doubtNs = Env.NEVER;
+        if (facts != null && view != null && env.nowNs() >= fallbackNs) {
+            fallbackNs = Env.NEVER;
             choose(
-                    view.doubtful() ? view.facing().assumingAddressDependent() : view.facing(),
-                    facts.doubtful() ? facts.facing().assumingAddressDependent() : facts.facing(),
+                    view.ambiguous() ? view.profile().assumingAddressDependent() : view.profile(),
+                    facts.ambiguous() ? facts.profile().assumingAddressDependent() : facts.profile(),
                     facts,
                     env);
         }
         if (stage == Stage.TRYING && facts != null) {
-            ask(facts, env);
-            shoot(facts, env);
-            if (env.nowNs() >= payNs()) {
-                say(payment.take(env.nowNs()), env);
+            sendCheck(facts, env);
+            sendProbes(facts, env);
+            if (env.nowNs() >= nextPaddingNs()) {
+                sendOverRelay(padding.take(env.nowNs()), env);
             }
         }
         if (stage != Stage.OVER && chosen != null) {
-            goOn(chosen, env);
+            adoptSelection(chosen, env);
         }
         if (stage != Stage.OVER && env.nowNs() >= endNs) {
             fail(stage == Stage.TRYING ? "no-way" : "timeout", env);
@@ -259,101 +259,101 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
      * Returns when padding is next due. Without a third party's confirmation neither side sprays, so no padding is
      * needed.
      */
-    private long payNs() {
-        return vouched.isPresent() && !proven ? payment.nextNs() : Env.NEVER;
+    private long nextPaddingNs() {
+        return confirmedAddress.isPresent() && !validated ? padding.nextNs() : Env.NEVER;
     }
 
     /** Chooses the strategy. Both sides reach matching results, because they have the same information. */
     private TraversalStrategy choose(
-            NatProfile ours, NatProfile others, PathMessage.Facts facts, Env<? super DatagramOutput<PathEvent>> env) {
-        TraversalStrategy approach = TraversalStrategy.of(ours, others);
-        spray = PortSpray.of(approach, ours, others, facts.seen().port());
-        shotNs = env.nowNs();
-        payment.begin(PortSpray.of(TraversalStrategy.of(others, ours), others, ours, 0).probes(), env.nowNs());
+            NatProfile ours, NatProfile others, PathMessage.NatInfo facts, Env<? super DatagramOutput<PathEvent>> env) {
+        TraversalStrategy strategy = TraversalStrategy.of(ours, others);
+        spray = PortSpray.of(strategy, ours, others, facts.observed().port());
+        nextProbeNs = env.nowNs();
+        padding.begin(PortSpray.of(TraversalStrategy.of(others, ours), others, ours, 0).probes(), env.nowNs());
         // Plain checks are sent even if no spray can succeed, because the NAT classification may be wrong.
-        endNs = env.nowNs() + (approach == TraversalStrategy.RELAY ? config.asks() * config.askNs() : config.tryNs());
-        return approach;
+        endNs = env.nowNs() + (strategy == TraversalStrategy.RELAY ? config.checks() * config.checkIntervalNs() : config.searchNs());
+        return strategy;
     }
 
-    private void tell(Env<? super DatagramOutput<PathEvent>> env) {
-        Optional<Outlook.View> view = outlook.view();
+    private void announceNat(Env<? super DatagramOutput<PathEvent>> env) {
+        Optional<NatSampler.Result> view = sampler.result();
         if (view.isEmpty()) {
-            say(new PathMessage.None(), env);
-            obstacle = Obstacle.NO_UDP_HERE;
+            sendOverRelay(new PathMessage.NoUdp(), env);
+            diagnosis = TraversalDiagnosis.NO_UDP_HERE;
             fail("no-udp", env);
             return;
         }
-        own = view.get();
+        localNat = view.get();
         stage = Stage.WAITING;
         endNs = env.nowNs() + config.messageNs();
-        say(
-                new PathMessage.Facts(
-                        tag, view.get().seen(), view.get().facing(), view.get().doubtful()),
+        sendOverRelay(
+                new PathMessage.NatInfo(
+                        tag, view.get().observed(), view.get().profile(), view.get().ambiguous()),
                 env);
     }
 
-    private static void say(PathMessage message, Env<? super DatagramOutput<PathEvent>> env) {
-        env.out(new DatagramOutput.Notify<>(new PathEvent.Say(message.encoded())));
+    private static void sendOverRelay(PathMessage message, Env<? super DatagramOutput<PathEvent>> env) {
+        env.out(new DatagramOutput.Notify<>(new PathEvent.SendMessage(message.encoded())));
     }
 
-    private void ask(PathMessage.Facts facts, Env<? super DatagramOutput<PathEvent>> env) {
-        if (env.nowNs() >= askNs) {
-            asks++;
-            askNs = proven ? Env.NEVER : env.nowNs() + (asks < config.asks() ? 1 : 16) * config.askNs();
-            if (allowance.take()) {
-                ask(0, facts.seen(), facts.tag(), env);
+    private void sendCheck(PathMessage.NatInfo facts, Env<? super DatagramOutput<PathEvent>> env) {
+        if (env.nowNs() >= nextCheckNs) {
+            checksSent++;
+            nextCheckNs = validated ? Env.NEVER : env.nowNs() + (checksSent < config.checks() ? 1 : 16) * config.checkIntervalNs();
+            if (amplificationLimit.take()) {
+                sendCheck(0, facts.observed(), facts.tag(), env);
             }
         }
     }
 
     /** Resumes the spray after credit or an address confirmation has arrived. */
-    private void shootOn(Env<? super DatagramOutput<PathEvent>> env) {
-        shotNs = Math.min(shotNs, env.nowNs());
+    private void resumeSpray(Env<? super DatagramOutput<PathEvent>> env) {
+        nextProbeNs = Math.min(nextProbeNs, env.nowNs());
     }
 
-    private void shoot(PathMessage.Facts facts, Env<? super DatagramOutput<PathEvent>> env) {
+    private void sendProbes(PathMessage.NatInfo facts, Env<? super DatagramOutput<PathEvent>> env) {
         PortSpray all = spray;
-        if (all == null || proven || !vouched.equals(Optional.of(facts.seen().ip()))) {
-            shotNs = Env.NEVER;
+        if (all == null || validated || !confirmedAddress.equals(Optional.of(facts.observed().ip()))) {
+            nextProbeNs = Env.NEVER;
             return;
         }
-        long gapNs = all.sockets() == 2 ? config.blockShotNs() : config.shotNs();
-        for (int i = 0; i < SHOTS_AT_ONCE && shotNs <= env.nowNs(); i++) {
+        long gapNs = all.sockets() == 2 ? config.blockProbeIntervalNs() : config.probeIntervalNs();
+        for (int i = 0; i < PROBES_PER_INPUT_MAX && nextProbeNs <= env.nowNs(); i++) {
             if (all.isOver()) {
                 // Responses arrive soon or never. Another attempt will use different ports.
                 endNs = all.probes() == 0 ? endNs : Math.min(endNs, env.nowNs() + config.settleNs());
-                shotNs = Env.NEVER;
+                nextProbeNs = Env.NEVER;
                 return;
             }
-            if (!allowance.take()) {
-                shotNs = Env.NEVER;
+            if (!amplificationLimit.take()) {
+                nextProbeNs = Env.NEVER;
                 return;
             }
-            shotNs += gapNs;
-            PortSpray.Probe shot = all.next(env.random());
-            if (!isPublic(new Endpoint(facts.seen().ip(), shot.port()))) {
+            nextProbeNs += gapNs;
+            PortSpray.Probe probe = all.next(env.random());
+            if (!isPublic(new Endpoint(facts.observed().ip(), probe.port()))) {
                 // The port range also comes from the untrusted peer.
                 continue;
             }
             if (!sprayed) {
                 sprayed = true;
                 env.out(new DatagramOutput.Notify<>(
-                        new PathEvent.Sprays(facts.seen().ip())));
+                        new PathEvent.SprayStarted(facts.observed().ip())));
             }
-            int socket = all.sockets() == 1 ? 0 : 1 + shot.socket();
+            int socket = all.sockets() == 1 ? 0 : 1 + probe.socket();
             if (ports.containsKey(socket)) {
-                ask(socket, new Endpoint(facts.seen().ip(), shot.port()), facts.tag(), env);
+                sendCheck(socket, new Endpoint(facts.observed().ip(), probe.port()), facts.tag(), env);
             } else if (socket < SOCKETS_MAX) {
-                loaded.put(socket, shot.port());
+                pendingProbes.put(socket, probe.port());
                 env.out(new DatagramOutput.OpenSocket<>(socket));
             }
         }
     }
 
-    private void ask(int socket, Endpoint to, long theirTag, Env<? super DatagramOutput<PathEvent>> env) {
+    private void sendCheck(int socket, Endpoint to, long remoteTag, Env<? super DatagramOutput<PathEvent>> env) {
         if (proofs.size() < ADDRESSES_MAX || proofs.containsKey(to.ip())) {
             long proof = proofs.computeIfAbsent(to.ip(), ip -> env.random().nextLong());
-            send(socket, to, new PathCheck(true, theirTag, proof, socket, 0), env);
+            send(socket, to, new PathCheck(true, remoteTag, proof, socket, 0), env);
         }
     }
 
@@ -364,45 +364,45 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
 
     // ---- received checks
 
-    private void checked(
+    private void onCheck(
             int socket, Endpoint from, @Nullable PathCheck check, Env<? super DatagramOutput<PathEvent>> env) {
         boolean isProof = check != null && Long.valueOf(check.tag()).equals(proofs.get(from.ip()));
-        if (check == null || (!isProof && (!check.asks() || check.tag() != tag))) {
+        if (check == null || (!isProof && (!check.isRequest() || check.tag() != tag))) {
             return;
         }
-        if (check.asks()) {
+        if (check.isRequest()) {
             if (partners.size() < SOCKETS_MAX) {
-                partners.put(new Ends(socket, check.from()), from);
+                partners.put(new SocketPair(socket, check.from()), from);
             }
             // One request triggers two datagrams, which stays below the amplification limit if its source is spoofed.
-            if (asked.size() < SOCKETS_MAX && asked.add(from)) {
-                ask(socket, from, check.answerTag(), env);
+            if (checkedEndpoints.size() < SOCKETS_MAX && checkedEndpoints.add(from)) {
+                sendCheck(socket, from, check.responseTag(), env);
             }
             long proof = proofs.getOrDefault(from.ip(), 0L);
-            send(socket, from, new PathCheck(false, check.answerTag(), proof, socket, check.from()), env);
+            send(socket, from, new PathCheck(false, check.responseTag(), proof, socket, check.from()), env);
             return;
         }
-        answered.add(from.ip());
+        validatedAddresses.add(from.ip());
         Integer port = ports.get(socket);
-        if (!proven && port != null) {
-            proven = true;
-            doubtNs = Env.NEVER;
+        if (!validated && port != null) {
+            validated = true;
+            fallbackNs = Env.NEVER;
             endNs = env.nowNs() + config.messageNs();
-            if (chooses) {
+            if (selectsPath) {
                 // The remote peer also needs a response, and this machine will not be running to send one later.
-                send(socket, from, new PathCheck(false, check.answerTag(), 0, socket, check.from()), env);
+                send(socket, from, new PathCheck(false, check.responseTag(), 0, socket, check.from()), env);
                 end(
-                        new PathEvent.Found(port, from, sprayed, new PathMessage.GoOn(check.from(), socket).encoded()),
+                        new PathEvent.Found(port, from, sprayed, new PathMessage.Selection(check.from(), socket).encoded()),
                         env);
             }
         }
     }
 
     /** Adopts the path that the remote peer has selected, once its address has responded to us too. */
-    private void goOn(PathMessage.GoOn choice, Env<? super DatagramOutput<PathEvent>> env) {
-        Endpoint partner = partners.get(new Ends(choice.socket(), choice.theirs()));
+    private void adoptSelection(PathMessage.Selection choice, Env<? super DatagramOutput<PathEvent>> env) {
+        Endpoint partner = partners.get(new SocketPair(choice.socket(), choice.senderSocket()));
         Integer port = ports.get(choice.socket());
-        if (partner != null && port != null && answered.contains(partner.ip())) {
+        if (partner != null && port != null && validatedAddresses.contains(partner.ip())) {
             end(new PathEvent.Found(port, partner, sprayed, Bytes.EMPTY), env);
         }
     }
@@ -410,8 +410,8 @@ public final class PathMachine implements Machine<DatagramInput<PathCommand>, Da
     // ---- completion
 
     private void fail(String code, Env<? super DatagramOutput<PathEvent>> env) {
-        if (own != null && theirs != null && !proven) {
-            obstacle = Obstacle.between(own, theirs);
+        if (localNat != null && remoteNat != null && !validated) {
+            diagnosis = TraversalDiagnosis.between(localNat, remoteNat);
         }
         end(new PathEvent.Failed(code), env);
     }

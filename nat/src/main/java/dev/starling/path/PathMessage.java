@@ -20,7 +20,7 @@ import java.util.Optional;
  *    6 allocation, 7 low, 8 high, 9 step + 16, 10 last port, 11 socket, 12 ambiguous, 13 sender's socket, 14 padding}
  * </pre>
  *
- * <p>The size of each message raises the receiver's amplification limit; see {@link Allowance}.
+ * <p>The size of each message raises the receiver's amplification limit; see {@link AmplificationLimit}.
  */
 sealed interface PathMessage {
     /** The maximum size of a message, in bytes. */
@@ -30,29 +30,29 @@ sealed interface PathMessage {
      * The padding in the first message. It covers the probes until further padding arrives through a relay with 100 ms
      * of delay.
      */
-    int PREPAID_BYTES = 2_000;
+    int INITIAL_PADDING_BYTES = 2_000;
 
     /**
      * The sender's observed endpoint and NAT profile.
      *
      * @param tag the value by which the sender recognizes our checks
-     * @param doubtful whether the sender's mapping could also be address-dependent
+     * @param ambiguous whether the sender's mapping could also be address-dependent
      */
-    record Facts(long tag, Endpoint seen, NatProfile facing, boolean doubtful) implements PathMessage {}
+    record NatInfo(long tag, Endpoint observed, NatProfile profile, boolean ambiguous) implements PathMessage {}
 
     /**
      * Selects one of the paths found. The sender is now listening at its end.
      *
      * @param socket the receiver's socket
-     * @param theirs the sender's socket
+     * @param senderSocket the sender's socket
      */
-    record GoOn(int socket, int theirs) implements PathMessage {}
+    record Selection(int socket, int senderSocket) implements PathMessage {}
 
     /** The sender cannot use UDP. */
-    record None() implements PathMessage {}
+    record NoUdp() implements PathMessage {}
 
     /** Padding that raises the receiver's amplification limit for the sender's address. */
-    record Paid(int bytes) implements PathMessage {}
+    record Padding(int bytes) implements PathMessage {}
 
     /** The maximum absolute step of sequential port assignment. */
     int STEP_MAX = 16;
@@ -60,28 +60,28 @@ sealed interface PathMessage {
     /** Encodes the message, without a length prefix. */
     default Bytes encoded() {
         return switch (this) {
-            case Facts facts -> encoded(facts);
-            case GoOn(int socket, int theirs) ->
+            case NatInfo facts -> encoded(facts);
+            case Selection(int socket, int senderSocket) ->
                 new ProtoWriter()
                         .number(1, 2)
                         .number(11, socket)
-                        .number(13, theirs)
+                        .number(13, senderSocket)
                         .toBytes();
-            case None() -> new ProtoWriter().number(1, 3).toBytes();
-            case Paid(int bytes) ->
+            case NoUdp() -> new ProtoWriter().number(1, 3).toBytes();
+            case Padding(int bytes) ->
                 new ProtoWriter().number(1, 4).bytes(14, new byte[bytes]).toBytes();
         };
     }
 
-    private static Bytes encoded(Facts facts) {
-        NatProfile facing = facts.facing();
+    private static Bytes encoded(NatInfo facts) {
+        NatProfile profile = facts.profile();
         ProtoWriter out = new ProtoWriter()
                 .number(1, 1)
                 .fixed64(2, facts.tag())
-                .bytes(3, facts.seen().ip().toArray())
-                .number(4, facts.seen().port())
-                .number(5, facing.nat().mapping().ordinal());
-        switch (facing.allocation().orElse(null)) {
+                .bytes(3, facts.observed().ip().toArray())
+                .number(4, facts.observed().port())
+                .number(5, profile.nat().mapping().ordinal());
+        switch (profile.allocation().orElse(null)) {
             case null -> {}
             case Allocation.Preserved() -> out.number(6, 1);
             case Allocation.Sequential(int step) -> out.number(6, 2).number(9, step + STEP_MAX);
@@ -89,9 +89,9 @@ sealed interface PathMessage {
                 out.number(6, 3).number(7, low).number(8, high);
             case Allocation.Random() -> out.number(6, 4);
         }
-        return out.number(10, facing.lastPort())
-                .bool(12, facts.doubtful())
-                .bytes(14, new byte[PREPAID_BYTES])
+        return out.number(10, profile.lastPort())
+                .bool(12, facts.ambiguous())
+                .bytes(14, new byte[INITIAL_PADDING_BYTES])
                 .toBytes();
     }
 
@@ -122,14 +122,14 @@ sealed interface PathMessage {
         }
         return switch ((int) numbers[1]) {
             case 1 ->
-                new Facts(
+                new NatInfo(
                         tag,
                         new Endpoint(IpAddress.of(address.shared()), port(numbers[4])),
-                        facing(numbers),
+                        decodeProfile(numbers),
                         numbers[12] != 0);
-            case 2 -> new GoOn((int) Math.min(numbers[11], 0xffff), (int) Math.min(numbers[13], 0xffff));
-            case 3 -> new None();
-            case 4 -> new Paid(padding);
+            case 2 -> new Selection((int) Math.min(numbers[11], 0xffff), (int) Math.min(numbers[13], 0xffff));
+            case 3 -> new NoUdp();
+            case 4 -> new Padding(padding);
             default -> throw new IllegalArgumentException("unknown path message kind " + numbers[1]);
         };
     }
@@ -149,7 +149,7 @@ sealed interface PathMessage {
         return (int) number;
     }
 
-    private static NatProfile facing(long[] numbers) {
+    private static NatProfile decodeProfile(long[] numbers) {
         Mapping mapping = Mapping.values()[(int) Math.min(numbers[5], Mapping.values().length - 1)];
         Optional<Allocation> allocation = switch ((int) numbers[6]) {
             case 1 -> Optional.of(new Allocation.Preserved());

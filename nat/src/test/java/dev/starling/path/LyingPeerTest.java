@@ -76,7 +76,7 @@ class LyingPeerTest {
     private void say(PathMessage message) {
         Bytes encoded = message.encoded();
         paid += encoded.length();
-        handle(new DatagramInput.Command<>(new PathCommand.Heard(encoded)));
+        handle(new DatagramInput.Command<>(new PathCommand.MessageReceived(encoded)));
     }
 
     private void send(Endpoint inTheNameOf, PathCheck check) {
@@ -103,11 +103,11 @@ class LyingPeerTest {
         }
         open(0);
         pass(100);
-        PathMessage.Facts own = (PathMessage.Facts) PathMessage.of(((PathEvent.Say) told.getFirst()).message());
+        PathMessage.NatInfo own = (PathMessage.NatInfo) PathMessage.of(((PathEvent.SendMessage) told.getFirst()).message());
         NatBehavior hard = new NatBehavior(Mapping.ADDRESS_AND_PORT_DEPENDENT, Filtering.ADDRESS_AND_PORT_DEPENDENT);
         NatProfile facing = new NatProfile(hard, Optional.of(ports), 0);
-        handle(new DatagramInput.Command<>(new PathCommand.Vouched(VICTIM.ip())));
-        say(new PathMessage.Facts(66, VICTIM, facing, /* doubtful= */ false));
+        handle(new DatagramInput.Command<>(new PathCommand.AddressConfirmed(VICTIM.ip())));
+        say(new PathMessage.NatInfo(66, VICTIM, facing, /* doubtful= */ false));
         return own.tag();
     }
 
@@ -117,7 +117,7 @@ class LyingPeerTest {
         long tag = lie();
         for (int i = 0; i < payments; i++) {
             pass(20);
-            say(new PathMessage.Paid(1_000));
+            say(new PathMessage.Padding(1_000));
             assertThat(arrived).isLessThanOrEqualTo(3 * paid);
         }
         pass(1_500);
@@ -147,12 +147,12 @@ class LyingPeerTest {
         assertThat(toLiar).hasSizeGreaterThanOrEqualTo(2);
         for (PathCheck had : List.copyOf(toLiar)) {
             send(VICTIM, new PathCheck(false, had.tag(), 0, 1, 0));
-            send(VICTIM, new PathCheck(false, had.answerTag(), 0, 1, 0));
+            send(VICTIM, new PathCheck(false, had.responseTag(), 0, 1, 0));
         }
         send(VICTIM, new PathCheck(false, tag, 0, 1, 0));
         assertThat(told).noneMatch(PathEvent.Found.class::isInstance);
         // Where he is, he may.
-        send(LIAR, new PathCheck(false, toLiar.getFirst().answerTag(), 0, 1, 0));
+        send(LIAR, new PathCheck(false, toLiar.getFirst().responseTag(), 0, 1, 0));
         assertThat(told).anyMatch(PathEvent.Found.class::isInstance);
     }
 

@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Test;
 class PathMessageTest {
     private static final Endpoint SEEN = Endpoint.parse("11.0.1.2:40001");
 
-    private static PathMessage.Facts facts(Mapping mapping, Optional<Allocation> allocation, int last) {
+    private static PathMessage.NatInfo facts(Mapping mapping, Optional<Allocation> allocation, int last) {
         NatBehavior nat = new NatBehavior(mapping, Filtering.ADDRESS_AND_PORT_DEPENDENT);
-        return new PathMessage.Facts(-7, SEEN, new NatProfile(nat, allocation, last), /* doubtful= */ true);
+        return new PathMessage.NatInfo(-7, SEEN, new NatProfile(nat, allocation, last), /* doubtful= */ true);
     }
 
     @Test
@@ -33,9 +33,9 @@ class PathMessageTest {
                 facts(Mapping.ADDRESS_AND_PORT_DEPENDENT, Optional.of(new Allocation.Random()), 9),
                 facts(Mapping.ADDRESS_AND_PORT_DEPENDENT, Optional.of(new Allocation.Block(2048, 4095)), 9),
                 facts(Mapping.ADDRESS_AND_PORT_DEPENDENT, Optional.of(new Allocation.Sequential(-2)), 9),
-                new PathMessage.GoOn(17, 400),
-                new PathMessage.None(),
-                new PathMessage.Paid(2000));
+                new PathMessage.Selection(17, 400),
+                new PathMessage.NoUdp(),
+                new PathMessage.Padding(2000));
         for (PathMessage message : all) {
             assertThat(PathMessage.of(message.encoded())).isEqualTo(message);
             assertThat(message.encoded().length()).isLessThan(PathMessage.BYTES_MAX);

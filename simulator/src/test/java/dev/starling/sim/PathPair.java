@@ -37,24 +37,24 @@ final class PathPair {
         }
 
         private void told(PathEvent event) {
-            if (event instanceof PathEvent.Say(Bytes message)) {
+            if (event instanceof PathEvent.SendMessage(Bytes message)) {
                 tell(message);
                 return;
             }
-            if (event instanceof PathEvent.Sprays) {
+            if (event instanceof PathEvent.SprayStarted) {
                 return;
             }
             end = event;
             endedNs = simulator.nowNs();
-            if (event instanceof PathEvent.Found found && !found.goOn().isEmpty()) {
-                tell(found.goOn());
+            if (event instanceof PathEvent.Found found && !found.selection().isEmpty()) {
+                tell(found.selection());
             }
         }
 
         private void tell(Bytes message) {
             simulator.at(simulator.nowNs() + 2 * ONE_WAY.toNanos(), () -> {
                 if (other != null) {
-                    other.node.command(new PathCommand.Heard(message));
+                    other.node.command(new PathCommand.MessageReceived(message));
                 }
             });
         }
@@ -86,7 +86,7 @@ final class PathPair {
             side.node.open(0, 0);
             Side partner = side == one ? other : one;
             if (vouched) {
-                side.node.command(new PathCommand.Vouched(outer(partner)));
+                side.node.command(new PathCommand.AddressConfirmed(outer(partner)));
             }
         }
         simulator.runUntil(() -> one.end != null && other.end != null, Duration.ofSeconds(15));

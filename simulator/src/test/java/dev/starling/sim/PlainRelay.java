@@ -1,7 +1,7 @@
 package dev.starling.sim;
 
 import dev.starling.encoding.PeerId;
-import dev.starling.path.PathTalk;
+import dev.starling.path.PathSignallingStream;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
@@ -18,7 +18,7 @@ final class PlainRelay implements HostProtocol {
     @Override
     public Map<String, StreamService> serves() {
         Map<String, StreamService> all = new LinkedHashMap<>(service.serves());
-        all.remove(PathTalk.WITNESS);
+        all.remove(PathSignallingStream.WITNESS);
         return all;
     }
 

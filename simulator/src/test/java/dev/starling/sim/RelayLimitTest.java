@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.starling.encoding.Multiaddr;
-import dev.starling.path.PathTalk;
+import dev.starling.path.PathSignallingStream;
 import dev.starling.peer.Connection;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
@@ -161,7 +161,7 @@ final class RelayLimitTest {
             @Override
             public void ended(String code, String reason) {}
         };
-        there.loop().execute(() -> there.open(List.of(SINK), new StreamUse<>(new PathTalk(), flood)));
+        there.loop().execute(() -> there.open(List.of(SINK), new StreamUse<>(new PathSignallingStream(), flood)));
         assertThat(world.runUntil(() -> !there.isOpen() && !pair.back.isOpen(), Duration.ofSeconds(2)))
                 .isTrue();
         assertThat(arrived.isDone()).isFalse();

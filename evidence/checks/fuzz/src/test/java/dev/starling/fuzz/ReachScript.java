@@ -20,7 +20,7 @@ import dev.starling.identity.Identity;
 import dev.starling.path.PathCommand;
 import dev.starling.path.PathConfig;
 import dev.starling.path.PathMachine;
-import dev.starling.path.Testimony;
+import dev.starling.path.ObservedAddressReply;
 import java.util.List;
 import java.util.Random;
 
@@ -50,9 +50,9 @@ final class ReachScript {
         say(AutoNatV1Stream.client(PEER, OWN), message);
         say(AutoNatV1Stream.server(PEER), message);
         new PathMachine(/* chooses= */ false, List.of(), PathConfig.DEFAULT)
-                .handle(new DatagramInput.Command<>(new PathCommand.Heard(message)), new Deaf<>());
-        EncodingTargets.read(() -> Testimony.of(message))
-                .ifPresent(said -> assertThat(Testimony.of(said.encoded())).isEqualTo(said));
+                .handle(new DatagramInput.Command<>(new PathCommand.MessageReceived(message)), new Deaf<>());
+        EncodingTargets.read(() -> ObservedAddressReply.of(message))
+                .ifPresent(said -> assertThat(ObservedAddressReply.of(said.encoded())).isEqualTo(said));
     }
 
     private static <R> void say(Machine<LayerInput, LayerOutput<R>> machine, Bytes message) {

@@ -11,28 +11,28 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A relay's response in the {@link PathTalk#WITNESS} protocol: {@code {1 repeated port, 2 address, 3 repeated
+ * A relay's response in the {@link PathSignallingStream#WITNESS} protocol: {@code {1 repeated port, 2 address, 3 repeated
  * multiaddr}}. The request is {@code {1 peer}}, or empty.
  *
  * @param ports the UDP ports on which the relay serves STUN, at the address by which it was reached
- * @param ways the remote multiaddrs of the relay's connections with that peer, at which the peer may also be reachable
- * @param at the observed address of the requested peer, or empty if the relay carries no circuit between it and the
+ * @param addresses the remote multiaddrs of the relay's connections with that peer, at which the peer may also be reachable
+ * @param observedIp the observed address of the requested peer, or empty if the relay carries no circuit between it and the
  *     requester
  */
-public record Testimony(List<Integer> ports, Optional<IpAddress> at, List<Multiaddr> ways) {
+public record ObservedAddressReply(List<Integer> ports, Optional<IpAddress> observedIp, List<Multiaddr> addresses) {
     private static final int PORTS_MAX = 4;
-    private static final int WAYS_MAX = 4;
+    private static final int ADDRESSES_MAX = 4;
     private static final int ID_BYTES_MAX = 64;
 
-    public Testimony {
+    public ObservedAddressReply {
         ports = List.copyOf(ports);
-        ways = List.copyOf(ways);
+        addresses = List.copyOf(addresses);
     }
 
     /** Encodes a request about a peer, or only about the STUN ports. */
-    public static Bytes question(Optional<PeerId> about) {
+    public static Bytes encodeRequest(Optional<PeerId> subject) {
         ProtoWriter out = new ProtoWriter();
-        about.ifPresent(peer -> out.bytes(1, peer.bytes()));
+        subject.ifPresent(peer -> out.bytes(1, peer.bytes()));
         return out.toBytes();
     }
 
@@ -41,25 +41,25 @@ public record Testimony(List<Integer> ports, Optional<IpAddress> at, List<Multia
      *
      * @throws IllegalArgumentException if the request is malformed
      */
-    public static Optional<PeerId> about(Bytes question) {
-        Optional<PeerId> about = Optional.empty();
-        ProtoReader in = ProtoReader.of(question);
+    public static Optional<PeerId> requestedPeer(Bytes request) {
+        Optional<PeerId> subject = Optional.empty();
+        ProtoReader in = ProtoReader.of(request);
         while (in.next()) {
             if (in.field() == 1) {
-                about = Optional.of(PeerId.of(in.bytes(ID_BYTES_MAX)));
+                subject = Optional.of(PeerId.of(in.bytes(ID_BYTES_MAX)));
             } else {
                 in.skip();
             }
         }
-        return about;
+        return subject;
     }
 
     /** Encodes the response, without a length prefix. */
     public Bytes encoded() {
         ProtoWriter out = new ProtoWriter();
         ports.forEach(port -> out.number(1, port));
-        at.ifPresent(address -> out.bytes(2, address.toArray()));
-        ways.forEach(way -> out.bytes(3, way.bytes()));
+        observedIp.ifPresent(address -> out.bytes(2, address.toArray()));
+        addresses.forEach(multiaddr -> out.bytes(3, multiaddr.bytes()));
         return out.toBytes();
     }
 
@@ -68,10 +68,10 @@ public record Testimony(List<Integer> ports, Optional<IpAddress> at, List<Multia
      *
      * @throws IllegalArgumentException if the response is malformed
      */
-    public static Testimony of(Bytes encoded) {
+    public static ObservedAddressReply of(Bytes encoded) {
         List<Integer> ports = new ArrayList<>();
-        Optional<IpAddress> at = Optional.empty();
-        List<Multiaddr> ways = new ArrayList<>();
+        Optional<IpAddress> observedIp = Optional.empty();
+        List<Multiaddr> addresses = new ArrayList<>();
         ProtoReader in = ProtoReader.of(encoded);
         while (in.next()) {
             switch (in.field()) {
@@ -81,16 +81,16 @@ public record Testimony(List<Integer> ports, Optional<IpAddress> at, List<Multia
                         ports.add((int) port);
                     }
                 }
-                case 2 -> at = Optional.of(IpAddress.of(in.bytes(16).shared()));
+                case 2 -> observedIp = Optional.of(IpAddress.of(in.bytes(16).shared()));
                 case 3 -> {
-                    Bytes way = in.bytes(Multiaddr.BYTES_MAX);
-                    if (ways.size() < WAYS_MAX) {
-                        ways.add(Multiaddr.of(way));
+                    Bytes multiaddr = in.bytes(Multiaddr.BYTES_MAX);
+                    if (addresses.size() < ADDRESSES_MAX) {
+                        addresses.add(Multiaddr.of(multiaddr));
                     }
                 }
                 default -> in.skip();
             }
         }
-        return new Testimony(ports, at, ways);
+        return new ObservedAddressReply(ports, observedIp, addresses);
     }
 }

@@ -26,12 +26,12 @@ import java.util.Optional;
  *
  * <p>Filtering is not tested. That would take half a second, whereas an unnecessary probe is simply answered at once.
  */
-final class Outlook {
+final class NatSampler {
     /** The number of sample sockets. They are numbered from 1, and are reused for probing afterwards. */
     static final int SAMPLES = 16;
 
     private static final long MS = 1_000_000L;
-    private static final StunPatience PATIENCE = new StunPatience(200 * MS, 1, 3, 200 * MS);
+    private static final StunPatience RETRANSMISSION = new StunPatience(200 * MS, 1, 3, 200 * MS);
     /** The time to wait for further responses after the second one. */
     private static final long SETTLE_NS = 50 * MS;
 
@@ -40,74 +40,74 @@ final class Outlook {
      *
      * @param order the socket's position among the samples; 0 for the first socket
      */
-    private record Asked(int order, Endpoint reflector) {}
+    private record RequestKey(int order, Endpoint reflector) {}
 
     /**
      * The result of the measurement.
      *
-     * @param doubtful whether the mapping could also be address-dependent, which reflectors at a single address cannot
+     * @param ambiguous whether the mapping could also be address-dependent, which reflectors at a single address cannot
      *     reveal
      */
-    record View(Endpoint seen, NatProfile facing, boolean doubtful) {}
+    record Result(Endpoint observed, NatProfile profile, boolean ambiguous) {}
 
     private final List<Endpoint> reflectors;
     private final PathConfig config;
-    private final Questions<Asked> questions = new Questions<>(PATIENCE);
+    private final Questions<RequestKey> transactions = new Questions<>(RETRANSMISSION);
     private final List<Observation> observations = new ArrayList<>();
-    private final Map<Integer, Integer> inner = new HashMap<>();
+    private final Map<Integer, Integer> localPorts = new HashMap<>();
     private final List<Allocation.Sample> samples = new ArrayList<>();
     private int sampled;
     private boolean sampling;
     private long endNs = Env.NEVER;
 
-    Outlook(List<Endpoint> reflectors, PathConfig config) {
+    NatSampler(List<Endpoint> reflectors, PathConfig config) {
         this.reflectors = List.copyOf(reflectors);
         this.config = config;
     }
 
     long deadlineNs() {
-        return Math.min(endNs, questions.nextNs());
+        return Math.min(endNs, transactions.nextNs());
     }
 
     /** Handles an opened socket, which is either the first one or a sample socket. */
     void opened(int socket, Endpoint local, Env<? super DatagramOutput<PathEvent>> env) {
         if (socket == 0) {
-            inner.put(0, local.port());
-            endNs = env.nowNs() + config.lookNs();
-            reflectors.forEach(reflector -> ask(0, new Asked(0, reflector), env));
+            localPorts.put(0, local.port());
+            endNs = env.nowNs() + config.reflectNs();
+            reflectors.forEach(reflector -> sendRequest(0, new RequestKey(0, reflector), env));
         } else if (socket <= SAMPLES) {
-            inner.put(++sampled, local.port());
-            ask(socket, new Asked(sampled, observations.getFirst().reflector()), env);
+            localPorts.put(++sampled, local.port());
+            sendRequest(socket, new RequestKey(sampled, observations.getFirst().reflector()), env);
         }
     }
 
-    private void ask(int socket, Asked asked, Env<? super DatagramOutput<PathEvent>> env) {
+    private void sendRequest(int socket, RequestKey key, Env<? super DatagramOutput<PathEvent>> env) {
         StunMessage request = StunMessage.binding(env.random());
-        questions.ask(
-                asked, Questions.Path.straight(socket, asked.reflector()), request, StunCodec.encode(request), env);
+        transactions.ask(
+                key, Questions.Path.straight(socket, key.reflector()), request, StunCodec.encode(request), env);
     }
 
     void received(int socket, Endpoint from, byte[] data, Env<? super DatagramOutput<PathEvent>> env) {
-        Questions.Answer<Asked> answer = questions.received(socket, from, data);
-        Optional<Endpoint> seen =
-                answer == null ? Optional.empty() : answer.message().mapped();
-        if (answer == null || seen.isEmpty()) {
+        Questions.Answer<RequestKey> response = transactions.received(socket, from, data);
+        Optional<Endpoint> observed =
+                response == null ? Optional.empty() : response.message().mapped();
+        if (response == null || observed.isEmpty()) {
             return;
         }
-        int order = answer.name().order();
+        int order = response.name().order();
         if (order > 0) {
             samples.add(new Allocation.Sample(
-                    order, inner.getOrDefault(order, 0), seen.get().port()));
+                    order, localPorts.getOrDefault(order, 0), observed.get().port()));
         } else if (!sampling) {
-            observations.add(new Observation(from, seen.get()));
+            observations.add(new Observation(from, observed.get()));
             endNs = Math.min(endNs, observations.size() > 1 ? env.nowNs() + SETTLE_NS : Env.NEVER);
         }
     }
 
     /** Retransmits requests and starts the sampling if it is needed. Returns true once the measurement is complete. */
     boolean isDone(Env<? super DatagramOutput<PathEvent>> env) {
-        questions.again(env);
-        if (env.nowNs() < endNs && questions.nextNs() != Env.NEVER) {
+        transactions.again(env);
+        if (env.nowNs() < endNs && transactions.nextNs() != Env.NEVER) {
             return false;
         }
         if (sampling || observations.isEmpty() || !mapping().isHard()) {
@@ -124,26 +124,26 @@ final class Outlook {
     private Mapping mapping() {
         Observation first = observations.getFirst();
         return observations.size() == 1
-                ? Observations.mapping(inner.getOrDefault(0, 0), first.observed())
+                ? Observations.mapping(localPorts.getOrDefault(0, 0), first.observed())
                 : Observations.mapping(observations);
     }
 
     /** Returns the result, or empty if no reflector has responded. */
-    Optional<View> view() {
+    Optional<Result> result() {
         if (observations.isEmpty()) {
             return Optional.empty();
         }
         samples.sort((one, other) -> Integer.compare(one.order(), other.order()));
         NatBehavior nat = new NatBehavior(mapping(), Filtering.ADDRESS_AND_PORT_DEPENDENT);
-        NatProfile facing = samples.isEmpty()
+        NatProfile profile = samples.isEmpty()
                 ? NatProfile.of(nat)
                 : new NatProfile(nat, Allocation.of(samples, 1), samples.getLast().outer());
-        Endpoint seen = Observations.publicEndpoint(observations);
+        Endpoint observed = Observations.publicEndpoint(observations);
         long addresses = observations.stream()
                 .map(one -> one.reflector().ip())
                 .distinct()
                 .count();
-        boolean doubtful = !nat.mapping().isHard() && addresses == 1 && seen.port() != inner.getOrDefault(0, 0);
-        return Optional.of(new View(seen, facing, doubtful));
+        boolean ambiguous = !nat.mapping().isHard() && addresses == 1 && observed.port() != localPorts.getOrDefault(0, 0);
+        return Optional.of(new Result(observed, profile, ambiguous));
     }
 }

@@ -7,30 +7,30 @@ package dev.starling.path;
  * <p>Our datagrams are counted with their IP and UDP headers, and the relayed messages without any. An attacker who
  * names a victim's address, even in collusion with the relay, must therefore send a third of what the victim receives.
  */
-final class Allowance {
-    private static final int TIMES = 3;
+final class AmplificationLimit {
+    private static final int FACTOR = 3;
     private static final int HEADERS_BYTES = 28;
     /** The size of a probe as its recipient sees it. */
-    static final int SHOT_BYTES = PathCheck.BYTES + HEADERS_BYTES;
+    static final int PROBE_BYTES = PathCheck.BYTES + HEADERS_BYTES;
 
-    private long left;
+    private long creditBytes;
 
     /** Adds credit for bytes that the remote peer has sent over the relay. */
-    void paid(int bytes) {
-        left += (long) TIMES * bytes;
+    void addCredit(int bytes) {
+        creditBytes += (long) FACTOR * bytes;
     }
 
     /** Takes the credit for one probe. Returns false if there is not enough yet. */
     boolean take() {
-        if (left < SHOT_BYTES) {
+        if (creditBytes < PROBE_BYTES) {
             return false;
         }
-        left -= SHOT_BYTES;
+        creditBytes -= PROBE_BYTES;
         return true;
     }
 
     /** Returns the number of bytes that a peer must send to be allowed this many probes. */
-    static int price(int shots) {
-        return Math.ceilDiv(shots * SHOT_BYTES, TIMES);
+    static int bytesRequiredFor(int probes) {
+        return Math.ceilDiv(probes * PROBE_BYTES, FACTOR);
     }
 }

@@ -7,7 +7,7 @@ import dev.starling.core.IpAddress;
  *
  * @param nat a human-readable description, such as "a symmetric NAT with random ports"
  */
-public record Side(IpAddress at, String nat) {
+public record NatDescription(IpAddress at, String nat) {
     /** Returns a human-readable description. */
     public String text() {
         return "at " + at + " behind " + nat;

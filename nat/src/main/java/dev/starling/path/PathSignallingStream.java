@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
  * A signalling stream that carries a few short length-prefixed messages. Each received message is passed up whole, and
  * written messages must be {@link #framed}. The stream is ready immediately.
  */
-public final class PathTalk implements Machine<LayerInput, LayerOutput<Boolean>> {
+public final class PathSignallingStream implements Machine<LayerInput, LayerOutput<Boolean>> {
     /** The protocol by which two hosts coordinate a traversal attempt. */
     public static final String PROTOCOL = "/starling/path/1.0.0";
 
@@ -27,11 +27,11 @@ public final class PathTalk implements Machine<LayerInput, LayerOutput<Boolean>>
     private static final int MESSAGES_MAX = 80;
 
     private final LengthPrefixed messages = new LengthPrefixed(PathMessage.BYTES_MAX);
-    private int heard;
+    private int received;
     private long deadlineNs = Env.NEVER;
 
     /** Creates the machine for either side of a stream. */
-    public PathTalk() {}
+    public PathSignallingStream() {}
 
     /** Adds the length prefix to a message. */
     public static ByteBuffer framed(Bytes message) {
@@ -50,7 +50,7 @@ public final class PathTalk implements Machine<LayerInput, LayerOutput<Boolean>>
                 deadlineNs = env.nowNs() + TIMEOUT_NS;
                 env.out(new LayerOutput.Ready<>(true));
             }
-            case LayerInput.FromBelow(ByteBuffer data) -> below(data, env);
+            case LayerInput.FromBelow(ByteBuffer data) -> onData(data, env);
             case LayerInput.FromAbove(ByteBuffer data) -> env.out(new LayerOutput.Down<>(data));
             case LayerInput.EndAbove() -> env.out(new LayerOutput.End<>());
             case LayerInput.EndBelow() -> deadlineNs = Env.NEVER;
@@ -62,10 +62,10 @@ public final class PathTalk implements Machine<LayerInput, LayerOutput<Boolean>>
         }
     }
 
-    private void below(ByteBuffer data, Env<? super LayerOutput<Boolean>> env) {
+    private void onData(ByteBuffer data, Env<? super LayerOutput<Boolean>> env) {
         try {
             for (Bytes next = messages.read(data); next != null; next = messages.read(data)) {
-                if (++heard > MESSAGES_MAX) {
+                if (++received > MESSAGES_MAX) {
                     fail("path-talkative", "the remote peer sent more than " + MESSAGES_MAX + " messages", env);
                     break;
                 }

@@ -6,12 +6,12 @@ import dev.starling.core.Env;
  * Schedules the padding that this side sends over the relay, so that the remote peer's amplification limit stays
  * slightly ahead of its probes.
  */
-final class Payment {
+final class AmplificationPadding {
     private final PathConfig config;
-    private int owed;
+    private int remainingBytes;
     private long nextNs = Env.NEVER;
 
-    Payment(PathConfig config) {
+    AmplificationPadding(PathConfig config) {
         this.config = config;
     }
 
@@ -21,16 +21,16 @@ final class Payment {
     }
 
     /** Starts the padding for the given number of probes that the remote peer is about to send. */
-    void begin(int shots, long nowNs) {
-        owed = shots == 0 ? 0 : Allowance.price(shots + config.asks());
-        nextNs = owed > 0 ? nowNs : Env.NEVER;
+    void begin(int probes, long nowNs) {
+        remainingBytes = probes == 0 ? 0 : AmplificationLimit.bytesRequiredFor(probes + config.checks());
+        nextNs = remainingBytes > 0 ? nowNs : Env.NEVER;
     }
 
     /** Returns the next padding message. */
     PathMessage take(long nowNs) {
-        int bytes = Math.min(owed, config.payBytes());
-        owed -= bytes;
-        nextNs = owed > 0 ? nowNs + config.askNs() : Env.NEVER;
-        return new PathMessage.Paid(bytes);
+        int bytes = Math.min(remainingBytes, config.paddingBytes());
+        remainingBytes -= bytes;
+        nextNs = remainingBytes > 0 ? nowNs + config.checkIntervalNs() : Env.NEVER;
+        return new PathMessage.Padding(bytes);
     }
 }
