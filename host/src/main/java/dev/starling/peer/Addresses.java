@@ -29,7 +29,7 @@ public final class Addresses {
     private Addresses() {}
 
     /** Removes copy-and-paste artefacts and converts protocol names to lower case. */
-    private static String tidy(String address) {
+    private static String normalize(String address) {
         String bare = Texts.pasted(address);
         return bare.startsWith("/")
                 ? PROTOCOL.matcher(bare).replaceAll(name -> name.group().toLowerCase(Locale.ROOT))
@@ -40,14 +40,14 @@ public final class Addresses {
      * Returns whether an address belongs to a libp2p transport and not to the Stream Relay Protocol. The SRP forms are
      * {@code HOST:PORT}, {@code /ip4/A/udp/P} and {@code /ip6/A/udp/P}.
      */
-    static boolean isOfHost(String address) {
-        String bare = tidy(address);
+    static boolean isLibp2p(String address) {
+        String bare = normalize(address);
         if (!bare.startsWith("/")) {
             return false;
         }
         List<String> names = List.of(bare.split("/"));
         try {
-            return ways(Multiaddr.parse(bare));
+            return namesTransport(Multiaddr.parse(bare));
         } catch (IllegalArgumentException e) {
             // The parser that the caller then selects reports the error.
             return names.contains("tcp") || names.contains("dnsaddr");
@@ -56,14 +56,14 @@ public final class Addresses {
 
     /** Whether an address has the form {@code HOST:PORT}, which names a UDP port as well as a TCP port. */
     static boolean isHostAndPort(String address) {
-        return HOST_PORT.matcher(tidy(address)).matches();
+        return HOST_PORT.matcher(normalize(address)).matches();
     }
 
     /**
      * Returns whether an address names a connection-oriented transport: TCP, a dnsaddr list, or a protocol on top of
      * UDP.
      */
-    private static boolean ways(Multiaddr address) {
+    private static boolean namesTransport(Multiaddr address) {
         List<Component> components = address.withoutPeerId().orElse(address).components();
         return components.stream().map(Component::protocol).anyMatch(protocol -> switch (protocol) {
             case IP4, IP6, IP6ZONE, DNS, DNS4, DNS6, UDP, P2P -> false;
@@ -79,7 +79,7 @@ public final class Addresses {
      */
     public static Endpoint udp(String address) {
         try {
-            String bare = tidy(address);
+            String bare = normalize(address);
             refusePortAlone(bare);
             return bare.startsWith("/") ? udp(Multiaddr.parse(bare)) : Endpoint.parse(bare);
         } catch (IllegalArgumentException e) {
@@ -95,18 +95,18 @@ public final class Addresses {
      */
     public static Multiaddr stream(String address) {
         try {
-            String bare = tidy(address);
+            String bare = normalize(address);
             refusePortAlone(bare);
             Matcher plain = HOST_PORT.matcher(bare);
             if (!bare.isEmpty() && !bare.contains("/") && !bare.contains(":")) {
                 throw new IllegalArgumentException("it has no port");
             }
             Multiaddr parsed = plain.matches() ? tcp(plain.group(1), plain.group(2)) : Multiaddr.parse(bare);
-            if (ways(parsed)) {
+            if (namesTransport(parsed)) {
                 return parsed;
             }
             throw new IllegalArgumentException(
-                    placeOnly(parsed) ? "it has no port" : "not an address of a byte stream");
+                    isHostOnly(parsed) ? "it has no port" : "not an address of a byte stream");
         } catch (IllegalArgumentException e) {
             throw invalid(address, e, "/ip4/192.0.2.7/tcp/4001 or /ip4/192.0.2.7/tcp/4001/ws/p2p/12D3Koo…");
         }
@@ -128,7 +128,7 @@ public final class Addresses {
     }
 
     /** Returns whether an address names only a host, without a port or a transport. */
-    private static boolean placeOnly(Multiaddr address) {
+    private static boolean isHostOnly(Multiaddr address) {
         return address.components().stream().map(Component::protocol).allMatch(protocol -> switch (protocol) {
             case IP4, IP6, IP6ZONE, DNS, DNS4, DNS6 -> true;
             default -> false;

@@ -36,9 +36,9 @@ public final class CausalOrder implements Consumer<Message> {
     private final Consumer<Message> handler;
     private final int waitingMax;
     private final int rememberedMax;
-    private final SequencedSet<Bytes> handedOn = new LinkedHashSet<>();
+    private final SequencedSet<Bytes> delivered = new LinkedHashSet<>();
     private final SequencedMap<Bytes, Message> waiting = new LinkedHashMap<>();
-    private final Map<Bytes, List<Message>> followers = new LinkedHashMap<>();
+    private final Map<Bytes, List<Message>> successors = new LinkedHashMap<>();
     private long overtaken;
 
     private CausalOrder(Consumer<Message> handler, int waitingMax, int rememberedMax) {
@@ -69,18 +69,18 @@ public final class CausalOrder implements Consumer<Message> {
 
     @Override
     public void accept(Message message) {
-        if (handedOn.contains(message.packetId()) || waiting.containsKey(message.packetId())) {
+        if (delivered.contains(message.packetId()) || waiting.containsKey(message.packetId())) {
             return;
         }
         Bytes previous = message.previousId().orElse(null);
-        if (previous == null || handedOn.contains(previous)) {
-            handOn(message);
+        if (previous == null || delivered.contains(previous)) {
+            deliver(message);
             return;
         }
         waiting.put(message.packetId(), message);
-        followers.computeIfAbsent(previous, id -> new ArrayList<>()).add(message);
+        successors.computeIfAbsent(previous, id -> new ArrayList<>()).add(message);
         while (waiting.size() > waitingMax) {
-            overtake(waiting.firstEntry().getValue());
+            deliverOutOfOrder(waiting.firstEntry().getValue());
         }
     }
 
@@ -91,17 +91,17 @@ public final class CausalOrder implements Consumer<Message> {
     public void assume(Bytes packetId) {
         if (!waiting.containsKey(packetId)) {
             remember(packetId);
-            List<Message> next = followers.remove(packetId);
+            List<Message> next = successors.remove(packetId);
             if (next != null) {
-                next.forEach(this::handOn);
+                next.forEach(this::deliver);
             }
         }
     }
 
     private void remember(Bytes packetId) {
-        handedOn.add(packetId);
-        if (handedOn.size() > rememberedMax) {
-            handedOn.removeFirst();
+        delivered.add(packetId);
+        if (delivered.size() > rememberedMax) {
+            delivered.removeFirst();
         }
     }
 
@@ -115,38 +115,38 @@ public final class CausalOrder implements Consumer<Message> {
         for (int steps = 0; first != null; steps++) {
             Message before = first.previousId().map(waiting::get).orElse(null);
             if (before == null || steps > waiting.size()) {
-                overtake(first);
+                deliverOutOfOrder(first);
                 return;
             }
             first = before;
         }
     }
 
-    private void overtake(Message message) {
+    private void deliverOutOfOrder(Message message) {
         overtaken++;
         waiting.remove(message.packetId());
         message.previousId().ifPresent(previous -> {
-            List<Message> others = followers.getOrDefault(previous, new ArrayList<>());
+            List<Message> others = successors.getOrDefault(previous, new ArrayList<>());
             others.remove(message);
             if (others.isEmpty()) {
-                followers.remove(previous);
+                successors.remove(previous);
             }
         });
-        handOn(message);
+        deliver(message);
     }
 
     /**
      * Delivers a message and its successors. This is iterative because an untrusted peer controls the length of the
      * chain.
      */
-    private void handOn(Message first) {
+    private void deliver(Message first) {
         Deque<Message> ready = new ArrayDeque<>();
         ready.add(first);
         while (!ready.isEmpty()) {
             Message message = ready.remove();
             waiting.remove(message.packetId());
             remember(message.packetId());
-            List<Message> next = followers.remove(message.packetId());
+            List<Message> next = successors.remove(message.packetId());
             if (next != null) {
                 ready.addAll(next);
             }

@@ -66,11 +66,11 @@ public interface Cluster {
      * {@linkplain PublishOptions#after(Bytes) predecessor}. The peer requests missing predecessors from its neighbours.
      * If 4,096 messages or 32 MiB are waiting, the oldest is delivered early.
      *
-     * @param patience the time after which a message is delivered without its predecessor, which may have expired; the
+     * @param timeout the time after which a message is delivered without its predecessor, which may have expired; the
      *     actual delay can be one eighth longer
      * @throws IllegalArgumentException if that time is less than 10 ms
      */
-    default Subscription subscribeInOrder(Duration patience, Consumer<Message> handler) {
+    default Subscription subscribeInOrder(Duration timeout, Consumer<Message> handler) {
         throw new PeerException(PeerException.Code.UNSUPPORTED, "this Cluster does not support causal order");
     }
 

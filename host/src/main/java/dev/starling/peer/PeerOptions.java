@@ -52,8 +52,8 @@ public final class PeerOptions {
     private final List<Multiaddr> streamListen = new ArrayList<>();
     private final List<Multiaddr> streamAnnounced = new ArrayList<>();
     private Duration portLease = Duration.ZERO;
-    private Consumer<? super String> portNews = sentence -> {};
-    private Consumer<? super String> bootstrapNews = sentence -> {};
+    private Consumer<? super String> portMappingListener = message -> {};
+    private Consumer<? super String> wrongBootstrapListener = message -> {};
     private List<String> security = List.of("noise", "tls");
     private YamuxConfig yamux = YamuxConfig.DEFAULT;
     private SwarmConfig swarm = SwarmConfig.DEFAULT;
@@ -61,7 +61,7 @@ public final class PeerOptions {
     private ConnectionGate gate = (remote, peer, outbound) -> true;
     private final List<Consumer<? super ConnectionEvent>> listeners = new ArrayList<>();
     private final List<HostProtocol> protocols = new ArrayList<>();
-    private Supplier<List<HostProtocol>> brought = List::of;
+    private Supplier<List<HostProtocol>> builtInProtocols = List::of;
     private boolean indexed;
     private Bytes clusterId = Bytes.EMPTY;
     private SrpConfig srp = SrpConfig.DEFAULT;
@@ -89,7 +89,7 @@ public final class PeerOptions {
      *     the peer is opened
      */
     public PeerOptions listen(String address) {
-        if (Addresses.isOfHost(address)) {
+        if (Addresses.isLibp2p(address)) {
             streamListen.add(Addresses.stream(address));
         } else {
             listen = address;
@@ -155,7 +155,7 @@ public final class PeerOptions {
      * the external address or the reason for a failure. The listener runs on the host's event loop and must not block.
      */
     public PeerOptions onPortMapping(Consumer<? super String> listener) {
-        portNews = listener;
+        portMappingListener = listener;
         return this;
     }
 
@@ -164,7 +164,7 @@ public final class PeerOptions {
      * address. It is called once for each such address, on the host's event loop, and must not block.
      */
     public PeerOptions onWrongBootstrap(Consumer<? super String> listener) {
-        bootstrapNews = listener;
+        wrongBootstrapListener = listener;
         return this;
     }
 
@@ -226,7 +226,7 @@ public final class PeerOptions {
      * libp2p to start. It is meant for world implementations.
      */
     public PeerOptions brings(Supplier<List<HostProtocol>> value) {
-        brought = value;
+        builtInProtocols = value;
         return this;
     }
 
@@ -251,7 +251,7 @@ public final class PeerOptions {
      * @throws PeerException with {@code BAD_ADDRESS} if the address is malformed
      */
     public PeerOptions bootstrap(String address) {
-        if (Addresses.isOfHost(address)) {
+        if (Addresses.isLibp2p(address)) {
             streamBootstrap.add(Addresses.stream(address));
         } else if (Addresses.isHostAndPort(address)) {
             Multiaddr seed = Addresses.stream(address);
@@ -458,12 +458,12 @@ public final class PeerOptions {
 
     /** Returns the listener that was set with {@link #onWrongBootstrap}. */
     public Consumer<? super String> bootstrapNews() {
-        return bootstrapNews;
+        return wrongBootstrapListener;
     }
 
     /** Returns the listener that was set with {@link #onPortMapping}. */
     public Consumer<? super String> portNews() {
-        return portNews;
+        return portMappingListener;
     }
 
     /** Returns the names of the libp2p security protocols, most preferred first. */
@@ -483,7 +483,7 @@ public final class PeerOptions {
 
     /** Computes the resource limits from the swarm and yamux settings and applies the application's modifications. */
     public ResourceLimits resources() {
-        return resources.apply(HostLimits.of(swarm, yamux));
+        return resources.apply(DefaultResourceLimits.of(swarm, yamux));
     }
 
     /** Returns the listeners that were added with {@link #onConnection}. */
@@ -498,7 +498,7 @@ public final class PeerOptions {
 
     /** Creates the built-in protocols by calling the factory that was set with {@link #brings}. */
     public List<HostProtocol> brought() {
-        return brought.get();
+        return builtInProtocols.get();
     }
 
     /** Returns the filter for libp2p connections. */

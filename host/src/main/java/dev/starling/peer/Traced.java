@@ -185,9 +185,9 @@ public final class Traced implements Span {
     }
 
     /** Marks this span as failed, and stores the reason in its {@code error} attribute. */
-    public synchronized void fail(String why) {
+    public synchronized void fail(String reason) {
         failed = true;
-        with("error", why);
+        with("error", reason);
     }
 
     /** Ends this span and records it if it is sampled. Later calls have no effect. */

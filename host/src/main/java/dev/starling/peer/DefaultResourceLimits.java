@@ -11,12 +11,12 @@ import dev.starling.swarm.SwarmConfig;
  * eviction decisions, so their limits are reached first. These limits cover what they do not track: the total streams
  * per peer, per protocol and per host, and memory in use.
  */
-final class HostLimits {
+final class DefaultResourceLimits {
     private static final long MIB = 1L << 20;
     private static final long SYSTEM_BYTES = 256 * MIB;
     private static final int SYSTEM_STREAMS = 32_768;
 
-    private HostLimits() {}
+    private DefaultResourceLimits() {}
 
     static ResourceLimits of(SwarmConfig swarm, YamuxConfig yamux) {
         SwarmConfig.Connections connections = swarm.connections();
