@@ -18,7 +18,7 @@ public final class Mailbox<T> implements Inbox<T> {
     /** The limit for the total size of the queued messages. A single message may exceed it. */
     private static final long QUEUED_BYTES_MAX = 16 << 20;
 
-    private static final Duration LONG = Duration.ofDays(3650);
+    private static final Duration FOREVER = Duration.ofDays(3650);
 
     private final WorldDriver driver;
     private final String name;
@@ -29,14 +29,14 @@ public final class Mailbox<T> implements Inbox<T> {
     private final Deque<T> queue = new ArrayDeque<>();
     private long queuedBytes;
     /** The extra capacity for messages added with {@link #keep}, which lasts until the queue is empty. */
-    private int granted;
+    private int extraCapacity;
 
     private long dropped;
     private boolean closed;
 
     /** Creates a queue that is limited only by the number of messages, and starts its thread. */
     public Mailbox(WorldDriver driver, String name, Consumer<? super T> handler, Consumer<? super Mailbox<T>> onClose) {
-        this(driver, name, handler, thing -> 0, onClose);
+        this(driver, name, handler, message -> 0, onClose);
     }
 
     /**
@@ -68,7 +68,7 @@ public final class Mailbox<T> implements Inbox<T> {
                 return;
             }
             int bytes = bytesOf.applyAsInt(message);
-            if (queue.size() >= QUEUED_MAX + granted || (!queue.isEmpty() && queuedBytes + bytes > QUEUED_BYTES_MAX)) {
+            if (queue.size() >= QUEUED_MAX + extraCapacity || (!queue.isEmpty() && queuedBytes + bytes > QUEUED_BYTES_MAX)) {
                 dropped++;
                 return;
             }
@@ -87,7 +87,7 @@ public final class Mailbox<T> implements Inbox<T> {
             if (closed) {
                 return;
             }
-            granted++;
+            extraCapacity++;
             queuedBytes += bytesOf.applyAsInt(message);
             queue.add(message);
         }
@@ -96,7 +96,7 @@ public final class Mailbox<T> implements Inbox<T> {
 
     private void run() {
         while (true) {
-            waitPoint.await(this::somethingToDo, LONG);
+            waitPoint.await(this::hasWork, FOREVER);
             T message = take();
             if (message == null) {
                 return;
@@ -119,7 +119,7 @@ public final class Mailbox<T> implements Inbox<T> {
         }
     }
 
-    private boolean somethingToDo() {
+    private boolean hasWork() {
         synchronized (queue) {
             return closed || !queue.isEmpty();
         }
@@ -129,7 +129,7 @@ public final class Mailbox<T> implements Inbox<T> {
         synchronized (queue) {
             T next = closed ? null : queue.poll();
             queuedBytes -= next == null ? 0 : bytesOf.applyAsInt(next);
-            granted = queue.isEmpty() ? 0 : granted;
+            extraCapacity = queue.isEmpty() ? 0 : extraCapacity;
             return next;
         }
     }

@@ -17,7 +17,7 @@ import dev.starling.srp.SrpEvent;
  */
 public final class PeerHost {
     private final WorldDriver driver;
-    private final StarlingPeer peer;
+    private final DefaultPeer peer;
     /** The peer, or its tracing wrapper. It is always the same object, because worlds identify peers by it. */
     private final Peer outer;
 
@@ -51,7 +51,7 @@ public final class PeerHost {
                         "not listening at " + address,
                         "it is an address of the Stream Relay Protocol, which is disabled; use a libp2p address"
                                 + " such as /ip4/0.0.0.0/tcp/4001"));
-        peer = new StarlingPeer(identity, options, driver);
+        peer = new DefaultPeer(identity, options, driver);
         outer = options.tracing().on() ? TracedPeer.of(peer, options.tracing()) : peer;
     }
 

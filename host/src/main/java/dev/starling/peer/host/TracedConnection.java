@@ -61,7 +61,7 @@ final class TracedConnection implements Connection {
         if (!stream.protocol().equals(TracedProtocol.ID)) {
             return new TracedStream(stream, this, stream.protocol(), span);
         }
-        stream.write(TracedProtocol.head(span.context(), protocols[0]));
+        stream.write(TracedProtocol.encodeHeader(span.context(), protocols[0]));
         return new TracedStream(stream, this, protocols[0], span);
     }
 

@@ -37,17 +37,17 @@ import org.jspecify.annotations.Nullable;
  * tracing pays nothing for it.
  */
 final class TracedPeer implements Peer, ProtocolHost.Composable {
-    private final StarlingPeer peer;
+    private final DefaultPeer peer;
     private final Tracing tracing;
     private final Map<String, StreamHandler> handlers = new ConcurrentHashMap<>();
     private final AtomicBoolean unwraps = new AtomicBoolean();
 
-    private TracedPeer(StarlingPeer peer, Tracing tracing) {
+    private TracedPeer(DefaultPeer peer, Tracing tracing) {
         this.peer = peer;
         this.tracing = tracing;
     }
 
-    static Peer of(StarlingPeer peer, Tracing tracing) {
+    static Peer of(DefaultPeer peer, Tracing tracing) {
         return new TracedPeer(peer, tracing);
     }
 
@@ -83,7 +83,7 @@ final class TracedPeer implements Peer, ProtocolHost.Composable {
 
     /** Reads the trace context and the protocol id from a wrapped stream and calls that protocol's handler. */
     private void unwrap(Stream stream) throws Exception {
-        TracedProtocol.Head head = TracedProtocol.read(stream);
+        TracedProtocol.Header head = TracedProtocol.read(stream);
         StreamHandler handler = handlers.get(head.protocol());
         if (handler == null) {
             stream.reset();

@@ -17,11 +17,11 @@ final class TracedProtocol {
     private static final int LINE_BYTES_MAX = 1024;
 
     /** The content of the header. */
-    record Head(TraceContext context, String protocol) {}
+    record Header(TraceContext context, String protocol) {}
 
     private TracedProtocol() {}
 
-    static byte[] head(TraceContext context, String protocol) {
+    static byte[] encodeHeader(TraceContext context, String protocol) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         line(out, context.traceparent());
         line(out, protocol);
@@ -39,12 +39,12 @@ final class TracedProtocol {
      *
      * @throws PeerException with {@code PROTOCOL} if it is malformed
      */
-    static Head read(Stream stream) {
+    static Header read(Stream stream) {
         String parent = line(stream);
         String protocol = line(stream);
         return TraceContext.parse(parent)
-                .map(context -> new Head(context, protocol))
-                .orElseThrow(() -> wrong("not a traceparent: " + parent));
+                .map(context -> new Header(context, protocol))
+                .orElseThrow(() -> protocolError("not a traceparent: " + parent));
     }
 
     private static String line(Stream stream) {
@@ -52,12 +52,12 @@ final class TracedProtocol {
         int high = low < 0 ? stream.readExactly(1)[0] : 0;
         int length = (low & 0x7f) | ((high & 0x7f) << 7);
         if (high < 0 || length > LINE_BYTES_MAX || (low < 0 && high == 0)) {
-            throw wrong("a header line must have at most " + LINE_BYTES_MAX + " bytes and a minimal length prefix");
+            throw protocolError("a header line must have at most " + LINE_BYTES_MAX + " bytes and a minimal length prefix");
         }
         return new String(stream.readExactly(length), StandardCharsets.UTF_8);
     }
 
-    private static PeerException wrong(String what) {
+    private static PeerException protocolError(String what) {
         return new PeerException(PeerException.Code.PROTOCOL, ID + ": " + what);
     }
 }

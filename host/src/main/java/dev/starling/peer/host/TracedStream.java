@@ -28,7 +28,7 @@ final class TracedStream implements Stream {
         this.span = span;
     }
 
-    private <T> T noting(Supplier<T> use) {
+    private <T> T recordingFailure(Supplier<T> use) {
         try {
             return use.get();
         } catch (PeerException e) {
@@ -51,27 +51,27 @@ final class TracedStream implements Stream {
 
     @Override
     public int read(byte[] into, int offset, int length) {
-        return noting(() -> stream.read(into, offset, length));
+        return recordingFailure(() -> stream.read(into, offset, length));
     }
 
     @Override
     public byte[] read() {
-        return noting(stream::read);
+        return recordingFailure(stream::read);
     }
 
     @Override
     public byte[] readExactly(int length) {
-        return noting(() -> stream.readExactly(length));
+        return recordingFailure(() -> stream.readExactly(length));
     }
 
     @Override
     public byte[] readAll(int max) {
-        return noting(() -> stream.readAll(max));
+        return recordingFailure(() -> stream.readAll(max));
     }
 
     @Override
     public void write(byte[] from, int offset, int length) {
-        noting(() -> {
+        recordingFailure(() -> {
             stream.write(from, offset, length);
             return true;
         });

@@ -211,7 +211,7 @@ final class Rules {
             "peer.Pending", Set.of("peer.host"),
             "peer.World", Set.of("peer.link"),
             "peer.host.PeerHost", Set.of("peer.srp"),
-            "peer.host.StarlingPeer", Set.of("peer.srp", "peer.streams"),
+            "peer.host.DefaultPeer", Set.of("peer.srp", "peer.streams"),
             "testbed.check.CutsHold", Set.of("testbed.live"));
 
     /** No package depends on another one that depends on it, also inside a room. */

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * The implementation of {@link Peer}. It combines an identity with the SRP and libp2p stacks, and reaches its world
  * only through a {@link WorldDriver}.
  */
-final class StarlingPeer implements Peer, ProtocolHost.Composable {
+final class DefaultPeer implements Peer, ProtocolHost.Composable {
     private static final int LABEL_DIGITS = 8;
     private static final String AGENT = "starling/0.1";
     private static final Duration CONNECT_WAIT = Duration.ofSeconds(30);
@@ -51,14 +51,14 @@ final class StarlingPeer implements Peer, ProtocolHost.Composable {
     /** Null if the Stream Relay Protocol is disabled. */
     private final @Nullable SrpHost srp;
     /** Guards the lazy creation of the libp2p host. */
-    private final Object making = new Object();
+    private final Object hostLock = new Object();
 
     private final AtomicBoolean listening = new AtomicBoolean();
 
     private volatile @Nullable StreamHost streamHost;
     private volatile @Nullable String closedBecause;
 
-    StarlingPeer(Identity identity, PeerOptions options, WorldDriver driver) {
+    DefaultPeer(Identity identity, PeerOptions options, WorldDriver driver) {
         this.identity = identity;
         this.options = options;
         this.driver = driver;
@@ -139,7 +139,7 @@ final class StarlingPeer implements Peer, ProtocolHost.Composable {
     /**
      * Returns the libp2p host, which is created and started on first use so that an SRP-only peer does not pay for it.
      */
-    private StreamHost streams() {
+    private StreamHost startedHost() {
         StreamHost host = host();
         if (!listening.get() && !options.streamBootstrap().isEmpty() && listening.compareAndSet(false, true)) {
             host.listen();
@@ -152,7 +152,7 @@ final class StarlingPeer implements Peer, ProtocolHost.Composable {
         if (made != null) {
             return made;
         }
-        synchronized (making) {
+        synchronized (hostLock) {
             StreamHost again = streamHost;
             if (again == null) {
                 String reason = closedBecause;
@@ -204,7 +204,7 @@ final class StarlingPeer implements Peer, ProtocolHost.Composable {
 
     @Override
     public boolean awaitReachable(Duration timeout) {
-        return streams().awaitReachable(timeout);
+        return startedHost().awaitReachable(timeout);
     }
 
     @Override
@@ -215,22 +215,22 @@ final class StarlingPeer implements Peer, ProtocolHost.Composable {
 
     @Override
     public Subscription handle(String protocol, StreamHandler handler) {
-        return streams().handle(protocol, handler);
+        return startedHost().handle(protocol, handler);
     }
 
     @Override
     public Connection connect(List<Multiaddr> addresses, Duration timeout) {
-        return streams().connect(Addresses.common(addresses), Addresses.places(addresses), false, timeout);
+        return startedHost().connect(Addresses.common(addresses), Addresses.places(addresses), false, timeout);
     }
 
     @Override
     public Connection connectAnew(List<Multiaddr> addresses, Duration timeout) {
-        return streams().connect(Addresses.common(addresses), Addresses.places(addresses), true, timeout);
+        return startedHost().connect(Addresses.common(addresses), Addresses.places(addresses), true, timeout);
     }
 
     @Override
     public Stream open(PeerId peer, String... protocols) {
-        return streams()
+        return startedHost()
                 .connect(Optional.of(peer), List.of(), false, CONNECT_WAIT)
                 .open(protocols);
     }
@@ -243,22 +243,22 @@ final class StarlingPeer implements Peer, ProtocolHost.Composable {
 
     @Override
     public ProtocolHost protocolHost() {
-        return streams().protocolHost();
+        return startedHost().protocolHost();
     }
 
     @Override
     public void ban(PeerId peer, Duration duration) {
-        streams().ban(peer, duration);
+        startedHost().ban(peer, duration);
     }
 
     @Override
     public void tag(PeerId peer, String name, int value, boolean protect) {
-        streams().tag(peer, name, value, protect);
+        startedHost().tag(peer, name, value, protect);
     }
 
     @Override
     public Subscription onConnection(Consumer<ConnectionEvent> listener) {
-        return streams().onEvent(listener);
+        return startedHost().onEvent(listener);
     }
 
     @Override
@@ -305,9 +305,9 @@ final class StarlingPeer implements Peer, ProtocolHost.Composable {
         }
         driver.close();
         closed("closed by its user");
-        PeerStore kept = options.store();
-        if (kept != null) {
-            kept.close();
+        PeerStore store = options.store();
+        if (store != null) {
+            store.close();
         }
     }
 
