@@ -14,7 +14,7 @@ public interface DetachedLink {
      * @return the number of bytes read, at least 1, or −1 at the end of the stream
      * @throws PeerException with {@code TIMEOUT} if no data arrives in time, or {@code RESET} if the link is closed
      */
-    int read(byte[] into, int offset, int length, Duration atMost);
+    int read(byte[] into, int offset, int length, Duration timeout);
 
     /**
      * Blocks until the kernel has accepted all the bytes.

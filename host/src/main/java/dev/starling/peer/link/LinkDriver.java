@@ -75,7 +75,7 @@ public interface LinkDriver extends Transport, AutoCloseable {
      * @throws dev.starling.peer.PeerException with {@code UNSUPPORTED} if the world does not support HTTP,
      *     {@code BAD_ADDRESS}, {@code UNREACHABLE}, {@code PROTOCOL} for an unexpected response, or {@code TOO_LARGE}
      */
-    default byte[] fetch(WebQuestion question) {
+    default byte[] fetch(WebQuestion request) {
         throw new PeerException(PeerException.Code.UNSUPPORTED, "this world does not support HTTP requests");
     }
 

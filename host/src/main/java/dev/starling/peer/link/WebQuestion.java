@@ -23,7 +23,7 @@ public record WebQuestion(
     }
 
     /** Returns a copy that requests {@code bytes} bytes starting at the given offset. */
-    public WebQuestion part(long place, int bytes) {
-        return new WebQuestion(address, mayBeAsked, bytes, from, OptionalLong.of(place));
+    public WebQuestion part(long offset, int bytes) {
+        return new WebQuestion(address, mayBeAsked, bytes, from, OptionalLong.of(offset));
     }
 }
