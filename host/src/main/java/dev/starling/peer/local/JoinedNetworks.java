@@ -21,24 +21,24 @@ final class JoinedNetworks {
     /**
      * The changes found by one poll, by socket number.
      *
-     * @param fresh the networks to join
+     * @param added the networks to join
      * @param renumbered the joined networks whose addresses have changed
-     * @param gone the sockets of networks that have disappeared
+     * @param removedSockets the sockets of networks that have disappeared
      */
-    record Changes(Map<Integer, LocalNetwork> fresh, Map<Integer, LocalNetwork> renumbered, List<Integer> gone) {
+    record Changes(Map<Integer, LocalNetwork> added, Map<Integer, LocalNetwork> renumbered, List<Integer> removedSockets) {
         boolean any() {
-            return !fresh.isEmpty() || !renumbered.isEmpty() || !gone.isEmpty();
+            return !added.isEmpty() || !renumbered.isEmpty() || !removedSockets.isEmpty();
         }
     }
 
     private final Map<Integer, LocalNetwork> joined = new LinkedHashMap<>();
     private final Set<Integer> open = new LinkedHashSet<>();
     /** The networks on which the last join failed, so that each failure is reported only once. */
-    private final Set<String> refused = new LinkedHashSet<>();
+    private final Set<String> failedNetworks = new LinkedHashSet<>();
 
     private int sockets;
 
-    Changes look(List<LocalNetwork> now) {
+    Changes update(List<LocalNetwork> now) {
         Changes changes = new Changes(new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>());
         Map<String, Integer> known = new LinkedHashMap<>();
         joined.forEach((socket, network) -> known.put(network.toString(), socket));
@@ -46,7 +46,7 @@ final class JoinedNetworks {
             Integer socket = known.remove(network.toString());
             if (socket == null) {
                 joined.put(sockets, network);
-                changes.fresh().put(sockets++, network);
+                changes.added().put(sockets++, network);
             } else if (!network.equals(joined.put(socket, network)) && open.contains(socket)) {
                 changes.renumbered().put(socket, network);
             }
@@ -54,9 +54,9 @@ final class JoinedNetworks {
         for (int socket : known.values()) {
             joined.remove(socket);
             open.remove(socket);
-            changes.gone().add(socket);
+            changes.removedSockets().add(socket);
         }
-        refused.retainAll(now.stream().map(LocalNetwork::toString).toList());
+        failedNetworks.retainAll(now.stream().map(LocalNetwork::toString).toList());
         return changes;
     }
 
@@ -68,7 +68,7 @@ final class JoinedNetworks {
         LocalNetwork network = joined.get(socket);
         if (network != null) {
             open.add(socket);
-            refused.remove(network.toString());
+            failedNetworks.remove(network.toString());
         }
         return Optional.ofNullable(network);
     }
@@ -77,10 +77,10 @@ final class JoinedNetworks {
      * Records a failed join, which the next poll retries. Returns the network, or empty if its failure was already
      * reported.
      */
-    Optional<LocalNetwork> refused(int socket) {
+    Optional<LocalNetwork> joinFailed(int socket) {
         LocalNetwork network = joined.remove(socket);
         open.remove(socket);
-        return network != null && refused.add(network.toString()) ? Optional.of(network) : Optional.empty();
+        return network != null && failedNetworks.add(network.toString()) ? Optional.of(network) : Optional.empty();
     }
 
     List<String> names() {

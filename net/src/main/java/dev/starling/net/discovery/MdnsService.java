@@ -8,7 +8,7 @@ import dev.starling.net.udp.LocalNetworks;
 import dev.starling.net.udp.UdpDatagramDriver;
 import dev.starling.net.udp.WorldClock;
 import dev.starling.peer.link.LocalDiscovery;
-import dev.starling.peer.local.LocalSearch;
+import dev.starling.peer.local.MdnsDiscovery;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -19,9 +19,9 @@ import java.util.function.Consumer;
  */
 public final class MdnsService implements LocalDiscovery {
     private final UdpDatagramDriver datagrams;
-    private final LocalSearch search;
+    private final MdnsDiscovery search;
 
-    private MdnsService(UdpDatagramDriver datagrams, LocalSearch search) {
+    private MdnsService(UdpDatagramDriver datagrams, MdnsDiscovery search) {
         this.datagrams = datagrams;
         this.search = search;
     }
@@ -40,7 +40,7 @@ public final class MdnsService implements LocalDiscovery {
             Consumer<? super String> warnings) {
         UdpDatagramDriver datagrams = new UdpDatagramDriver(
                 WorldClock.system(), new LocalNetworks(options::permits, options.ipv4(), options.ipv6(), options.scanNs()));
-        return new MdnsService(datagrams, LocalSearch.open(datagrams, self, config, options.port(), events, warnings));
+        return new MdnsService(datagrams, MdnsDiscovery.open(datagrams, self, config, options.port(), events, warnings));
     }
 
     @Override

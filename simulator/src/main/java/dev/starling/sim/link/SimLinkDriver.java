@@ -17,7 +17,7 @@ import dev.starling.peer.link.Listening;
 import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
-import dev.starling.peer.local.LocalSearch;
+import dev.starling.peer.local.MdnsDiscovery;
 import dev.starling.sim.tcp.TcpHost;
 import dev.starling.sim.time.Happening;
 import dev.starling.sim.time.VirtualTime;
@@ -230,7 +230,7 @@ public final class SimLinkDriver implements LinkDriver {
     public LocalDiscovery discover(PeerId self, Consumer<? super MdnsEvent> events) {
         LinkPlace.Datagrams datagrams = place.datagrams();
         discovery = datagrams;
-        return LocalSearch.open(
+        return MdnsDiscovery.open(
                 datagrams,
                 self,
                 MdnsConfig.DEFAULT,

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * Runs multicast DNS for a peer, with one socket for each local network, opened and closed as the networks change. This
  * class is thread-safe.
  */
-public final class LocalSearch implements LocalDiscovery {
+public final class MdnsDiscovery implements LocalDiscovery {
     private static final IpAddress GROUP_V4 = IpAddress.parse("224.0.0.251");
     private static final IpAddress GROUP_V6 = IpAddress.parse("ff02::fb");
     /** The maximum message size (RFC 6762 §17). */
@@ -42,7 +42,7 @@ public final class LocalSearch implements LocalDiscovery {
     private volatile SortedMap<String, Long> counters = new TreeMap<>();
     private volatile List<String> links = List.of();
 
-    private LocalSearch(
+    private MdnsDiscovery(
             DatagramDriver datagrams,
             PeerId self,
             MdnsConfig config,
@@ -54,14 +54,14 @@ public final class LocalSearch implements LocalDiscovery {
         machine = new MdnsMachine(self, config);
         run = datagrams.open(new DatagramJob<>(
                 "mdns-" + self,
-                new Joining(),
+                new AttachingMachine(),
                 List.of(),
                 DATAGRAM_BYTES_MAX,
                 events,
                 broken -> warnings.accept(
                         "multicast DNS has stopped because of a defect in Starling; please report it: " + broken)));
         run.begin();
-        watch = datagrams.networks(now -> run.onLoop(() -> look(now)));
+        watch = datagrams.networks(now -> run.onLoop(() -> onNetworks(now)));
     }
 
     /**
@@ -71,14 +71,14 @@ public final class LocalSearch implements LocalDiscovery {
      * @param events receives found and lost peers on the machine's event loop; must not block
      * @param warnings receives a human-readable message if a network cannot be used, on the same loop; must not block
      */
-    public static LocalSearch open(
+    public static MdnsDiscovery open(
             DatagramDriver datagrams,
             PeerId self,
             MdnsConfig config,
             int port,
             Consumer<? super MdnsEvent> events,
             Consumer<? super String> warnings) {
-        return new LocalSearch(datagrams, self, config, port, events, warnings);
+        return new MdnsDiscovery(datagrams, self, config, port, events, warnings);
     }
 
     /**
@@ -89,7 +89,7 @@ public final class LocalSearch implements LocalDiscovery {
     public void addresses(List<Multiaddr> now) {
         run.onLoop(() -> {
             own = List.copyOf(now);
-            tellAddresses();
+            publishAddresses();
         });
     }
 
@@ -113,20 +113,20 @@ public final class LocalSearch implements LocalDiscovery {
         run.close();
     }
 
-    private void tellAddresses() {
+    private void publishAddresses() {
         run.command(new MdnsCommand.Addresses(networks.withoutWildcards(own)));
     }
 
-    private void look(List<LocalNetwork> now) {
-        JoinedNetworks.Changes changes = networks.look(now);
-        changes.gone().forEach(socket -> {
+    private void onNetworks(List<LocalNetwork> now) {
+        JoinedNetworks.Changes changes = networks.update(now);
+        changes.removedSockets().forEach(socket -> {
             run.leave(socket);
             run.command(new MdnsCommand.Detach(socket));
         });
-        changes.fresh().forEach((socket, network) -> run.join(socket, network, group(network)));
+        changes.added().forEach((socket, network) -> run.join(socket, network, group(network)));
         changes.renumbered().forEach((socket, network) -> run.command(attach(socket, network)));
         if (changes.any()) {
-            tellAddresses();
+            publishAddresses();
         }
     }
 
@@ -144,7 +144,7 @@ public final class LocalSearch implements LocalDiscovery {
     }
 
     /** Wraps the mDNS machine and attaches each network to it once the network's socket is open. */
-    private final class Joining implements Machine<DatagramInput<MdnsCommand>, DatagramOutput<MdnsEvent>> {
+    private final class AttachingMachine implements Machine<DatagramInput<MdnsCommand>, DatagramOutput<MdnsEvent>> {
         @Override
         public void handle(DatagramInput<MdnsCommand> input, Env<? super DatagramOutput<MdnsEvent>> env) {
             switch (input) {
@@ -153,7 +153,7 @@ public final class LocalSearch implements LocalDiscovery {
                             .ifPresent(network ->
                                     machine.handle(new DatagramInput.Command<>(attach(socket, network)), env));
                 case DatagramInput.SocketFailed<MdnsCommand>(int socket, String reason) -> {
-                    networks.refused(socket)
+                    networks.joinFailed(socket)
                             .ifPresent(network -> warnings.accept("cannot use multicast DNS on " + network + ": "
                                     + reason + "; peers there will not be found unless they are dialed"));
                     machine.handle(input, env);
