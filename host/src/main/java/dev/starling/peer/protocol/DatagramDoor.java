@@ -15,5 +15,5 @@ public interface DatagramDoor {
      * Called with the external endpoint that the router has mapped to the socket, or with empty when the mapping has
      * ended.
      */
-    void mapped(Optional<Endpoint> outer);
+    void mapped(Optional<Endpoint> external);
 }

@@ -50,7 +50,7 @@ public interface HostProtocol {
      * Called on the host's event loop when a remote peer has sent or updated its identify information. This happens
      * only between {@link #connected} and {@link #disconnected}.
      */
-    default void identified(HostConnection connection, Identified said) {}
+    default void identified(HostConnection connection, Identified identified) {}
 
     /**
      * Called on the host's event loop when a peer cannot be reached at any known address. A protocol that can find more

@@ -10,5 +10,5 @@ import dev.starling.peer.Subscription;
  */
 public interface Inbox<T> extends Subscription {
     /** Queues an item, or drops it if the queue is full. Never blocks. */
-    void put(T thing);
+    void put(T item);
 }

@@ -84,10 +84,10 @@ public interface ProtocolHost {
      * Sets additional addresses at which others can reach this host, such as a relay address or a mapped port. The host
      * advertises them to its peers.
      *
-     * @param way a key chosen by the protocol; the call replaces the earlier addresses for this key
+     * @param source a key chosen by the protocol; the call replaces the earlier addresses for this key
      * @param addresses the addresses without this host's peer id, or an empty list to remove them
      */
-    void reachedAt(String way, List<Multiaddr> addresses);
+    void reachedAt(String source, List<Multiaddr> addresses);
 
     /** Returns the peer's UDP sockets outside libp2p that can have a port mapping. */
     List<DatagramDoor> doors();
@@ -241,7 +241,7 @@ public interface ProtocolHost {
         void connected(HostConnection connection);
 
         /** Called if no connection could be established. */
-        void failed(PeerException why);
+        void failed(PeerException cause);
     }
 
     /**

@@ -23,11 +23,11 @@ public final class Ration implements RelayLimit {
     /** A longer limit is effectively unlimited, and would overflow. */
     private static final long SECONDS_MAX = Integer.MAX_VALUE;
     /** A reserve that lets the last write and the end of its stream arrive before the limit. */
-    private static final long LAST_NS = 2 * SECOND;
+    private static final long RESERVE_NS = 2 * SECOND;
 
-    private static final long LAST_BYTES = 2048;
+    private static final long RESERVE_BYTES = 2048;
     /** The overhead of the yamux header and the Noise or TLS record, for each write and each further record. */
-    private static final int HEAD_BYTES = 40;
+    private static final int OVERHEAD_BYTES = 40;
 
     private static final int RECORD_BYTES = 16_000;
 
@@ -38,7 +38,7 @@ public final class Ration implements RelayLimit {
     private volatile CircuitLimit limit = CircuitLimit.NONE;
     private long carried;
     /** The bytes accepted from applications that have not yet been written to the link. */
-    private long promised;
+    private long reserved;
 
     /**
      * Creates a quota without limits. Its time starts now, which is before the relay starts counting. Call this on
@@ -64,8 +64,8 @@ public final class Ration implements RelayLimit {
      * Corrects the duration of js-libp2p's relay, which sends milliseconds (120,000 by default). Multiples of 1,000
      * from 60,000 upwards are read as milliseconds.
      */
-    private static long seconds(long told) {
-        return Math.min(told >= MINUTE_MS && told % SECOND_MS == 0 ? told / SECOND_MS : told, SECONDS_MAX);
+    private static long seconds(long announced) {
+        return Math.min(announced >= MINUTE_MS && announced % SECOND_MS == 0 ? announced / SECOND_MS : announced, SECONDS_MAX);
     }
 
     /** Returns whether the relay has set a limit. */
@@ -74,20 +74,20 @@ public final class Ration implements RelayLimit {
     }
 
     /** Counts bytes received on the link. */
-    void came(int bytes) {
+    void countReceived(int bytes) {
         synchronized (this) {
             carried += bytes;
         }
-        look();
+        checkThreshold();
     }
 
     /** Counts bytes written to the link. */
-    void left(int bytes) {
+    void countSent(int bytes) {
         synchronized (this) {
             carried += bytes;
-            promised = Math.max(0, promised - bytes);
+            reserved = Math.max(0, reserved - bytes);
         }
-        look();
+        checkThreshold();
     }
 
     /** Called on the link's event loop when the link has closed. */
@@ -107,7 +107,7 @@ public final class Ration implements RelayLimit {
         if (bytes == 0 || !isLimited()) {
             return;
         }
-        long cost = bytes + HEAD_BYTES * (1L + bytes / RECORD_BYTES);
+        long cost = bytes + OVERHEAD_BYTES * (1L + bytes / RECORD_BYTES);
         synchronized (this) {
             boolean late = timeLeft().filter(Duration::isZero).isPresent();
             long room = bytesLeft().orElse(Long.MAX_VALUE);
@@ -121,12 +121,12 @@ public final class Ration implements RelayLimit {
                                 + " or use a relay"
                                 + " without limits, such as 'starling seed --relay'");
             }
-            promised += cost;
+            reserved += cost;
         }
-        look();
+        checkThreshold();
     }
 
-    private void look() {
+    private void checkThreshold() {
         long bytes = limit.bytes();
         if (bytes > 0 && !nearlyReached.isDone() && used() >= bytes - bytes / 4) {
             warn();
@@ -134,7 +134,7 @@ public final class Ration implements RelayLimit {
     }
 
     private synchronized long used() {
-        return carried + promised;
+        return carried + reserved;
     }
 
     private void warn() {
@@ -153,7 +153,7 @@ public final class Ration implements RelayLimit {
     @Override
     public Optional<Duration> timeLeft() {
         long allNs = limit.seconds() * SECOND;
-        long leftNs = allNs - Math.min(LAST_NS, allNs / 8) - (loop.nowNs() - beganNs);
+        long leftNs = allNs - Math.min(RESERVE_NS, allNs / 8) - (loop.nowNs() - beganNs);
         return allNs == 0 ? Optional.empty() : Optional.of(Duration.ofNanos(Math.max(0, leftNs)));
     }
 
@@ -162,7 +162,7 @@ public final class Ration implements RelayLimit {
         long all = limit.bytes();
         return all == 0
                 ? OptionalLong.empty()
-                : OptionalLong.of(Math.max(0, all - Math.min(LAST_BYTES, all / 8) - used()));
+                : OptionalLong.of(Math.max(0, all - Math.min(RESERVE_BYTES, all / 8) - used()));
     }
 
     @Override

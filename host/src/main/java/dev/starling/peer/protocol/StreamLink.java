@@ -56,8 +56,8 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
     /**
      * Counts this link's traffic against a circuit quota, and returns this link. Call this before the stream is opened.
      */
-    public StreamLink<R> rationed(Ration given) {
-        ration = given;
+    public StreamLink<R> rationed(Ration quota) {
+        ration = quota;
         return this;
     }
 
@@ -96,7 +96,7 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
 
     @Override
     public void received(ByteBuffer data) {
-        count(used -> used.came(data.remaining()));
+        count(used -> used.countReceived(data.remaining()));
         LinkHandler user = handler;
         if (user != null) {
             user.received(data);
@@ -111,7 +111,7 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
             loop.execute(() -> {
                 int all = sentBytes;
                 sentBytes = 0;
-                tell(user -> user.sent(all));
+                notifyHandler(user -> user.sent(all));
             });
         }
         sentBytes += bytes;
@@ -119,7 +119,7 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
 
     @Override
     public void finished() {
-        tell(LinkHandler::ended);
+        notifyHandler(LinkHandler::ended);
     }
 
     @Override
@@ -137,16 +137,16 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
     }
 
     private void count(Consumer<Ration> use) {
-        Ration given = ration;
-        if (given != null) {
-            use.accept(given);
+        Ration quota = ration;
+        if (quota != null) {
+            use.accept(quota);
         }
     }
 
-    private void tell(Consumer<LinkHandler> news) {
+    private void notifyHandler(Consumer<LinkHandler> notification) {
         LinkHandler user = handler;
         if (user != null) {
-            news.accept(user);
+            notification.accept(user);
         }
     }
 
@@ -176,7 +176,7 @@ public final class StreamLink<R> implements Link, StreamUse.Result<R> {
 
     @Override
     public void write(ByteBuffer data) {
-        count(used -> used.left(data.remaining()));
+        count(used -> used.countSent(data.remaining()));
         use(open -> open.write(data));
     }
 

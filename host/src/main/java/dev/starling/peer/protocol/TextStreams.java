@@ -39,7 +39,7 @@ public final class TextStreams {
      * the event loop of each client's connection.
      */
     public static Subscription serve(ProtocolHost host, String protocol, TextServer server) {
-        StreamService service = connection -> new StreamUse<>(new TextFrames(), new Served(connection.loop(), server));
+        StreamService service = connection -> new StreamUse<>(new TextFrames(), new ServerEnd(connection.loop(), server));
         return host.add(new HostProtocol() {
             @Override
             public Map<String, StreamService> serves() {
@@ -67,7 +67,7 @@ public final class TextStreams {
     }
 
     /** One end of a stream. Its methods run on the connection's loop. */
-    private abstract static class End implements StreamUse.Result<Boolean> {
+    private abstract static class StreamEnd implements StreamUse.Result<Boolean> {
         private @Nullable OpenedStream stream;
 
         abstract void received(String text);
@@ -107,12 +107,12 @@ public final class TextStreams {
         }
     }
 
-    private static final class Served extends End implements TextServer.Visitor {
+    private static final class ServerEnd extends StreamEnd implements TextServer.Visitor {
         private final LinkLoop loop;
         private final TextServer server;
         private TextServer.@Nullable Visit visit;
 
-        Served(LinkLoop loop, TextServer server) {
+        ServerEnd(LinkLoop loop, TextServer server) {
             this.loop = loop;
             this.server = server;
         }
@@ -147,7 +147,7 @@ public final class TextStreams {
         }
     }
 
-    private static final class Client extends End implements TextLink, ProtocolHost.Answer {
+    private static final class Client extends StreamEnd implements TextLink, ProtocolHost.Answer {
         private final String protocol;
         private final TextLink.Handler handler;
         /** The host's event loop until there is a connection, and then the connection's event loop. */

@@ -11,27 +11,27 @@ import org.jspecify.annotations.Nullable;
  * connection's event loop unless they state otherwise, and its callbacks run there.
  */
 public final class Traffic {
-    private static final long PAUSE_NS = 1_000_000_000L;
+    private static final long SILENCE_NS = 1_000_000_000L;
 
-    private static final long PATIENCE_MIN_NS = 250_000_000L;
+    private static final long PROBE_TIMEOUT_MIN_NS = 250_000_000L;
     /**
      * The timeout for the first probe of an unused connection. A new connection is alive, so that probe only measures
      * the round-trip time.
      */
-    private static final long PATIENCE_FIRST_NS = 10_000_000_000L;
+    private static final long FIRST_PROBE_TIMEOUT_NS = 10_000_000_000L;
 
-    private static final int PATIENCE_FACTOR = 3;
+    private static final int RTT_FACTOR = 3;
 
     private final LinkLoop loop;
-    private final Lull lull = new Lull(PAUSE_NS, PAUSE_NS);
+    private final Lull silenceDetector = new Lull(SILENCE_NS, SILENCE_NS);
     private LinkLoop.@Nullable Timer timer;
-    private @Nullable Runnable told;
+    private @Nullable Runnable onSilence;
     private LinkLoop.@Nullable Timer idleTimer;
-    private long signs;
+    private long receiveCount;
     private long unansweredBytes;
     private volatile boolean silent;
     private volatile boolean used;
-    private volatile long answerNs;
+    private volatile long rttNs;
 
     /** Creates a monitor without a watcher. */
     public Traffic(LinkLoop loop) {
@@ -44,8 +44,8 @@ public final class Traffic {
      * because the remote peer may be busy or idle.
      */
     public void watch(Runnable quiet) {
-        told = quiet;
-        timer = loop.timer(this::look);
+        onSilence = quiet;
+        timer = loop.timer(this::onTimer);
     }
 
     /**
@@ -54,12 +54,12 @@ public final class Traffic {
      */
     public void whenIdle(long idleNs, Runnable idle) {
         neverIdle();
-        if (told == null) {
+        if (onSilence == null) {
             return;
         }
         idleTimer = loop.timer(() -> {
             long nowNs = loop.nowNs();
-            long dueNs = lull.heardNs() + idleNs;
+            long dueNs = silenceDetector.heardNs() + idleNs;
             Objects.requireNonNull(idleTimer).at(dueNs > nowNs ? dueNs : nowNs + idleNs);
             if (dueNs <= nowNs) {
                 idle.run();
@@ -77,10 +77,10 @@ public final class Traffic {
 
     /** Records that data was received. */
     public void heard() {
-        signs++;
+        receiveCount++;
         unansweredBytes = 0;
-        if (told != null) {
-            lull.heard(loop.nowNs());
+        if (onSilence != null) {
+            silenceDetector.heard(loop.nowNs());
             arm();
         }
     }
@@ -88,8 +88,8 @@ public final class Traffic {
     /** Records that data was written. */
     public void wrote(int bytes) {
         unansweredBytes += bytes;
-        if (told != null) {
-            lull.asked(loop.nowNs());
+        if (onSilence != null) {
+            silenceDetector.asked(loop.nowNs());
             arm();
         }
     }
@@ -98,17 +98,17 @@ public final class Traffic {
 
     private void arm() {
         LinkLoop.Timer present = timer;
-        if (present != null && lull.deadlineNs() != armedNs) {
-            armedNs = lull.deadlineNs();
+        if (present != null && silenceDetector.deadlineNs() != armedNs) {
+            armedNs = silenceDetector.deadlineNs();
             present.at(armedNs);
         }
     }
 
-    private void look() {
+    private void onTimer() {
         armedNs = Env.NEVER;
-        Runnable minds = told;
-        if (minds != null && lull.begins(loop.nowNs())) {
-            minds.run();
+        Runnable callback = onSilence;
+        if (callback != null && silenceDetector.begins(loop.nowNs())) {
+            callback.run();
         }
         arm();
     }
@@ -117,7 +117,7 @@ public final class Traffic {
     public void end() {
         LinkLoop.Timer present = timer;
         neverIdle();
-        told = null;
+        onSilence = null;
         timer = null;
         if (present != null) {
             present.at(Env.NEVER);
@@ -126,12 +126,12 @@ public final class Traffic {
 
     /** Records the round-trip time of a probe, in nanoseconds. May be called from any thread. */
     public void answeredAfter(long ns) {
-        answerNs = Math.max(1, ns);
+        rttNs = Math.max(1, ns);
     }
 
     /** Returns whether a round-trip time has been recorded. May be called from any thread. */
     public boolean isMeasured() {
-        return answerNs > 0;
+        return rttNs > 0;
     }
 
     /**
@@ -140,8 +140,8 @@ public final class Traffic {
      * @param usualNs the current typical round-trip time of other connections
      */
     public long patienceNs(long usualNs) {
-        long leastNs = isMeasured() ? PATIENCE_MIN_NS : used ? PAUSE_NS : PATIENCE_FIRST_NS;
-        return Math.max(leastNs, PATIENCE_FACTOR * Math.max(answerNs, usualNs));
+        long leastNs = isMeasured() ? PROBE_TIMEOUT_MIN_NS : used ? SILENCE_NS : FIRST_PROBE_TIMEOUT_NS;
+        return Math.max(leastNs, RTT_FACTOR * Math.max(rttNs, usualNs));
     }
 
     /** Records that an application has written to the connection. May be called from any thread. */
@@ -153,7 +153,7 @@ public final class Traffic {
 
     /** Returns the number of times that data was received. */
     public long signs() {
-        return signs;
+        return receiveCount;
     }
 
     /**
