@@ -164,7 +164,7 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
                                 identity,
                                 options,
                                 AGENT,
-                                withSrp().map(SrpHost::door).stream().toList()),
+                                withSrp().map(SrpHost::mappableSocket).stream().toList()),
                         driver);
                 streamHost = again;
             }

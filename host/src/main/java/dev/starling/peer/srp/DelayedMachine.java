@@ -14,12 +14,12 @@ final class DelayedMachine<C, E> implements Machine<DatagramInput<C>, DatagramOu
     /** The maximum number of delayed datagrams. Further ones are dropped. */
     private static final int HELD_MAX = 16_384;
 
-    private record Held<C>(long atNs, long number, DatagramInput.Received<C> datagram) {}
+    private record DelayedDatagram<C>(long atNs, long number, DatagramInput.Received<C> datagram) {}
 
     private final Machine<DatagramInput<C>, DatagramOutput<E>> machine;
     private final PathDelay delay;
-    private final PriorityQueue<Held<C>> held =
-            new PriorityQueue<>(Comparator.<Held<C>>comparingLong(Held::atNs).thenComparingLong(Held::number));
+    private final PriorityQueue<DelayedDatagram<C>> held =
+            new PriorityQueue<>(Comparator.<DelayedDatagram<C>>comparingLong(DelayedDatagram::atNs).thenComparingLong(DelayedDatagram::number));
     private long numbers;
 
     DelayedMachine(Machine<DatagramInput<C>, DatagramOutput<E>> machine, PathDelay delay) {
@@ -29,7 +29,7 @@ final class DelayedMachine<C, E> implements Machine<DatagramInput<C>, DatagramOu
 
     @Override
     public void handle(DatagramInput<C> input, Env<? super DatagramOutput<E>> env) {
-        for (Held<C> first = held.peek(); first != null && first.atNs <= env.nowNs(); first = held.peek()) {
+        for (DelayedDatagram<C> first = held.peek(); first != null && first.atNs <= env.nowNs(); first = held.peek()) {
             held.remove();
             machine.handle(first.datagram, env);
         }
@@ -43,7 +43,7 @@ final class DelayedMachine<C, E> implements Machine<DatagramInput<C>, DatagramOu
         } else if (held.size() < HELD_MAX) {
             var copy = new DatagramInput.Received<C>(
                     datagram.socket(), datagram.from(), datagram.data().clone());
-            held.add(new Held<>(env.nowNs() + delayNs, numbers++, copy));
+            held.add(new DelayedDatagram<>(env.nowNs() + delayNs, numbers++, copy));
         }
     }
 
@@ -54,7 +54,7 @@ final class DelayedMachine<C, E> implements Machine<DatagramInput<C>, DatagramOu
 
     @Override
     public long deadlineNs() {
-        Held<C> first = held.peek();
+        DelayedDatagram<C> first = held.peek();
         return first == null ? machine.deadlineNs() : Math.min(first.atNs, machine.deadlineNs());
     }
 }

@@ -32,9 +32,9 @@ import java.util.stream.Stream;
 final class JoinedCluster implements Cluster {
     private static final int ID_BYTES = 32;
     private static final int FETCHES_MAX = 4096;
-    private static final Duration PATIENCE_MIN = Duration.ofMillis(10);
-    private static final Duration ROTATION_LIVES = Duration.ofDays(7);
-    private static final Bytes ROTATION = SrpEvents.hash(Rotation.EVENT);
+    private static final Duration ORDER_TIMEOUT_MIN = Duration.ofMillis(10);
+    private static final Duration ROTATION_TTL = Duration.ofDays(7);
+    private static final Bytes ROTATION = EventNames.hash(KeyRotationCodec.EVENT);
 
     private final SrpHost peer;
     private final ClusterKeys keys;
@@ -42,21 +42,21 @@ final class JoinedCluster implements Cluster {
     private final List<Mailbox<StreamMessage>> streams = new CopyOnWriteArrayList<>();
     private final List<Mailbox<Question>> questions = new CopyOnWriteArrayList<>();
     private final List<Mailbox<Answer>> answers = new CopyOnWriteArrayList<>();
-    private final List<Ordered> ordered = new CopyOnWriteArrayList<>();
+    private final List<CausalSubscription> ordered = new CopyOnWriteArrayList<>();
     /**
      * Ensures that a new subscription receives each unread message exactly once, either from the backlog or as it
      * arrives.
      */
-    private final Object delivering = new Object();
+    private final Object deliveryLock = new Object();
 
-    private final Early early;
+    private final LateSubscriberBuffer lateSubscriberBuffer;
     /** Guarded by its own monitor. */
     private final SequencedMap<Bytes, Pending<Message>> fetches = new LinkedHashMap<>();
 
     JoinedCluster(SrpHost peer, ClusterKeys keys) {
         this.peer = peer;
         this.keys = keys;
-        early = new Early(peer.driver(), name("early messages"));
+        lateSubscriberBuffer = new LateSubscriberBuffer(peer.driver(), name("early messages"));
     }
 
     @Override
@@ -75,7 +75,7 @@ final class JoinedCluster implements Cluster {
                             + " bytes; publish it in parts");
         }
         long token = peer.nextToken();
-        Requests.Publishing publishing = peer.requests().publishing(peer, token, keys, options.confirm());
+        PendingCommands.TrackedPublication publishing = peer.requests().publishing(peer, token, keys, options.confirm());
         peer.command(new SrpCommand.Publish(
                 token,
                 keys,
@@ -94,12 +94,12 @@ final class JoinedCluster implements Cluster {
 
     @Override
     public Subscription subscribe(String event, Consumer<Message> handler) {
-        Bytes hash = SrpEvents.hash(event);
+        Bytes hash = EventNames.hash(event);
         return subscribe(message -> message.eventHash().equals(hash), handler);
     }
 
     private Subscription subscribe(Predicate<Message> wanted, Consumer<Message> handler) {
-        Consumer<Message> reading = reading(handler);
+        Consumer<Message> reading = markingRead(handler);
         Mailbox<Message> mailbox = new Mailbox<>(
                 peer.driver(),
                 name("messages"),
@@ -109,26 +109,26 @@ final class JoinedCluster implements Cluster {
                     }
                 },
                 messages::remove);
-        synchronized (delivering) {
-            before(wanted).forEach(mailbox::keep);
+        synchronized (deliveryLock) {
+            backlog(wanted).forEach(mailbox::keep);
             messages.add(mailbox);
         }
         return mailbox;
     }
 
-    private Consumer<Message> reading(Consumer<Message> handler) {
-        return peer.unread().reading(message -> {
-            early.taken(message);
+    private Consumer<Message> markingRead(Consumer<Message> handler) {
+        return peer.deliveryLog().markingRead(message -> {
+            lateSubscriberBuffer.remove(message);
             handler.accept(message);
         });
     }
 
     /** Returns the backlog of unread messages for a new subscription. */
-    private List<Message> before(Predicate<Message> wanted) {
-        List<Message> left = peer.unread()
+    private List<Message> backlog(Predicate<Message> wanted) {
+        List<Message> left = peer.deliveryLog()
                 .waiting(message -> message.clusterId().equals(keys.clusterId())
                         && message.subclusterId().equals(keys.subclusterId()));
-        return Stream.concat(left.stream(), early.waiting().stream())
+        return Stream.concat(left.stream(), lateSubscriberBuffer.buffered().stream())
                 .filter(wanted)
                 .toList();
     }
@@ -138,27 +138,27 @@ final class JoinedCluster implements Cluster {
     }
 
     @Override
-    public Subscription subscribeInOrder(Duration patience, Consumer<Message> handler) {
-        if (patience.compareTo(PATIENCE_MIN) < 0) {
+    public Subscription subscribeInOrder(Duration timeout, Consumer<Message> handler) {
+        if (timeout.compareTo(ORDER_TIMEOUT_MIN) < 0) {
             throw new IllegalArgumentException(
-                    "the timeout must be at least 10 ms, not " + patience.toMillis() + " ms");
+                    "the timeout must be at least 10 ms, not " + timeout.toMillis() + " ms");
         }
-        Consumer<Message> reading = reading(handler);
-        Ordered subscription = new Ordered(
+        Consumer<Message> reading = markingRead(handler);
+        CausalSubscription subscription = new CausalSubscription(
                 peer.driver(),
                 name("messages in order"),
-                patience,
+                timeout,
                 message -> {
                     if (!isRotation(message)) {
                         reading.accept(message);
                     }
                 },
                 ordered::remove);
-        synchronized (delivering) {
-            before(message -> true).forEach(subscription::keep);
+        synchronized (deliveryLock) {
+            backlog(message -> true).forEach(subscription::putBacklog);
             ordered.add(subscription);
         }
-        peer.withMachine(machine -> subscription.past(machine.past()));
+        peer.withMachine(machine -> subscription.assumeDelivered(machine.past()));
         return subscription;
     }
 
@@ -168,16 +168,16 @@ final class JoinedCluster implements Cluster {
             throw new IllegalArgumentException("a packet id has 32 bytes, not " + packetId.length());
         }
         Pending<Message> wanted;
-        Pending<Message> givenUp = null;
+        Pending<Message> evicted = null;
         synchronized (fetches) {
             wanted = fetches.computeIfAbsent(
                     packetId, id -> new Pending<>(peer.driver().waitPoint()));
             if (fetches.size() > FETCHES_MAX) {
-                givenUp = fetches.pollFirstEntry().getValue();
+                evicted = fetches.pollFirstEntry().getValue();
             }
         }
-        if (givenUp != null) {
-            givenUp.fail(new PeerException(
+        if (evicted != null) {
+            evicted.fail(new PeerException(
                     PeerException.Code.BUSY,
                     "the fetch was abandoned because " + FETCHES_MAX + " later fetches are pending"));
         }
@@ -207,16 +207,16 @@ final class JoinedCluster implements Cluster {
             throw new IllegalArgumentException(
                     "the next keys equal the current keys, so no member would be excluded; use another secret");
         }
-        return publish(PublishOptions.DEFAULT.event(Rotation.EVENT).ttl(ROTATION_LIVES), Rotation.write(next, members));
+        return publish(PublishOptions.DEFAULT.event(KeyRotationCodec.EVENT).ttl(ROTATION_TTL), KeyRotationCodec.write(next, members));
     }
 
     @Override
     public Subscription onRotation(Bytes owner, Consumer<ClusterKeys> handler) {
         requireStrict(keys);
-        Rotation.boxKey(owner);
+        KeyRotationCodec.boxKey(owner);
         return subscribe(
                 message -> isRotation(message) && message.signer().equals(owner),
-                message -> Rotation.read(message.payload(), peer.identity()).ifPresent(handler));
+                message -> KeyRotationCodec.read(message.payload(), peer.identity()).ifPresent(handler));
     }
 
     private static void requireStrict(ClusterKeys keys) {
@@ -264,10 +264,10 @@ final class JoinedCluster implements Cluster {
         long token = peer.nextToken();
         Mailbox<Answer> mailbox = new Mailbox<>(peer.driver(), name("answers"), handler, closed -> {
             answers.remove(closed);
-            peer.requests().endQuestion(token);
+            peer.requests().removeQuery(token);
         });
         answers.add(mailbox);
-        peer.requests().question(token, mailbox::put);
+        peer.requests().addQuery(token, mailbox::put);
         peer.command(new SrpCommand.Query(token, keys.clusterId(), keys.subclusterId(), question));
         return mailbox;
     }
@@ -286,7 +286,7 @@ final class JoinedCluster implements Cluster {
 
     @Override
     public List<Bytes> peers() {
-        return peer.look(machine -> machine.members(keys.clusterId(), keys.subclusterId()))
+        return peer.inspect(machine -> machine.members(keys.clusterId(), keys.subclusterId()))
                 .orElse(List.of());
     }
 
@@ -297,16 +297,16 @@ final class JoinedCluster implements Cluster {
     }
 
     void delivered(Message message) {
-        synchronized (delivering) {
-            if (peer.unread().wasLeft(message)) {
+        synchronized (deliveryLock) {
+            if (peer.deliveryLog().isCarriedOver(message)) {
                 messages.forEach(mailbox -> mailbox.keep(message));
-                ordered.forEach(subscription -> subscription.keep(message));
+                ordered.forEach(subscription -> subscription.putBacklog(message));
             } else {
                 if (isRotation(message)
-                        && Rotation.read(message.payload(), peer.identity()).isPresent()) {
-                    early.rotated(message);
+                        && KeyRotationCodec.read(message.payload(), peer.identity()).isPresent()) {
+                    lateSubscriberBuffer.addRotation(message);
                 } else {
-                    early.came(message);
+                    lateSubscriberBuffer.add(message);
                 }
                 messages.forEach(mailbox -> mailbox.put(message));
                 ordered.forEach(subscription -> subscription.put(message));
@@ -333,7 +333,7 @@ final class JoinedCluster implements Cluster {
         streams.forEach(mailbox -> mailbox.put(message));
     }
 
-    void asked(SrpEvent.Asked event) {
+    void queryReceived(SrpEvent.Asked event) {
         // A query without a cluster or subcluster id, as the reference implementation sends it, addresses all groups.
         if (isFor(event.clusterId(), keys.clusterId()) && isFor(event.subclusterId(), keys.subclusterId())) {
             Question question = new Question(event.queryId(), event.json());
@@ -346,12 +346,12 @@ final class JoinedCluster implements Cluster {
     }
 
     void closeHandlers() {
-        early.close();
+        lateSubscriberBuffer.close();
         messages.forEach(Mailbox::close);
         streams.forEach(Mailbox::close);
         questions.forEach(Mailbox::close);
         answers.forEach(Mailbox::close);
-        ordered.forEach(Ordered::close);
+        ordered.forEach(CausalSubscription::close);
         List<Pending<Message>> open;
         synchronized (fetches) {
             open = List.copyOf(fetches.values());

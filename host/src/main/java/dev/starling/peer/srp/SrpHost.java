@@ -62,9 +62,9 @@ public final class SrpHost {
     private final WorldDriver driver;
     private final SrpMachine machine;
     private final @Nullable PeerStore store;
-    private final KeptState kept;
-    private final Unread unread = new Unread();
-    private final @Nullable PacketSpans spans;
+    private final SrpStatePersister persister;
+    private final DeliveryLog deliveryLog = new DeliveryLog();
+    private final @Nullable PacketTracer spans;
     private final Pending<Reachability> ready;
     /** The result of the latest NAT detection. */
     private volatile @Nullable Reachability reachability;
@@ -75,7 +75,7 @@ public final class SrpHost {
     private final Map<Bytes, JoinedCluster> clusters = new LinkedHashMap<>();
 
     private final List<Mailbox<Message>> packetHandlers = new CopyOnWriteArrayList<>();
-    private final Requests requests = new Requests();
+    private final PendingCommands requests = new PendingCommands();
     /** Null until the host is opened. */
     private volatile @Nullable DatagramRun<SrpCommand> running;
 
@@ -96,11 +96,11 @@ public final class SrpHost {
                         options.clusterId().isEmpty() ? SrpPacket.UNSET : options.clusterId(),
                         options.isIndexed()),
                 options.srp());
-        kept = new KeptState(machine, store);
-        spans = options.tracing().on() ? new PacketSpans(options.tracing(), label, identity.srpId()) : null;
+        persister = new SrpStatePersister(machine, store);
+        spans = options.tracing().on() ? new PacketTracer(options.tracing(), label, identity.srpId()) : null;
         ready = new Pending<>(driver.waitPoint());
         linksChanged = driver.waitPoint();
-        running = DriverRun.of(driver);
+        running = LegacyDriverAdapter.of(driver);
     }
 
     /**
@@ -121,14 +121,14 @@ public final class SrpHost {
         running = run;
         start();
         run.begin();
-        driver.datagrams().networks(this::look);
+        driver.datagrams().networks(this::inspect);
     }
 
     /**
      * Notifies the machine if the local networks have changed. A thread of the world calls this periodically until the
      * peer is closed.
      */
-    private void look(List<LocalNetwork> now) {
+    private void inspect(List<LocalNetwork> now) {
         List<LocalNetwork> before = networks;
         networks = now;
         if (before != null && !now.equals(before) && !now.isEmpty()) {
@@ -159,7 +159,7 @@ public final class SrpHost {
             SrpState state = store.load();
             run().command(new SrpCommand.Restore(state));
             if (!options.isIndexed()) {
-                Set<Bytes> ids = unread.open(store.shelf(Unread.SHELF), state.packets());
+                Set<Bytes> ids = deliveryLog.open(store.shelf(DeliveryLog.STORE_NAME), state.packets());
                 if (!ids.isEmpty()) {
                     withMachine(srp -> srp.unread(ids));
                 }
@@ -190,11 +190,11 @@ public final class SrpHost {
         return tokens.incrementAndGet();
     }
 
-    Unread unread() {
-        return unread;
+    DeliveryLog deliveryLog() {
+        return deliveryLog;
     }
 
-    Requests requests() {
+    PendingCommands requests() {
         return requests;
     }
 
@@ -221,7 +221,7 @@ public final class SrpHost {
     }
 
     /** Returns the main socket as a target for port mapping. */
-    public DatagramDoor door() {
+    public DatagramDoor mappableSocket() {
         return new DatagramDoor() {
             @Override
             public Endpoint local() {
@@ -290,7 +290,7 @@ public final class SrpHost {
     /** Subscribes to the messages of all joined groups. */
     public Subscription onPacket(Consumer<Message> handler) {
         Mailbox<Message> mailbox =
-                new Mailbox<>(driver, label + " packets", unread.reading(handler), packetHandlers::remove);
+                new Mailbox<>(driver, label + " packets", deliveryLog.markingRead(handler), packetHandlers::remove);
         packetHandlers.add(mailbox);
         return mailbox;
     }
@@ -308,15 +308,15 @@ public final class SrpHost {
     }
 
     /** Reads the machine's state on its event loop and blocks for the result. Returns empty after a timeout. */
-    <T> Optional<T> look(Function<SrpMachine, T> question) {
+    <T> Optional<T> inspect(Function<SrpMachine, T> reader) {
         Pending<T> answer = new Pending<>(driver.waitPoint());
-        run().onLoop(() -> answer.complete(question.apply(machine)));
+        run().onLoop(() -> answer.complete(reader.apply(machine)));
         return answer.await(STATUS_WAIT);
     }
 
     /** Returns a snapshot of the counters, links and cache. */
     public PeerStatus status() {
-        return look(this::statusOf).orElseThrow(this::unanswered);
+        return inspect(this::statusOf).orElseThrow(this::timeoutException);
     }
 
     private PeerStatus statusOf(SrpMachine srp) {
@@ -336,7 +336,7 @@ public final class SrpHost {
                 srp.cacheBytes());
     }
 
-    private PeerException unanswered() {
+    private PeerException timeoutException() {
         return new PeerException(
                 PeerException.Code.TIMEOUT,
                 "peer " + label + " did not answer within " + STATUS_WAIT.toSeconds() + " s");
@@ -357,7 +357,7 @@ public final class SrpHost {
 
     /** Returns the link to one peer, if there is one. */
     public Optional<PeerStatus.Link> link(Bytes peerId) {
-        return look(srp -> srp.link(peerId)).orElseThrow(this::unanswered).map(SrpHost::linkOf);
+        return inspect(srp -> srp.link(peerId)).orElseThrow(this::timeoutException).map(SrpHost::linkOf);
     }
 
     /** Blocks until there are at least {@code count} links. Returns false if the timeout elapses first. */
@@ -367,8 +367,8 @@ public final class SrpHost {
 
     /** Handles an event of the machine. Runs on the machine's event loop and must not block. */
     public void onEvent(SrpEvent event) {
-        kept.onEvent(event);
-        unread.onEvent(event);
+        persister.onEvent(event);
+        deliveryLog.onEvent(event);
         switch (event) {
             case SrpEvent.Ready(NatType type, Endpoint endpoint) -> {
                 reachability = new Reachability(type, endpoint);
@@ -384,7 +384,7 @@ public final class SrpHost {
                     cluster.streamed(streamed);
                 }
             }
-            case SrpEvent.Asked asked -> joined().forEach(cluster -> cluster.asked(asked));
+            case SrpEvent.Asked asked -> joined().forEach(cluster -> cluster.queryReceived(asked));
             case SrpEvent.Answered answered -> requests.answered(answered);
             case SrpEvent.Published published -> published(published);
             case SrpEvent.Holders holders -> requests.holders(holders);
@@ -450,7 +450,7 @@ public final class SrpHost {
         if (closedBecause == null && running != null) {
             run().command(new SrpCommand.Stop());
             if (store != null) {
-                look(SrpMachine::state).ifPresent(state -> store.peers(state.peers(), state.clock()));
+                inspect(SrpMachine::state).ifPresent(state -> store.peers(state.peers(), state.clock()));
             }
         }
     }

@@ -7,7 +7,7 @@ import dev.starling.srp.SrpPacket;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the state changes that the SRP machine reports to the peer's store. Runs on the machine's event loop. */
-final class KeptState {
+final class SrpStatePersister {
     /** The period, in new connections, at which the list of known peers is persisted. */
     private static final int PEERS_EVERY = 64;
 
@@ -15,7 +15,7 @@ final class KeptState {
     private final @Nullable PeerStore store;
     private int connections;
 
-    KeptState(SrpMachine machine, @Nullable PeerStore store) {
+    SrpStatePersister(SrpMachine machine, @Nullable PeerStore store) {
         this.machine = machine;
         this.store = store;
     }

@@ -17,14 +17,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks the SRP commands in flight by token. Beyond its limit, it forgets the oldest publication. */
-final class Requests {
+final class PendingCommands {
     /** The number of publications that can be waiting to be sent. */
     private static final int PUBLICATIONS_MAX = 8192;
     /** This exceeds the combined capacity of the send queue and the command queue. */
     private static final int STREAMS_MAX = 65_536;
 
     /** The implementation of {@link Publication}. */
-    static final class Publishing implements Publication {
+    static final class TrackedPublication implements Publication {
         private final SrpHost peer;
         private final long token;
         private final ClusterKeys keys;
@@ -34,7 +34,7 @@ final class Requests {
         private volatile int holders;
         private volatile @Nullable PeerException failure;
 
-        Publishing(SrpHost peer, long token, ClusterKeys keys, boolean confirming) {
+        TrackedPublication(SrpHost peer, long token, ClusterKeys keys, boolean confirming) {
             this.peer = peer;
             this.token = token;
             this.keys = keys;
@@ -56,7 +56,7 @@ final class Requests {
 
         @Override
         public int members() {
-            return peer.look(machine -> machine.members(keys.clusterId(), keys.subclusterId())
+            return peer.inspect(machine -> machine.members(keys.clusterId(), keys.subclusterId())
                             .size())
                     .orElse(0);
         }
@@ -91,25 +91,25 @@ final class Requests {
         }
     }
 
-    private final Map<Long, Publishing> publications = new LinkedHashMap<>();
-    private final Map<Long, Consumer<Answer>> questions = new LinkedHashMap<>();
+    private final Map<Long, TrackedPublication> publications = new LinkedHashMap<>();
+    private final Map<Long, Consumer<Answer>> queries = new LinkedHashMap<>();
     private final Map<Long, Pending<Boolean>> streams = new LinkedHashMap<>();
 
-    synchronized Publishing publishing(SrpHost peer, long token, ClusterKeys keys, boolean confirming) {
+    synchronized TrackedPublication publishing(SrpHost peer, long token, ClusterKeys keys, boolean confirming) {
         if (publications.size() >= PUBLICATIONS_MAX) {
             publications.remove(publications.keySet().iterator().next());
         }
-        Publishing publishing = new Publishing(peer, token, keys, confirming);
+        TrackedPublication publishing = new TrackedPublication(peer, token, keys, confirming);
         publications.put(token, publishing);
         return publishing;
     }
 
-    synchronized void question(long token, Consumer<Answer> handler) {
-        questions.put(token, handler);
+    synchronized void addQuery(long token, Consumer<Answer> handler) {
+        queries.put(token, handler);
     }
 
-    synchronized void endQuestion(long token) {
-        questions.remove(token);
+    synchronized void removeQuery(long token) {
+        queries.remove(token);
     }
 
     synchronized void stream(long token, Pending<Boolean> sent) {
@@ -134,12 +134,12 @@ final class Requests {
         }
     }
 
-    private synchronized @Nullable Publishing find(long token) {
+    private synchronized @Nullable TrackedPublication find(long token) {
         return publications.get(token);
     }
 
     void published(SrpEvent.Published event, boolean durable) {
-        Publishing publishing = find(event.token());
+        TrackedPublication publishing = find(event.token());
         if (publishing == null) {
             return;
         }
@@ -153,7 +153,7 @@ final class Requests {
     }
 
     void holders(SrpEvent.Holders event) {
-        Publishing publishing = find(event.token());
+        TrackedPublication publishing = find(event.token());
         if (publishing != null) {
             publishing.holders(event.count());
         }
@@ -162,7 +162,7 @@ final class Requests {
     void answered(SrpEvent.Answered event) {
         Consumer<Answer> handler;
         synchronized (this) {
-            handler = questions.get(event.token());
+            handler = queries.get(event.token());
         }
         if (handler != null) {
             handler.accept(new Answer(event.from(), event.message()));
@@ -170,7 +170,7 @@ final class Requests {
     }
 
     void failed(SrpEvent.Failed event) {
-        Publishing publishing;
+        TrackedPublication publishing;
         Pending<Boolean> sent;
         synchronized (this) {
             publishing = publications.remove(event.token());
@@ -185,14 +185,14 @@ final class Requests {
     }
 
     void failAll(PeerException cause) {
-        List<Publishing> open;
+        List<TrackedPublication> open;
         List<Pending<Boolean>> sending;
         synchronized (this) {
             open = List.copyOf(publications.values());
             sending = List.copyOf(streams.values());
             publications.clear();
             streams.clear();
-            questions.clear();
+            queries.clear();
         }
         open.forEach(publishing -> publishing.fail(cause));
         sending.forEach(sent -> sent.fail(cause));

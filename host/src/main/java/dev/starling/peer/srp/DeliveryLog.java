@@ -20,39 +20,39 @@ import org.jspecify.annotations.Nullable;
  * (docs/protocol/srp.md §14). It persists the ids of processed messages, so a crash can cause a duplicate but never a
  * loss. This class is thread-safe.
  */
-final class Unread {
-    static final String SHELF = "srp-read";
+final class DeliveryLog {
+    static final String STORE_NAME = "srp-read";
 
     /** The marker blob, which is present from the first run that has recorded deliveries. */
-    private static final Bytes BEGUN = Bytes.utf8("1");
+    private static final Bytes INITIALIZED = Bytes.utf8("1");
 
     /** Whether each stored message has been processed. */
     private final Map<Bytes, Boolean> stored = new HashMap<>(0);
     /** The unread messages from earlier runs that have not been decrypted yet. */
-    private final Set<Bytes> left = new HashSet<>(0);
+    private final Set<Bytes> carriedOver = new HashSet<>(0);
     /** The unread messages from earlier runs that have been decrypted, oldest first, for later subscriptions. */
-    private final Map<Bytes, Message> opened = new LinkedHashMap<>(0);
+    private final Map<Bytes, Message> decrypted = new LinkedHashMap<>(0);
     /** Null if the peer has no store. */
     private @Nullable Shelf shelf;
 
     /** Loads the log and returns the ids of those restored packets that earlier runs left unread. */
-    synchronized Set<Bytes> open(Shelf kept, List<SrpPacket> restored) {
-        shelf = kept;
-        restored.stream().filter(packet -> packet.index() <= 0).forEach(packet -> left.add(packet.packetId()));
-        left.forEach(id -> stored.put(id, false));
-        for (Bytes id : kept.records()) {
-            if (left.remove(id)) {
+    synchronized Set<Bytes> open(Shelf store, List<SrpPacket> restored) {
+        shelf = store;
+        restored.stream().filter(packet -> packet.index() <= 0).forEach(packet -> carriedOver.add(packet.packetId()));
+        carriedOver.forEach(id -> stored.put(id, false));
+        for (Bytes id : store.records()) {
+            if (carriedOver.remove(id)) {
                 stored.put(id, true);
             } else {
-                kept.remove(id);
+                store.remove(id);
             }
         }
-        if (kept.whole().isEmpty()) {
-            left.forEach(this::isRead);
-            left.clear();
-            kept.whole(BEGUN);
+        if (store.whole().isEmpty()) {
+            carriedOver.forEach(this::markRead);
+            carriedOver.clear();
+            store.whole(INITIALIZED);
         }
-        return Set.copyOf(left);
+        return Set.copyOf(carriedOver);
     }
 
     synchronized void onEvent(SrpEvent event) {
@@ -63,12 +63,12 @@ final class Unread {
             stored.putIfAbsent(packet.packetId(), false);
             if (from == null) {
                 // This peer's own messages are not delivered.
-                isRead(packet.packetId());
+                markRead(packet.packetId());
             }
         } else if (event instanceof SrpEvent.Removed removed) {
             for (Bytes id : removed.packetIds()) {
-                left.remove(id);
-                opened.remove(id);
+                carriedOver.remove(id);
+                decrypted.remove(id);
                 if (Boolean.TRUE.equals(stored.remove(id))) {
                     shelf.remove(id);
                 }
@@ -77,30 +77,30 @@ final class Unread {
     }
 
     /** Returns whether a message that is being delivered is an unread one from an earlier run. */
-    synchronized boolean wasLeft(Message message) {
-        boolean earlier = left.remove(message.packetId());
+    synchronized boolean isCarriedOver(Message message) {
+        boolean earlier = carriedOver.remove(message.packetId());
         if (earlier) {
-            opened.put(message.packetId(), message);
+            decrypted.put(message.packetId(), message);
         }
         return earlier;
     }
 
     /** Returns the decrypted, still unread messages from earlier runs that match the filter. */
     synchronized List<Message> waiting(Predicate<Message> wanted) {
-        return opened.values().stream().filter(wanted).toList();
+        return decrypted.values().stream().filter(wanted).toList();
     }
 
     /** Wraps a handler so that each message is marked as read when the handler returns. */
-    Consumer<Message> reading(Consumer<Message> handler) {
+    Consumer<Message> markingRead(Consumer<Message> handler) {
         return message -> {
             handler.accept(message);
-            isRead(message.packetId());
+            markRead(message.packetId());
         };
     }
 
-    private synchronized void isRead(Bytes id) {
+    private synchronized void markRead(Bytes id) {
         if (shelf != null && stored.replace(id, false, true)) {
-            opened.remove(id);
+            decrypted.remove(id);
             shelf.add(id);
         }
     }

@@ -4,8 +4,8 @@ import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
 
 /** Hashes SRP event names. */
-final class SrpEvents {
-    private SrpEvents() {}
+final class EventNames {
+    private EventNames() {}
 
     /** Returns the SHA-256 hash of the name in UTF-8. */
     static Bytes hash(String name) {

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * the next peer knows as the sender. The span tree therefore forms without coordination, even through peers that do not
  * trace.
  */
-final class PacketSpans {
+final class PacketTracer {
     private final Tracing tracing;
     private final String label;
     private final Bytes self;
 
-    PacketSpans(Tracing tracing, String label, Bytes self) {
+    PacketTracer(Tracing tracing, String label, Bytes self) {
         this.tracing = tracing;
         this.label = label;
         this.self = self;

@@ -21,19 +21,19 @@ import java.util.function.Consumer;
  * A subscription that delivers messages in causal order with a timeout. One thread does all ordering and delivery, and
  * a second thread only sends it clock ticks.
  */
-final class Ordered implements Subscription {
+final class CausalSubscription implements Subscription {
     private static final int WAITING_MAX = 4096;
     private static final int REMEMBERED_MAX = 65_536;
     /** The number of ticks per timeout. A message waits at most one tick longer than the timeout. */
-    private static final int BEATS = 8;
+    private static final int TICKS_PER_TIMEOUT = 8;
 
-    private static final Duration LONG = Duration.ofDays(3650);
+    private static final Duration FOREVER = Duration.ofDays(3650);
 
     private static final long WAITING_BYTES_MAX = 32 << 20;
 
     private record Task(int bytes, Runnable body) {}
 
-    private record Waiting(Bytes packetId, long untilBeat) {}
+    private record Waiting(Bytes packetId, long untilTick) {}
 
     private final CausalOrder order;
     private final Mailbox<Task> tasks;
@@ -42,14 +42,14 @@ final class Ordered implements Subscription {
     /** The sizes of the buffered messages. The map is never iterated, so its order does not matter. */
     private final Map<Bytes, Integer> sizes = new HashMap<>();
     /** The clock thread counts the ticks, so that they do not fill the queue of a slow handler. */
-    private final AtomicLong beats = new AtomicLong();
+    private final AtomicLong ticks = new AtomicLong();
 
-    private final AtomicLong droppedAtBeat = new AtomicLong(-1);
+    private final AtomicLong droppedAtTick = new AtomicLong(-1);
     private long waitingBytes;
-    private volatile boolean someWait;
+    private volatile boolean hasWaiting;
     private volatile boolean closed;
 
-    Ordered(WorldDriver driver, String name, Duration patience, Consumer<Message> handler, Consumer<Ordered> onClose) {
+    CausalSubscription(WorldDriver driver, String name, Duration timeout, Consumer<Message> handler, Consumer<CausalSubscription> onClose) {
         order = CausalOrder.of(
                 message -> {
                     waitingBytes -= Objects.requireNonNullElse(sizes.remove(message.packetId()), 0);
@@ -63,28 +63,28 @@ final class Ordered implements Subscription {
             changed.signal();
             onClose.accept(this);
         });
-        driver.spawn(name + " clock", () -> tellTime(patience.dividedBy(BEATS)));
+        driver.spawn(name + " clock", () -> runClock(timeout.dividedBy(TICKS_PER_TIMEOUT)));
     }
 
-    private void tellTime(Duration part) {
-        while (changed.await(() -> someWait || closed, LONG) && !changed.await(() -> closed, part)) {
-            long beat = beats.incrementAndGet();
+    private void runClock(Duration tickInterval) {
+        while (changed.await(() -> hasWaiting || closed, FOREVER) && !changed.await(() -> closed, tickInterval)) {
+            long tick = ticks.incrementAndGet();
             long dropped = tasks.dropped();
             // Queue at most one tick, unless a full queue may have dropped the previous one.
-            if (droppedAtBeat.getAndSet(dropped) != dropped) {
-                tasks.put(new Task(0, () -> release(beat)));
+            if (droppedAtTick.getAndSet(dropped) != dropped) {
+                tasks.put(new Task(0, () -> release(tick)));
             }
         }
     }
 
-    private void release(long beat) {
-        droppedAtBeat.set(-1);
-        while (!waiting.isEmpty() && waiting.getFirst().untilBeat() <= beat) {
+    private void release(long tick) {
+        droppedAtTick.set(-1);
+        while (!waiting.isEmpty() && waiting.getFirst().untilTick() <= tick) {
             order.release(waiting.removeFirst().packetId());
         }
         if (order.waiting() == 0) {
             waiting.clear();
-            someWait = false;
+            hasWaiting = false;
         }
     }
 
@@ -93,7 +93,7 @@ final class Ordered implements Subscription {
     }
 
     /** Queues an unread message from the backlog. It is never dropped, because it is already in memory. */
-    void keep(Message message) {
+    void putBacklog(Message message) {
         tasks.keep(new Task(0, () -> take(message)));
     }
 
@@ -102,8 +102,8 @@ final class Ordered implements Subscription {
         order.accept(message);
         if (order.waits(id) && sizes.putIfAbsent(id, message.payload().length()) == null) {
             waitingBytes += message.payload().length();
-            waiting.add(new Waiting(id, beats.get() + BEATS + 1));
-            someWait = true;
+            waiting.add(new Waiting(id, ticks.get() + TICKS_PER_TIMEOUT + 1));
+            hasWaiting = true;
             changed.signal();
         }
         while (!waiting.isEmpty()
@@ -114,7 +114,7 @@ final class Ordered implements Subscription {
     }
 
     /** Marks earlier messages as delivered, so that no message waits for them. Called once. */
-    void past(List<Bytes> packetIds) {
+    void assumeDelivered(List<Bytes> packetIds) {
         tasks.keep(new Task(0, () -> packetIds.forEach(order::assume)));
     }
 

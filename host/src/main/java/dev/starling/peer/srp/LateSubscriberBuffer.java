@@ -16,39 +16,39 @@ import java.util.SequencedMap;
  * Joining delivers cached messages immediately, before the application has had time to subscribe. Key rotations are
  * buffered too, because a member that misses one is excluded permanently. This class is thread-safe.
  */
-final class Early {
-    private static final Duration JOINING = Duration.ofSeconds(1);
+final class LateSubscriberBuffer {
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(1);
     private static final int ROTATIONS_MAX = 16;
 
     private final Pending<Boolean> closed;
     /** The messages of the first second. The cache size and the inbound rate limit bound their number. */
-    private final Map<Bytes, Message> first = new LinkedHashMap<>(0);
+    private final Map<Bytes, Message> initialMessages = new LinkedHashMap<>(0);
 
     private final SequencedMap<Bytes, Message> rotations = new LinkedHashMap<>(0);
     private boolean joining = true;
 
     /** Starts buffering, at the moment when the group is joined. */
-    Early(WorldDriver driver, String name) {
+    LateSubscriberBuffer(WorldDriver driver, String name) {
         closed = new Pending<>(driver.waitPoint());
         driver.spawn(name, () -> {
-            closed.await(JOINING);
-            joined();
+            closed.await(GRACE_PERIOD);
+            endGracePeriod();
         });
     }
 
-    private synchronized void joined() {
+    private synchronized void endGracePeriod() {
         joining = false;
-        first.clear();
+        initialMessages.clear();
     }
 
-    synchronized void came(Message message) {
+    synchronized void add(Message message) {
         if (joining) {
-            first.put(message.packetId(), message);
+            initialMessages.put(message.packetId(), message);
         }
     }
 
     /** Buffers a key rotation that is addressed to this peer, without a time limit. */
-    synchronized void rotated(Message rotation) {
+    synchronized void addRotation(Message rotation) {
         rotations.put(rotation.packetId(), rotation);
         if (rotations.size() > ROTATIONS_MAX) {
             rotations.pollFirstEntry();
@@ -56,13 +56,13 @@ final class Early {
     }
 
     /** Removes a message that a handler is about to receive. */
-    synchronized void taken(Message message) {
-        first.remove(message.packetId());
+    synchronized void remove(Message message) {
+        initialMessages.remove(message.packetId());
         rotations.remove(message.packetId());
     }
 
-    synchronized List<Message> waiting() {
-        List<Message> all = new ArrayList<>(first.values());
+    synchronized List<Message> buffered() {
+        List<Message> all = new ArrayList<>(initialMessages.values());
         all.addAll(rotations.values());
         return all;
     }

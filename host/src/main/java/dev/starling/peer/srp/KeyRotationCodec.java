@@ -14,7 +14,7 @@ import java.util.Optional;
  * The codec for the key rotation message of a strict group (docs/protocol/srp.md §19). The message contains the next
  * keys, encrypted separately for each remaining member.
  */
-final class Rotation {
+final class KeyRotationCodec {
     static final String EVENT = "starling/rotation";
 
     private static final int MEMBERS_MAX = 10_000;
@@ -30,7 +30,7 @@ final class Rotation {
      */
     private static final int TRIES_MAX = 4;
 
-    private Rotation() {}
+    private KeyRotationCodec() {}
 
     static byte[] write(ClusterKeys next, Collection<Bytes> members) {
         if (members.size() > MEMBERS_MAX) {

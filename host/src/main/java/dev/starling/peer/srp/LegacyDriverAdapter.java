@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * ({@link dev.starling.peer.host.PeerHost#machine()}).
  */
 @SuppressWarnings("deprecation")
-record DriverRun(PeerDriver driver) implements DatagramRun<SrpCommand> {
+record LegacyDriverAdapter(PeerDriver driver) implements DatagramRun<SrpCommand> {
     /** Returns the adapter, or null if the world runs machines through {@link WorldDriver#datagrams()}. */
-    static @Nullable DriverRun of(WorldDriver driver) {
-        return driver instanceof PeerDriver released ? new DriverRun(released) : null;
+    static @Nullable LegacyDriverAdapter of(WorldDriver driver) {
+        return driver instanceof PeerDriver legacy ? new LegacyDriverAdapter(legacy) : null;
     }
 
     @Override
