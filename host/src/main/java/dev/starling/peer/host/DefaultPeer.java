@@ -24,7 +24,7 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.srp.SrpHost;
 import dev.starling.peer.streams.HostOptions;
-import dev.starling.peer.streams.StreamHost;
+import dev.starling.peer.streams.Libp2pHost;
 import dev.starling.srp.ClusterKeys;
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +55,7 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
 
     private final AtomicBoolean listening = new AtomicBoolean();
 
-    private volatile @Nullable StreamHost streamHost;
+    private volatile @Nullable Libp2pHost streamHost;
     private volatile @Nullable String closedBecause;
 
     DefaultPeer(Identity identity, PeerOptions options, WorldDriver driver) {
@@ -139,27 +139,27 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
     /**
      * Returns the libp2p host, which is created and started on first use so that an SRP-only peer does not pay for it.
      */
-    private StreamHost startedHost() {
-        StreamHost host = host();
+    private Libp2pHost startedHost() {
+        Libp2pHost host = host();
         if (!listening.get() && !options.streamBootstrap().isEmpty() && listening.compareAndSet(false, true)) {
             host.listen();
         }
         return host;
     }
 
-    private StreamHost host() {
-        StreamHost made = streamHost;
+    private Libp2pHost host() {
+        Libp2pHost made = streamHost;
         if (made != null) {
             return made;
         }
         synchronized (hostLock) {
-            StreamHost again = streamHost;
+            Libp2pHost again = streamHost;
             if (again == null) {
                 String reason = closedBecause;
                 if (reason != null) {
                     throw new PeerException(PeerException.Code.CLOSED, "peer " + label() + " is closed: " + reason);
                 }
-                again = new StreamHost(
+                again = new Libp2pHost(
                         new HostOptions(
                                 identity,
                                 options,
@@ -209,7 +209,7 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
 
     @Override
     public List<Multiaddr> addresses() {
-        StreamHost made = streamHost;
+        Libp2pHost made = streamHost;
         return made == null ? List.of() : made.addresses();
     }
 
@@ -237,7 +237,7 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
 
     @Override
     public List<Connection> connections() {
-        StreamHost made = streamHost;
+        Libp2pHost made = streamHost;
         return made == null ? List.of() : made.connections();
     }
 
@@ -265,7 +265,7 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
     public PeerStatus status() {
         SrpHost present = srp;
         PeerStatus status = present == null ? statusWithoutSrp() : present.status();
-        StreamHost made = streamHost;
+        Libp2pHost made = streamHost;
         if (made != null) {
             status.counters().putAll(made.counters());
         }
@@ -299,7 +299,7 @@ final class DefaultPeer implements Peer, ProtocolHost.Composable {
     @Override
     public void close() {
         withSrp().ifPresent(SrpHost::stop);
-        StreamHost made = streamHost;
+        Libp2pHost made = streamHost;
         if (made != null) {
             made.close();
         }

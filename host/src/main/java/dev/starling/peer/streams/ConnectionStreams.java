@@ -2,7 +2,7 @@ package dev.starling.peer.streams;
 
 import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.StreamService;
-import dev.starling.peer.streams.WantedStreams.Wanted;
+import dev.starling.peer.streams.PendingStreamOpens.OpenRequest;
 import dev.starling.peer.streams.buffer.Backlog;
 import dev.starling.peer.streams.share.Shares;
 import dev.starling.peer.streams.share.StreamMemory;
@@ -25,15 +25,15 @@ import org.jspecify.annotations.Nullable;
  * reservations. Runs on the connection's event loop.
  */
 final class ConnectionStreams {
-    final StreamUsers users = new StreamUsers();
-    final StreamShares shares = new StreamShares();
+    final StreamTable listeners = new StreamTable();
+    final StreamShares resources = new StreamShares();
 
     private final HostedConnection connection;
     private final Consumer<ConnectionInput> later;
     private final Runnable useChanged;
-    private final WantedStreams wanted = new WantedStreams();
+    private final PendingStreamOpens pendingOpens = new PendingStreamOpens();
     /** The streams with new data whose readers have not been woken yet. */
-    private final Backlog<HostedStream> untold = new Backlog<>();
+    private final Backlog<HostedStream> unsignalled = new Backlog<>();
 
     private volatile int count;
 
@@ -54,49 +54,49 @@ final class ConnectionStreams {
 
     /** Requests an outbound stream. Returns null, or the refusal if a resource limit is reached. */
     @Nullable
-    Refusal ask(List<String> protocols, Function<StreamScope, Wanted> by) {
-        return switch (shares.ask()) {
+    Refusal requestOpen(List<String> protocols, Function<StreamScope, OpenRequest> by) {
+        return switch (resources.ask()) {
             case Reserved.Refused<StreamScope>(Refusal refusal) -> refusal;
             case Reserved.Granted<StreamScope>(StreamScope scope) -> {
-                long token = wanted.add(by.apply(scope));
-                connection.give(new ConnectionInput.Open(token, protocols));
+                long token = pendingOpens.add(by.apply(scope));
+                connection.feed(new ConnectionInput.Open(token, protocols));
                 yield null;
             }
         };
     }
 
     void refused(long token, String code, String reason) {
-        wanted.refuse(token, code, reason);
+        pendingOpens.refuse(token, code, reason);
     }
 
     /** Fails all pending open requests. */
-    void refuseWanted(String reason) {
-        wanted.refuseAll("closed", reason);
+    void failPendingOpens(String reason) {
+        pendingOpens.refuseAll("closed", reason);
     }
 
     /** Handles an outbound stream that has been opened. */
     void opened(long token, long stream, String protocol) {
-        Wanted by = wanted.take(token);
-        Optional<Refusal> refusal = by == null ? Optional.empty() : shares.agreed(stream, protocol, by.scope());
+        OpenRequest by = pendingOpens.take(token);
+        Optional<Refusal> refusal = by == null ? Optional.empty() : resources.agreed(stream, protocol, by.scope());
         if (by == null || refusal.isPresent()) {
             later.accept(new ConnectionInput.Reset(stream));
-            refusal.ifPresent(why -> WantedStreams.tell(Objects.requireNonNull(by), Shares.CODE, why.reason()));
+            refusal.ifPresent(why -> PendingStreamOpens.fail(Objects.requireNonNull(by), Shares.CODE, why.reason()));
             return;
         }
         switch (by) {
-            case Wanted.App(Pending<HostedStream> pending, StreamScope scope) -> {
+            case OpenRequest.ForApplication(Pending<HostedStream> pending, StreamScope scope) -> {
                 HostedStream user = new HostedStream(connection, stream, protocol, true, new StreamMemory(scope));
                 if (pending.complete(user)) {
                     put(stream, user);
                     connection.host().streamOpened(user);
                 } else {
-                    giveUp(stream);
+                    releaseAndReset(stream);
                 }
             }
-            case Wanted.Layered(LayerStream<?> user, StreamScope scope) -> {
-                if (user.isOver()) {
+            case OpenRequest.ForProtocol(MachineStream<?> user, StreamScope scope) -> {
+                if (user.hasEnded()) {
                     // The protocol has already reset the stream.
-                    giveUp(stream);
+                    releaseAndReset(stream);
                 } else {
                     begin(stream, user);
                 }
@@ -106,18 +106,18 @@ final class ConnectionStreams {
 
     /** Handles a stream that the remote peer has opened. */
     void accepted(long stream, String protocol) {
-        StreamHost host = connection.host();
-        Service service = host.service(protocol);
+        Libp2pHost host = connection.host();
+        InboundStreamHandler service = host.service(protocol);
         if (service == null
                 || refuses(service)
-                || shares.accept(stream, protocol).isPresent()) {
+                || resources.accept(stream, protocol).isPresent()) {
             later.accept(new ConnectionInput.Reset(stream));
             return;
         }
         switch (service) {
-            case Service.Layered(var machines, var joined) -> serve(stream, machines, joined);
-            case Service.Blocking(var handler) -> {
-                HostedStream user = new HostedStream(connection, stream, protocol, false, shares.memory(stream));
+            case InboundStreamHandler.NonBlocking(var machines, var joined) -> serve(stream, machines, joined);
+            case InboundStreamHandler.Blocking(var handler) -> {
+                HostedStream user = new HostedStream(connection, stream, protocol, false, resources.memory(stream));
                 put(stream, user);
                 host.streamOpened(user);
                 host.serve(user, handler);
@@ -130,61 +130,61 @@ final class ConnectionStreams {
      * cache that. A closing connection still answers pings, because js-libp2p drops the connection and all its unread
      * data if a ping fails.
      */
-    private boolean refuses(Service service) {
-        return connection.isOver() || (connection.departure().begun() && service instanceof Service.Blocking);
+    private boolean refuses(InboundStreamHandler service) {
+        return connection.hasEnded() || (connection.gracefulClose().begun() && service instanceof InboundStreamHandler.Blocking);
     }
 
     /** Serves a stream if its protocol is currently registered. An exception resets only this stream. */
     private void serve(long stream, StreamService machines, BooleanSupplier joined) {
         try {
             if (joined.getAsBoolean()) {
-                begin(stream, new LayerStream<>(connection, machines.serve(connection)));
+                begin(stream, new MachineStream<>(connection, machines.serve(connection)));
                 return;
             }
         } catch (RuntimeException e) {
             connection.host().protocolFailed("a protocol that serves streams", e);
         }
-        giveUp(stream);
+        releaseAndReset(stream);
     }
 
-    private void giveUp(long stream) {
-        shares.release(stream);
+    private void releaseAndReset(long stream) {
+        resources.release(stream);
         later.accept(new ConnectionInput.Reset(stream));
     }
 
-    private void begin(long stream, LayerStream<?> user) {
+    private void begin(long stream, MachineStream<?> user) {
         put(stream, user);
         user.begin(stream);
     }
 
-    private void put(long stream, StreamUser user) {
-        users.put(stream, user);
+    private void put(long stream, StreamListener user) {
+        listeners.put(stream, user);
         recount();
     }
 
     void forget(long stream) {
-        users.remove(stream);
-        shares.release(stream);
+        listeners.remove(stream);
+        resources.release(stream);
         recount();
     }
 
     private void recount() {
         boolean used = count > 0;
-        count = users.count();
-        if (used != count > 0 && !connection.isOver()) {
+        count = listeners.count();
+        if (used != count > 0 && !connection.hasEnded()) {
             useChanged.run();
         }
     }
 
-    void use(long stream, Consumer<StreamUser> action) {
-        StreamUser user = users.get(stream);
+    void use(long stream, Consumer<StreamListener> action) {
+        StreamListener user = listeners.get(stream);
         if (user != null) {
             action.accept(user);
         }
     }
 
     void data(long stream, ByteBuffer data) {
-        StreamUser user = users.get(stream);
+        StreamListener user = listeners.get(stream);
         if (user == null) {
             later.accept(new ConnectionInput.Consumed(stream, data.remaining()));
         } else {
@@ -192,22 +192,22 @@ final class ConnectionStreams {
         }
     }
 
-    /** Schedules the stream's readers to be woken at the next {@link #tellReaders}. */
-    void tellLater(HostedStream stream) {
-        untold.add(stream);
+    /** Schedules the stream's readers to be woken at the next {@link #wakeReaders}. */
+    void wakeLater(HostedStream stream) {
+        unsignalled.add(stream);
     }
 
-    void tellReaders() {
-        for (HostedStream next = untold.poll(); next != null; next = untold.poll()) {
-            next.tellReader();
+    void wakeReaders() {
+        for (HostedStream next = unsignalled.poll(); next != null; next = unsignalled.poll()) {
+            next.wakeReader();
         }
     }
 
     /** Ends all streams because the connection has closed. */
-    void over(String code, String reason) {
-        users.takeAll().forEach(user -> user.lost(code, reason));
-        shares.releaseAll();
+    void connectionClosed(String code, String reason) {
+        listeners.takeAll().forEach(user -> user.connectionLost(code, reason));
+        resources.releaseAll();
         count = 0;
-        refuseWanted("the connection is closed: " + reason);
+        failPendingOpens("the connection is closed: " + reason);
     }
 }

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class DelayedLink implements Link, LinkHandler {
     /** @param bytes the data, or null for the end of the stream */
-    private record Held(long atNs, @Nullable ByteBuffer bytes) {}
+    private record DelayedChunk(long atNs, @Nullable ByteBuffer bytes) {}
 
     private final Link link;
     private final PathDelay delay;
     private final LinkLoop.Timer timer;
-    private final ArrayDeque<Held> held = new ArrayDeque<>();
+    private final ArrayDeque<DelayedChunk> held = new ArrayDeque<>();
     private @Nullable LinkHandler handler;
     private boolean reading = true;
     private boolean closed;
@@ -33,7 +33,7 @@ final class DelayedLink implements Link, LinkHandler {
     }
 
     /** Sets the handler. Call this before any data arrives. */
-    void serve(LinkHandler value) {
+    void setHandler(LinkHandler value) {
         handler = value;
     }
 
@@ -47,25 +47,25 @@ final class DelayedLink implements Link, LinkHandler {
 
     private void hold(@Nullable ByteBuffer bytes) {
         long delayNs = link.remoteAddress().endpoint().map(delay::delayNs).orElse(0L);
-        Held last = held.peekLast();
+        DelayedChunk last = held.peekLast();
         long atNs = link.loop().nowNs() + delayNs;
-        held.add(new Held(last == null ? atNs : Math.max(last.atNs, atNs), bytes));
-        next();
+        held.add(new DelayedChunk(last == null ? atNs : Math.max(last.atNs, atNs), bytes));
+        scheduleNext();
     }
 
-    private void next() {
-        Held first = held.peek();
+    private void scheduleNext() {
+        DelayedChunk first = held.peek();
         timer.at(first == null || !reading || closed ? Env.NEVER : first.atNs);
     }
 
     private void release() {
-        passOn(link.loop().nowNs());
-        next();
+        deliverUntil(link.loop().nowNs());
+        scheduleNext();
     }
 
-    private void passOn(long untilNs) {
+    private void deliverUntil(long untilNs) {
         boolean some = false;
-        for (Held first = held.peek(); reading && first != null && first.atNs <= untilNs; first = held.peek()) {
+        for (DelayedChunk first = held.peek(); reading && first != null && first.atNs <= untilNs; first = held.peek()) {
             held.remove();
             ByteBuffer bytes = first.bytes;
             if (bytes == null) {
@@ -103,10 +103,10 @@ final class DelayedLink implements Link, LinkHandler {
 
     @Override
     public void closed(String code, String reason) {
-        passOn(Long.MAX_VALUE);
+        deliverUntil(Long.MAX_VALUE);
         closed = true;
         held.clear();
-        next();
+        scheduleNext();
         handler().closed(code, reason);
     }
 
@@ -150,6 +150,6 @@ final class DelayedLink implements Link, LinkHandler {
     public void reading(boolean wanted) {
         reading = wanted;
         link.reading(wanted);
-        next();
+        scheduleNext();
     }
 }

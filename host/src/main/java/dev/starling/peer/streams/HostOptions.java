@@ -8,13 +8,13 @@ import java.util.List;
 /**
  * The parameters of a libp2p host.
  *
- * @param set the application's options
+ * @param peerOptions the application's options
  * @param agent the agent version for identify
- * @param doors the peer's UDP sockets outside libp2p that can have a port mapping
+ * @param mappableSockets the peer's UDP sockets outside libp2p that can have a port mapping
  */
-public record HostOptions(Identity identity, PeerOptions set, String agent, List<DatagramDoor> doors) {
+public record HostOptions(Identity identity, PeerOptions peerOptions, String agent, List<DatagramDoor> mappableSockets) {
     /** Creates the parameters for a peer that runs only libp2p. */
-    public HostOptions(Identity identity, PeerOptions set, String agent) {
-        this(identity, set, agent, List.of());
+    public HostOptions(Identity identity, PeerOptions peerOptions, String agent) {
+        this(identity, peerOptions, agent, List.of());
     }
 }

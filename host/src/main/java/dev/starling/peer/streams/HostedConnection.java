@@ -21,7 +21,7 @@ import dev.starling.peer.protocol.Ration;
 import dev.starling.peer.protocol.StreamLink;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peer.protocol.Traffic;
-import dev.starling.peer.streams.WantedStreams.Wanted;
+import dev.starling.peer.streams.PendingStreamOpens.OpenRequest;
 import dev.starling.peer.streams.buffer.Backlog;
 import dev.starling.peer.streams.share.Shares;
 import dev.starling.resources.ConnectionScope;
@@ -43,63 +43,63 @@ import org.jspecify.annotations.Nullable;
 /**
  * A libp2p connection, which drives a connection state machine on a link. It runs on the link's event loop, but the
  * methods of {@link Connection} may be called from any thread. It reports its lifecycle to the host through
- * {@link ConnectionFate}, on the link's event loop.
+ * {@link ConnectionLifecycleListener}, on the link's event loop.
  */
 final class HostedConnection implements HostConnection, LinkHandler {
-    private final StreamHost host;
+    private final Libp2pHost host;
     private final long number;
     private final Link link;
     private final boolean outbound;
     /** Cached because it is frequently queried for all connections. */
     private final boolean relayed;
 
-    private final ConnectionFate fate;
+    private final ConnectionLifecycleListener lifecycle;
     private final ConnectionStack machine;
     private final LoopEnv<ConnectionOutput> env;
-    private final Alarm alarm;
-    private final Outflow outflow;
-    private final Departure departure;
+    private final DeadlineTimer deadlineTimer;
+    private final LinkWriter writer;
+    private final GracefulClose gracefulClose;
     /** The inputs that wait until the machine has finished the current one. */
     private final Backlog<ConnectionInput> later = new Backlog<>();
 
     private final ConnectionStreams streams;
-    private final SelfTold selfTold;
-    private final OtherSide other;
-    private final @Nullable Ration ration;
+    private final IdentifyPushState pushState;
+    private final RemoteIdentifyState remoteIdentify;
+    private final @Nullable Ration quota;
     private volatile @Nullable Secured secured;
     private volatile String muxer = "";
 
     private volatile boolean open = true;
     private volatile boolean over;
-    private final AtomicBoolean useTold = new AtomicBoolean();
+    private final AtomicBoolean usageReportPending = new AtomicBoolean();
     private boolean handling;
     private boolean inBatch;
     private boolean flushAsked;
     private @Nullable String closeCode;
     private String closeReason = "";
     /** Whether the link has closed. Inputs that arrive later from other loops are ignored. */
-    private boolean gone;
+    private boolean linkClosed;
 
-    HostedConnection(StreamHost host, long number, Link link, ConnectionSetup setup, ConnectionFate fate) {
+    HostedConnection(Libp2pHost host, long number, Link link, ConnectionSetup setup, ConnectionLifecycleListener lifecycle) {
         this.host = host;
         this.number = number;
         this.link = link;
-        this.fate = fate;
+        this.lifecycle = lifecycle;
         outbound = setup.dialer();
         relayed = link.remoteAddress().has(MultiaddrProtocol.P2P_CIRCUIT);
-        outflow = new Outflow(link);
+        writer = new LinkWriter(link);
         ConnectionSetup own = new ConnectionSetup(
                 setup.dialer(), setup.security(), setup.supported(), setup.yamux(), setup.upgradeNs());
-        streams = new ConnectionStreams(this, later::add, () -> fate.used(this));
+        streams = new ConnectionStreams(this, later::add, () -> lifecycle.usageChanged(this));
         machine = link instanceof SecuredLink secure
                 ? secure.connection(own)
-                : new ConnectionMachine(own, streams.shares);
-        departure = new Departure(this, machine, streams.users);
+                : new ConnectionMachine(own, streams.resources);
+        gracefulClose = new GracefulClose(this, machine, streams.listeners);
         env = new LoopEnv<>(link.loop(), this::out);
-        alarm = new Alarm(link.loop(), machine::deadlineNs, () -> give(new ConnectionInput.Tick()));
-        other = new OtherSide(host.waitPoint());
-        selfTold = new SelfTold(host.selfVersion());
-        ration = link instanceof StreamLink<?> carried ? carried.ration() : null;
+        deadlineTimer = new DeadlineTimer(link.loop(), machine::deadlineNs, () -> feed(new ConnectionInput.Tick()));
+        remoteIdentify = new RemoteIdentifyState(host.waitPoint());
+        pushState = new IdentifyPushState(host.selfVersion());
+        quota = link instanceof StreamLink<?> carried ? carried.ration() : null;
         // Suspend reading until the upgrade begins.
         link.reading(false);
     }
@@ -109,7 +109,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
         return link.loop();
     }
 
-    StreamHost host() {
+    Libp2pHost host() {
         return host;
     }
 
@@ -117,25 +117,25 @@ final class HostedConnection implements HostConnection, LinkHandler {
 
     /** Starts the security and multiplexer upgrade. */
     void begin(ConnectionScope scope) {
-        streams.shares.begin(scope);
-        give(new ConnectionInput.Begin());
-        give(new ConnectionInput.Room(Outflow.UNSENT_BYTES_MAX));
+        streams.resources.begin(scope);
+        feed(new ConnectionInput.Begin());
+        feed(new ConnectionInput.Room(LinkWriter.UNSENT_BYTES_MAX));
         link.reading(true);
     }
 
     /** Passes an input to the machine, or queues it if the machine is busy. */
-    void give(ConnectionInput input) {
-        if (gone) {
+    void feed(ConnectionInput input) {
+        if (linkClosed) {
             return;
         }
         if (input instanceof ConnectionInput.Finish(long stream)) {
-            departure.finishes(stream);
+            gracefulClose.finishes(stream);
         }
         if (handling) {
             later.add(input);
             return;
         }
-        outflow.given(input);
+        writer.beforeInput(input);
         handling = true;
         try {
             for (ConnectionInput next = input; next != null; next = later.poll()) {
@@ -144,8 +144,8 @@ final class HostedConnection implements HostConnection, LinkHandler {
         } finally {
             handling = false;
         }
-        departure.look();
-        alarm.look();
+        gracefulClose.advance();
+        deadlineTimer.update();
         flushSoon();
     }
 
@@ -163,71 +163,71 @@ final class HostedConnection implements HostConnection, LinkHandler {
 
     private void flush() {
         flushAsked = false;
-        outflow.flush();
-        alarm.look(); // A link with its own multiplexing learns only during the flush that some data has to wait.
+        writer.flush();
+        deadlineTimer.update(); // A link with its own multiplexing learns only during the flush that some data has to wait.
     }
 
     @Override
     public void received(ByteBuffer data) {
         inBatch = true;
         traffic().heard();
-        give(new ConnectionInput.FromBelow(data));
+        feed(new ConnectionInput.FromBelow(data));
     }
 
     @Override
     public void pause() {
         inBatch = false;
-        streams.tellReaders();
+        streams.wakeReaders();
         flush();
     }
 
     /** Wakes a stream's readers after the link has delivered its current batch of data. */
-    void tellAtPause(HostedStream stream) {
-        streams.tellLater(stream);
+    void wakeAfterBatch(HostedStream stream) {
+        streams.wakeLater(stream);
         if (!inBatch) {
-            loop().execute(streams::tellReaders);
+            loop().execute(streams::wakeReaders);
         }
     }
 
     @Override
     public void sent(int bytes) {
-        outflow.sent(bytes);
-        int room = outflow.moreRoom(machine.roomBytes());
+        writer.sent(bytes);
+        int room = writer.moreRoom(machine.roomBytes());
         if (room > 0) {
-            give(new ConnectionInput.Room(room));
+            feed(new ConnectionInput.Room(room));
         }
-        outflow.finishIfSent();
+        writer.finishIfSent();
     }
 
     @Override
     public void ended() {
-        give(new ConnectionInput.EndBelow());
+        feed(new ConnectionInput.EndBelow());
     }
 
     @Override
     public void closed(String code, String reason) {
-        outflow.closed();
-        over(code, reason);
-        gone = true;
-        alarm.stop();
-        departure.closed();
-        fate.gone(this);
+        writer.closed();
+        terminate(code, reason);
+        linkClosed = true;
+        deadlineTimer.stop();
+        gracefulClose.closed();
+        lifecycle.linkClosed(this);
     }
 
     private void out(ConnectionOutput output) {
         switch (output) {
-            case ConnectionOutput.Down(ByteBuffer data) -> outflow.write(data);
+            case ConnectionOutput.Down(ByteBuffer data) -> writer.write(data);
             case ConnectionOutput.Ready(Secured channel, String id) -> {
                 secured = channel;
                 muxer = id;
-                Optional<Refusal> refusal = streams.shares.proven(channel.remoteId());
+                Optional<Refusal> refusal = streams.resources.proven(channel.remoteId());
                 if (refusal.isPresent()) {
                     abort(Shares.CODE, refusal.get().reason());
                 } else {
-                    fate.secured(this);
+                    lifecycle.secured(this);
                     // From then on, new requests get another connection. This one stays open because hole punching uses
                     // it.
-                    limit().ifPresent(limit -> limit.nearlyReached().onValue(words -> fate.closing(this)));
+                    limit().ifPresent(limit -> limit.nearlyReached().onValue(message -> lifecycle.closing(this)));
                 }
             }
             case ConnectionOutput.Opened(long token, long stream, String protocol) ->
@@ -239,20 +239,20 @@ final class HostedConnection implements HostConnection, LinkHandler {
                 traffic().heard();
                 streams.data(stream, data);
             }
-            case ConnectionOutput.Finished(long stream) -> streams.use(stream, StreamUser::finished);
+            case ConnectionOutput.Finished(long stream) -> streams.use(stream, StreamListener::finished);
             case ConnectionOutput.WasReset(long stream, String code) ->
                 streams.use(stream, user -> user.wasReset(code));
             case ConnectionOutput.Writable(long stream, int bytes) -> streams.use(stream, user -> user.writable(bytes));
             case ConnectionOutput.Gone(long stream) -> {
-                streams.use(stream, StreamUser::gone);
+                streams.use(stream, StreamListener::released);
                 streams.forget(stream);
             }
             case ConnectionOutput.Pong unused -> {}
-            case ConnectionOutput.GoneAway() -> passOver();
+            case ConnectionOutput.GoneAway() -> markClosing();
             case ConnectionOutput.Closed(String code, String reason) -> {
-                fate.leaving(this);
-                over(code, reason);
-                outflow.finish();
+                lifecycle.draining(this);
+                terminate(code, reason);
+                writer.finish();
                 flushSoon();
             }
         }
@@ -261,9 +261,9 @@ final class HostedConnection implements HostConnection, LinkHandler {
     /**
      * Excludes this connection from new connection requests, while its streams continue. May be called from any thread.
      */
-    private void passOver() {
+    private void markClosing() {
         open = false;
-        fate.closing(this);
+        lifecycle.closing(this);
     }
 
     /**
@@ -271,35 +271,35 @@ final class HostedConnection implements HostConnection, LinkHandler {
      *
      * @throws PeerException if the write would exceed the relay's limit
      */
-    void writes(int bytes) {
+    void beforeWrite(int bytes) {
         traffic().used();
-        if (ration != null) {
-            ration.take(bytes);
+        if (quota != null) {
+            quota.take(bytes);
         }
     }
 
-    private void over(String code, String why) {
+    private void terminate(String code, String why) {
         if (closeCode != null) {
             return;
         }
-        String reason = ration != null && ration.isLimited() ? why + "; " + ration.text() : why;
-        long lost = machine.undeliveredBytes() + streams.users.waitingBytes();
+        String reason = quota != null && quota.isLimited() ? why + "; " + quota.text() : why;
+        long lost = machine.undeliveredBytes() + streams.listeners.waitingBytes();
         closeCode = code;
         closeReason = lost == 0 ? reason : reason + "; " + lost + " bytes that were written have not been delivered";
         over = true;
         open = false;
-        streams.over(code, closeReason);
-        other.silent(PeerException.Code.CLOSED, "the connection is closed: " + closeReason);
+        streams.connectionClosed(code, closeReason);
+        remoteIdentify.failIfMissing(PeerException.Code.CLOSED, "the connection is closed: " + closeReason);
         host.undelivered(lost);
-        fate.over(this, code, closeReason);
+        lifecycle.ended(this, code, closeReason);
     }
 
     /** Starts the graceful close and refuses new streams. Runs on the link's event loop. */
-    private void leave() {
-        if (!departure.begun() && closeCode == null) {
+    private void beginGracefulClose() {
+        if (!gracefulClose.begun() && closeCode == null) {
             open = false;
-            streams.refuseWanted("the connection is being closed");
-            departure.begin();
+            streams.failPendingOpens("the connection is being closed");
+            gracefulClose.begin();
         }
     }
 
@@ -309,53 +309,53 @@ final class HostedConnection implements HostConnection, LinkHandler {
      */
     void end() {
         loop().execute(() -> {
-            streams.users.applications().forEach(HostedStream::end);
-            leave();
+            streams.listeners.applications().forEach(HostedStream::end);
+            beginGracefulClose();
         });
     }
 
     /** Wakes all blocked readers because the peer is about to close. May be called from any thread. */
-    void stopWaiting() {
-        loop().execute(() -> streams.users.applications().forEach(HostedStream::stopWaiting));
+    void interruptReaders() {
+        loop().execute(() -> streams.listeners.applications().forEach(HostedStream::interruptReaders));
     }
 
     @Override
     public Traffic traffic() {
-        return outflow.traffic;
+        return writer.traffic;
     }
 
     @Override
     public void abort(String code, String reason) {
-        over(code, reason);
+        terminate(code, reason);
         link.abort();
     }
 
     @Override
     public OpenedStream open(List<String> protocols, StreamUse<?> use) {
-        LayerStream<?> stream = new LayerStream<>(this, use);
-        if (gone || departure.begun() || closeCode != null) {
-            stream.lost("closed", "the connection is closed: " + closeReason);
+        MachineStream<?> stream = new MachineStream<>(this, use);
+        if (linkClosed || gracefulClose.begun() || closeCode != null) {
+            stream.connectionLost("closed", "the connection is closed: " + closeReason);
             return stream;
         }
-        Refusal refusal = streams.ask(protocols, scope -> new Wanted.Layered(stream, scope));
+        Refusal refusal = streams.requestOpen(protocols, scope -> new OpenRequest.ForProtocol(stream, scope));
         if (refusal != null) {
-            stream.lost(Shares.CODE, refusal.reason());
+            stream.connectionLost(Shares.CODE, refusal.reason());
         }
         return stream;
     }
 
     /** Records an identify message from the remote peer, either the first one or a push. */
-    void told(IdentifyMessage message, boolean recordVerified, boolean pushed) {
-        host.identified(this, other.told(message, recordVerified, pushed), pushed);
+    void onIdentify(IdentifyMessage message, boolean recordVerified, boolean pushed) {
+        host.identified(this, remoteIdentify.update(message, recordVerified, pushed), pushed);
     }
 
-    void notTold(String code, String reason) {
-        other.silent(
+    void onIdentifyFailed(String code, String reason) {
+        remoteIdentify.failIfMissing(
                 PeerException.Code.PROTOCOL, remote() + " did not send an identify message (" + code + "): " + reason);
     }
 
-    SelfTold selfTold() {
-        return selfTold;
+    IdentifyPushState pushState() {
+        return pushState;
     }
 
     Secured channel() {
@@ -368,33 +368,33 @@ final class HostedConnection implements HostConnection, LinkHandler {
 
     /**
      * Returns whether the connection has ended. A stale result on the host's event loop is harmless, because
-     * {@link ConnectionFate#over} follows.
+     * {@link ConnectionLifecycleListener#ended} follows.
      */
-    boolean isOver() {
+    boolean hasEnded() {
         return over;
     }
 
     /**
-     * Returns whether the host must be asked to read {@link #use()}. This is false while an earlier request is still
+     * Returns whether the host must be asked to read {@link #takeUsage()}. This is false while an earlier request is still
      * pending.
      */
-    boolean toldOfUse() {
-        return useTold.compareAndSet(false, true);
+    boolean claimUsageReport() {
+        return usageReportPending.compareAndSet(false, true);
     }
 
-    Departure departure() {
-        return departure;
+    GracefulClose gracefulClose() {
+        return gracefulClose;
     }
 
     /** Returns the number of streams in use, and clears the pending request. */
-    int use() {
-        useTold.set(false);
+    int takeUsage() {
+        usageReportPending.set(false);
         return streams.count();
     }
 
     @Override
     public boolean speaks(String protocol) {
-        return other.speaks(protocol);
+        return remoteIdentify.speaks(protocol);
     }
 
     // ---- any thread ----
@@ -436,7 +436,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
 
     @Override
     public Optional<RelayLimit> limit() {
-        return ration != null && ration.isLimited() ? Optional.of(ration) : Optional.empty();
+        return quota != null && quota.isLimited() ? Optional.of(quota) : Optional.empty();
     }
 
     @Override
@@ -465,35 +465,35 @@ final class HostedConnection implements HostConnection, LinkHandler {
         if (list.isEmpty()) {
             throw new PeerException(PeerException.Code.PROTOCOL, "name at least one protocol, such as /echo/1.0.0");
         }
-        HostedConnection direct = host.insteadOf(this);
+        HostedConnection direct = host.directReplacement(this);
         if (direct != null) {
             return direct.open(timeout, protocols);
         }
         Pending<HostedStream> pending = new Pending<>(host.waitPoint());
         loop().execute(() -> {
-            if (closeCode != null || departure.begun()) {
+            if (closeCode != null || gracefulClose.begun()) {
                 pending.fail(new PeerException(
                         PeerException.Code.CLOSED,
                         "the connection with " + remote()
                                 + (closeCode == null ? " is being closed" : " is closed: " + closeReason)));
                 return;
             }
-            Refusal refusal = streams.ask(list, scope -> new Wanted.App(pending, scope));
+            Refusal refusal = streams.requestOpen(list, scope -> new OpenRequest.ForApplication(pending, scope));
             if (refusal != null) {
                 pending.fail(new PeerException(PeerException.Code.BUSY, refusal.reason()));
             }
         });
-        return WantedStreams.await(pending, list, timeout);
+        return PendingStreamOpens.await(pending, list, timeout);
     }
 
     @Override
     public Pending<Identified> identified() {
-        return other.latest();
+        return remoteIdentify.latest();
     }
 
     @Override
     public Duration ping(Duration timeout) {
-        return host.protocols().joined(Pinger.class).orElseThrow().ping(this, timeout);
+        return host.protocols().joined(PingService.class).orElseThrow().ping(this, timeout);
     }
 
     @Override
@@ -508,8 +508,8 @@ final class HostedConnection implements HostConnection, LinkHandler {
 
     @Override
     public void close() {
-        passOver();
-        loop().execute(this::leave);
+        markClosing();
+        loop().execute(this::beginGracefulClose);
     }
 
     @Override

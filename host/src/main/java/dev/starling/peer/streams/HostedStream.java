@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * connection's event loop. The receive buffer is bounded by the window that the multiplexer has granted, and the send
  * buffer by the credit that it has given. The methods below are grouped by the thread that runs them.
  */
-final class HostedStream implements Stream, StreamUser {
-    private static final Duration FOR_EVER = Duration.ofDays(3650);
+final class HostedStream implements Stream, StreamListener {
+    private static final Duration FOREVER = Duration.ofDays(3650);
     private static final int READ_MAX = 64 << 10;
     /** Consumed bytes are reported in batches, because a window update is sent only after half a window (128 KiB). */
     private static final int REPORT_BYTES = 64 << 10;
@@ -43,22 +43,22 @@ final class HostedStream implements Stream, StreamUser {
     private final InBuffer in = new InBuffer();
     private final OutBuffer out = new OutBuffer();
     private final StreamMemory memory;
-    private Duration timeout = FOR_EVER;
+    private Duration timeout = FOREVER;
     private int credit;
     /** The credit that is available when nothing is waiting to be sent. */
     private int creditMax;
     /** The bytes received since the readers were last woken. */
-    private int untold;
+    private int unsignalledBytes;
 
     private int unreported;
     private boolean ended;
     private boolean readClosed;
     private boolean writeClosed;
-    private boolean finishSaid;
+    private boolean finishSent;
     private boolean pumping;
     private boolean told;
-    private final WriteCalls writes = new WriteCalls();
-    private @Nullable PeerException dead;
+    private final InFlightWrites writes = new InFlightWrites();
+    private @Nullable PeerException failure;
 
     HostedStream(HostedConnection connection, long number, String protocol, boolean outbound, StreamMemory memory) {
         this.connection = connection;
@@ -87,7 +87,7 @@ final class HostedStream implements Stream, StreamUser {
             left = data.remaining();
             InBuffer.Piece whole = InBuffer.whole(data);
             synchronized (lock) {
-                refused = readClosed || dead != null;
+                refused = readClosed || failure != null;
                 if (!refused && whole != null) {
                     in.add(whole);
                 } else if (!refused) {
@@ -97,35 +97,35 @@ final class HostedStream implements Stream, StreamUser {
             }
         }
         if (refused) {
-            connection.give(new ConnectionInput.Consumed(number, left));
+            connection.feed(new ConnectionInput.Consumed(number, left));
             return;
         }
         if (full) {
-            giveUp(PeerException.Code.BUSY, "was reset because there is no memory for its unread data", Shares.CODE);
+            abort(PeerException.Code.BUSY, "was reset because there is no memory for its unread data", Shares.CODE);
             return;
         }
-        if (untold == 0) {
-            connection.tellAtPause(this);
+        if (unsignalledBytes == 0) {
+            connection.wakeAfterBatch(this);
         }
-        untold += bytes;
-        if (untold >= WAKE_READER_BYTES) {
-            tellReader();
+        unsignalledBytes += bytes;
+        if (unsignalledBytes >= WAKE_READER_BYTES) {
+            wakeReader();
         }
     }
 
     /** Wakes the reader once for each batch, to avoid a context switch for every frame. */
-    void tellReader() {
-        if (untold > 0) {
-            untold = 0;
+    void wakeReader() {
+        if (unsignalledBytes > 0) {
+            unsignalledBytes = 0;
             readable.signal();
         }
     }
 
-    private void giveUp(PeerException.Code code, String why, String told) {
-        die(new PeerException(code, "the stream for " + protocol + " " + why), true);
-        connection.give(new ConnectionInput.Reset(number));
+    private void abort(PeerException.Code code, String why, String closeCode) {
+        markFailed(new PeerException(code, "the stream for " + protocol + " " + why), true);
+        connection.feed(new ConnectionInput.Reset(number));
         connection.forget(number);
-        connection.host().streamClosed(this, told);
+        connection.host().streamClosed(this, closeCode);
     }
 
     @Override
@@ -156,8 +156,8 @@ final class HostedStream implements Stream, StreamUser {
             whole = ended;
         }
         // Data that arrived before the remote FIN can still be read, as in go-yamux.
-        die(StreamFailures.reset(this, code), !whole || code.equals("refused"));
-        connection.host().streamClosed(this, StreamFailures.withoutNumber(code));
+        markFailed(StreamExceptions.reset(this, code), !whole || code.equals("refused"));
+        connection.host().streamClosed(this, StreamExceptions.withoutNumber(code));
     }
 
     @Override
@@ -168,7 +168,7 @@ final class HostedStream implements Stream, StreamUser {
     }
 
     /** Wakes blocked readers and refuses new writes because the peer is about to close. */
-    void stopWaiting() {
+    void interruptReaders() {
         synchronized (lock) {
             writes.close();
         }
@@ -192,9 +192,9 @@ final class HostedStream implements Stream, StreamUser {
 
     /** Ends the stream because the peer is closing: after its written data, or with a reset if a write was refused. */
     void end() {
-        WriteCalls.End how;
+        InFlightWrites.End how;
         synchronized (lock) {
-            how = writeClosed ? WriteCalls.End.WHOLE : writes.end();
+            how = writeClosed ? InFlightWrites.End.WHOLE : writes.end();
         }
         switch (how) {
             case LATER -> {}
@@ -204,26 +204,26 @@ final class HostedStream implements Stream, StreamUser {
     }
 
     @Override
-    public void lost(String code, String reason) {
-        die(new PeerException(PeerException.Code.CLOSED, "the connection is closed (" + code + "): " + reason), false);
+    public void connectionLost(String code, String reason) {
+        markFailed(new PeerException(PeerException.Code.CLOSED, "the connection is closed (" + code + "): " + reason), false);
         connection.host().streamClosed(this, code);
     }
 
     @Override
-    public void gone() {
-        die(new PeerException(PeerException.Code.CLOSED, "the stream for " + protocol + " has ended"), false);
+    public void released() {
+        markFailed(new PeerException(PeerException.Code.CLOSED, "the stream for " + protocol + " has ended"), false);
         connection.host().streamClosed(this, "finished");
     }
 
     /** Returns whether the application has finished with this stream. The remote side may still be open. */
     boolean isClosed() {
         synchronized (lock) {
-            return dead != null || (finishSaid && readClosed);
+            return failure != null || (finishSent && readClosed);
         }
     }
 
     /** Returns true only the first time, so that the end of the stream is reported once. */
-    boolean tellOnce() {
+    boolean claimCloseReport() {
         synchronized (lock) {
             boolean first = !told;
             told = true;
@@ -236,12 +236,12 @@ final class HostedStream implements Stream, StreamUser {
         return Math.min(WAKE_WRITER_BYTES, (creditMax + 1) / 2);
     }
 
-    private void die(PeerException cause, boolean discard) {
+    private void markFailed(PeerException cause, boolean discard) {
         synchronized (lock) {
-            if (dead != null) {
+            if (failure != null) {
                 return;
             }
-            dead = cause;
+            failure = cause;
             memory.empty();
             out.clear();
             if (discard) {
@@ -262,16 +262,16 @@ final class HostedStream implements Stream, StreamUser {
                 if (chunk == null) {
                     pumping = false;
                 }
-                finish = chunk == null && writeClosed && !finishSaid && dead == null;
-                finishSaid |= finish;
+                finish = chunk == null && writeClosed && !finishSent && failure == null;
+                finishSent |= finish;
             }
             if (chunk != null) {
-                connection.give(chunk.to(number));
+                connection.feed(chunk.to(number));
                 OutBuffer.recycle(chunk);
                 continue;
             }
             if (finish) {
-                connection.give(new ConnectionInput.Finish(number));
+                connection.feed(new ConnectionInput.Finish(number));
             }
             return;
         }
@@ -284,7 +284,7 @@ final class HostedStream implements Stream, StreamUser {
             unreported = 0;
         }
         if (bytes > 0) {
-            connection.give(new ConnectionInput.Consumed(number, bytes));
+            connection.feed(new ConnectionInput.Consumed(number, bytes));
         }
     }
 
@@ -314,7 +314,7 @@ final class HostedStream implements Stream, StreamUser {
             whole = in.takeWhole(length);
             bytes = whole == null ? in.take(into, offset, length) : whole.length();
             if (bytes == 0) {
-                bytes = nothingMore();
+                bytes = endOfStreamOrThrow();
                 report = isRestToReport();
             } else {
                 report = count(bytes);
@@ -341,16 +341,16 @@ final class HostedStream implements Stream, StreamUser {
 
     /** Returns whether unreported bytes make the multiplexer retain the ended stream. The caller holds the lock. */
     private boolean isRestToReport() {
-        return unreported > 0 && dead == null;
+        return unreported > 0 && failure == null;
     }
 
-    private int nothingMore() {
+    private int endOfStreamOrThrow() {
         if (ended && !readClosed) {
             return -1;
         }
-        PeerException cause = dead;
+        PeerException cause = failure;
         if (cause != null) {
-            throw StreamFailures.again(cause);
+            throw StreamExceptions.withCallerStack(cause);
         }
         throw new PeerException(
                 PeerException.Code.CLOSED,
@@ -361,13 +361,13 @@ final class HostedStream implements Stream, StreamUser {
 
     private void awaitReadable() {
         if (!readable.await(this::isReadable, timeout)) {
-            throw StreamFailures.late(this, "nothing to read", timeout);
+            throw StreamExceptions.timedOut(this, "nothing to read", timeout);
         }
     }
 
     private boolean isReadable() {
         synchronized (lock) {
-            return in.size() > 0 || ended || readClosed || writes.closing() || dead != null;
+            return in.size() > 0 || ended || readClosed || writes.closing() || failure != null;
         }
     }
 
@@ -379,7 +379,7 @@ final class HostedStream implements Stream, StreamUser {
         synchronized (lock) {
             bytes = new byte[Math.min(READ_MAX, in.size())];
             if (bytes.length == 0) {
-                nothingMore();
+                endOfStreamOrThrow();
                 report = isRestToReport();
             } else {
                 in.take(bytes, 0, bytes.length);
@@ -425,16 +425,16 @@ final class HostedStream implements Stream, StreamUser {
     public void write(byte[] from, int offset, int length) {
         Objects.checkFromIndexSize(offset, length, from.length);
         synchronized (lock) {
-            refuseWriting();
+            checkWritable();
             writes.begin();
         }
         try {
-            connection.writes(length);
+            connection.beforeWrite(length);
             writeAll(from, offset, offset + length);
         } finally {
             boolean last;
             synchronized (lock) {
-                last = writes.over();
+                last = writes.finish();
             }
             if (last) {
                 end();
@@ -447,7 +447,7 @@ final class HostedStream implements Stream, StreamUser {
         do {
             int left = end - at;
             if (!writable.await(() -> isWritable(left), timeout)) {
-                throw StreamFailures.late(this, "no room to write", timeout);
+                throw StreamExceptions.timedOut(this, "no room to write", timeout);
             }
             int bytes;
             synchronized (writers) {
@@ -461,7 +461,7 @@ final class HostedStream implements Stream, StreamUser {
     /** Takes up to {@code wanted} bytes of credit and returns the amount taken. */
     private int reserve(int wanted) {
         synchronized (lock) {
-            refuseWriting();
+            checkWritable();
             int bytes = Math.min(wanted, credit);
             credit -= bytes;
             return bytes;
@@ -481,7 +481,7 @@ final class HostedStream implements Stream, StreamUser {
             OutBuffer.Chunk whole = OutBuffer.whole(from, at, end - at);
             boolean start;
             synchronized (lock) {
-                refuseWriting();
+                checkWritable();
                 if (whole == null) {
                     out.put(from, at, end - at);
                     at = end;
@@ -500,14 +500,14 @@ final class HostedStream implements Stream, StreamUser {
 
     private boolean isWritable(int bytes) {
         synchronized (lock) {
-            return credit >= Math.min(bytes, wakeBytes()) || writeClosed || dead != null;
+            return credit >= Math.min(bytes, wakeBytes()) || writeClosed || failure != null;
         }
     }
 
-    private void refuseWriting() {
-        PeerException cause = dead;
+    private void checkWritable() {
+        PeerException cause = failure;
         if (cause != null) {
-            throw StreamFailures.again(cause);
+            throw StreamExceptions.withCallerStack(cause);
         }
         if (writeClosed) {
             throw new PeerException(
@@ -519,7 +519,7 @@ final class HostedStream implements Stream, StreamUser {
     public void closeWrite() {
         boolean start;
         synchronized (lock) {
-            if (writeClosed || dead != null) {
+            if (writeClosed || failure != null) {
                 return;
             }
             writeClosed = true;
@@ -544,27 +544,27 @@ final class HostedStream implements Stream, StreamUser {
             }
             in.clear();
             memory.empty();
-            if (dead != null) {
+            if (failure != null) {
                 return;
             }
         }
         readable.signal();
         connection.loop().execute(() -> {
             report();
-            connection.give(new ConnectionInput.StopReading(number));
+            connection.feed(new ConnectionInput.StopReading(number));
         });
     }
 
     @Override
     public void reset() {
         synchronized (lock) {
-            if (dead != null) {
+            if (failure != null) {
                 return;
             }
         }
-        die(new PeerException(PeerException.Code.RESET, "the stream for " + protocol + " was reset locally"), true);
+        markFailed(new PeerException(PeerException.Code.RESET, "the stream for " + protocol + " was reset locally"), true);
         connection.loop().execute(() -> {
-            connection.give(new ConnectionInput.Reset(number));
+            connection.feed(new ConnectionInput.Reset(number));
             connection.forget(number);
             connection.host().streamClosed(this, "reset-here");
         });
@@ -572,17 +572,17 @@ final class HostedStream implements Stream, StreamUser {
 
     @Override
     public void timeout(Duration each) {
-        timeout = each.isZero() ? FOR_EVER : each;
+        timeout = each.isZero() ? FOREVER : each;
     }
 
     @Override
     public InputStream input() {
-        return new StreamBytes.In(this);
+        return new JavaIoAdapters.In(this);
     }
 
     @Override
     public OutputStream output() {
-        return new StreamBytes.Out(this);
+        return new JavaIoAdapters.Out(this);
     }
 
     @Override

@@ -25,8 +25,8 @@ class FailingCodeTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
     private final MemoryNet net = new MemoryNet();
-    private final StreamHost one = net.host(1);
-    private final StreamHost two = net.host(2);
+    private final Libp2pHost one = net.host(1);
+    private final Libp2pHost two = net.host(2);
 
     @AfterEach
     void close() {

@@ -42,24 +42,24 @@ final class MemoryNet implements AutoCloseable {
         loopThread = thread;
         return thread;
     });
-    private final List<StreamHost> hosts = new ArrayList<>();
+    private final List<Libp2pHost> hosts = new ArrayList<>();
     private final List<Throwable> failures = new ArrayList<>();
     private volatile @Nullable Thread loopThread;
     private int ports = 1000;
 
-    StreamHost host(int seed) {
+    Libp2pHost host(int seed) {
         return host(seed, YamuxConfig.DEFAULT, SwarmConfig.DEFAULT);
     }
 
-    StreamHost host(int seed, YamuxConfig yamux, SwarmConfig swarm) {
+    Libp2pHost host(int seed, YamuxConfig yamux, SwarmConfig swarm) {
         return host(seed, options -> options.yamux(y -> yamux).swarm(s -> swarm));
     }
 
-    StreamHost host(int seed, UnaryOperator<PeerOptions> change) {
+    Libp2pHost host(int seed, UnaryOperator<PeerOptions> change) {
         PeerOptions set =
                 change.apply(new PeerOptions().security(List.of("noise")).listen("/ip4/127.0.0.1/tcp/" + ++ports));
         HostOptions options = new HostOptions(Identity.generate(new SplittableRandom(seed)), set, "test/1");
-        StreamHost host = new StreamHost(options, new Driver());
+        Libp2pHost host = new Libp2pHost(options, new Driver());
         host.listen();
         hosts.add(host);
         return host;
@@ -71,7 +71,7 @@ final class MemoryNet implements AutoCloseable {
 
     @Override
     public void close() {
-        hosts.forEach(StreamHost::close);
+        hosts.forEach(Libp2pHost::close);
         executor.shutdownNow();
     }
 

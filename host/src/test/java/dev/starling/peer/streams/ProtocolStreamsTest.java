@@ -31,8 +31,8 @@ class ProtocolStreamsTest {
     private static final String TALK = "/talk/1";
 
     private final MemoryNet net = new MemoryNet();
-    private final StreamHost one = net.host(1);
-    private final StreamHost two = net.host(2);
+    private final Libp2pHost one = net.host(1);
+    private final Libp2pHost two = net.host(2);
     private final StringBuffer heard = new StringBuffer();
 
     @AfterEach

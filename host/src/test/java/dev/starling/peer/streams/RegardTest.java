@@ -33,18 +33,18 @@ class RegardTest {
         assertThat(net.failures()).isEmpty();
     }
 
-    private static Connection connect(StreamHost from, StreamHost to) {
+    private static Connection connect(Libp2pHost from, Libp2pHost to) {
         return from.connect(Optional.empty(), to.addresses(), false, SOON);
     }
 
-    private static PeerId id(StreamHost host) {
+    private static PeerId id(Libp2pHost host) {
         return host.addresses().getFirst().peerId().orElseThrow();
     }
 
     @Test
     void a_banned_peer_loses_its_connections_and_is_neither_dialed_nor_admitted_until_the_ban_is_lifted() {
-        StreamHost host = net.host(1);
-        StreamHost other = net.host(2);
+        Libp2pHost host = net.host(1);
+        Libp2pHost other = net.host(2);
         Connection before = connect(host, other);
         host.ban(before.remote(), LONG);
         Eventually.holds(() -> !before.isOpen());
@@ -60,7 +60,7 @@ class RegardTest {
     @Test
     void where_there_are_too_many_connections_those_of_tagged_and_protected_peers_stay() {
         Trimming trimming = new Trimming(new Marks(9, 9), new Marks(2, 2), 500_000_000L, 1);
-        StreamHost host =
+        Libp2pHost host =
                 net.host(1, o -> o.swarm(s -> s.connections(s.connections().trimming(trimming))));
         List<Connection> made = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
@@ -79,10 +79,10 @@ class RegardTest {
     @Test
     void a_gate_is_asked_before_a_dial_for_who_comes_in_and_for_who_has_proven_who_it_is() {
         List<String> asked = new CopyOnWriteArrayList<>();
-        StreamHost friend = net.host(1);
-        StreamHost stranger = net.host(2);
+        Libp2pHost friend = net.host(1);
+        Libp2pHost stranger = net.host(2);
         PeerId strange = id(stranger);
-        StreamHost host = net.host(
+        Libp2pHost host = net.host(
                 3,
                 o -> o.gate((remote, peer, outbound) -> {
                     asked.add((outbound ? "out " : "in ") + peer.isPresent());

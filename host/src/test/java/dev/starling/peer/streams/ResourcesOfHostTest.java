@@ -43,7 +43,7 @@ class ResourcesOfHostTest {
         return new Limit(Count.ANY_NUMBER, new Count(in, out, in + out), MIB);
     }
 
-    private static Connection connect(StreamHost from, StreamHost to) {
+    private static Connection connect(Libp2pHost from, Libp2pHost to) {
         return from.connect(Optional.empty(), to.addresses(), true, SOON);
     }
 
@@ -54,7 +54,7 @@ class ResourcesOfHostTest {
     }
 
     /** What is in use; what was refused stands aside. */
-    private static SortedMap<String, Long> inUse(StreamHost host) {
+    private static SortedMap<String, Long> inUse(Libp2pHost host) {
         SortedMap<String, Long> use = host.counters();
         use.keySet().removeIf(name -> !name.startsWith("resources.") || name.startsWith("resources.refused."));
         return use;
@@ -66,8 +66,8 @@ class ResourcesOfHostTest {
 
     @Test
     void an_inbound_connection_beyond_the_limit_is_refused_with_a_reason_and_room_comes_back() {
-        StreamHost host = net.host(1, o -> o.resources(limits -> limits.system(connections(1, 1))));
-        StreamHost other = net.host(2);
+        Libp2pHost host = net.host(1, o -> o.resources(limits -> limits.system(connections(1, 1))));
+        Libp2pHost other = net.host(2);
         AtomicReference<ConnectionEvent.Refused> refused = new AtomicReference<>();
         host.onEvent(event -> {
             if (event instanceof ConnectionEvent.Refused one) {
@@ -83,15 +83,15 @@ class ResourcesOfHostTest {
         assertThat(host.counters()).containsEntry("resources.refused.resources.system.connections.in", 1L);
         first.close();
         Eventually.holds(() -> inUse(host).isEmpty());
-        StreamHost third = net.host(3);
+        Libp2pHost third = net.host(3);
         assertThat(connect(third, host).isOpen()).isTrue();
     }
 
     @Test
     void a_dial_beyond_the_limit_is_answered_with_the_reason_and_the_address_is_not_blamed() {
-        StreamHost host = net.host(1, o -> o.resources(limits -> limits.system(connections(1, 1))));
-        StreamHost two = net.host(2);
-        StreamHost three = net.host(3);
+        Libp2pHost host = net.host(1, o -> o.resources(limits -> limits.system(connections(1, 1))));
+        Libp2pHost two = net.host(2);
+        Libp2pHost three = net.host(3);
         Connection first = connect(host, two);
         assertThatThrownBy(() -> connect(host, three))
                 .satisfies(e -> assertThat(code(e)).isEqualTo("UNREACHABLE"))
@@ -104,8 +104,8 @@ class ResourcesOfHostTest {
     @Test
     @Tag("system")
     void a_peer_has_no_more_connections_than_its_share() {
-        StreamHost host = net.host(1, o -> o.resources(limits -> limits.peer(connections(1, 1))));
-        StreamHost other = net.host(2);
+        Libp2pHost host = net.host(1, o -> o.resources(limits -> limits.peer(connections(1, 1))));
+        Libp2pHost other = net.host(2);
         connect(other, host);
         Connection second = connect(other, host);
         Eventually.holds(() -> !second.isOpen());
@@ -116,7 +116,7 @@ class ResourcesOfHostTest {
     @Test
     void a_peer_has_no_more_streams_of_a_protocol_than_its_share_and_other_protocols_go_on() throws Exception {
         CountDownLatch end = new CountDownLatch(1);
-        StreamHost host = net.host(1, o -> o.resources(limits -> limits.protocolOfPeer("/few/1", streams(2, 2))));
+        Libp2pHost host = net.host(1, o -> o.resources(limits -> limits.protocolOfPeer("/few/1", streams(2, 2))));
         host.handle("/few/1", stream -> {
             stream.write(new byte[] {1});
             end.await();
@@ -143,7 +143,7 @@ class ResourcesOfHostTest {
     /** Two are allowed, but others that ended may still count here, and js-libp2p pings beside its users. */
     @Test
     void a_peer_has_eight_ping_streams_open_at_most() {
-        StreamHost host = net.host(1);
+        Libp2pHost host = net.host(1);
         Connection connection = connect(net.host(2), host);
         byte[] ping = new byte[32];
         for (int i = 0; i < 8; i++) {
@@ -162,8 +162,8 @@ class ResourcesOfHostTest {
 
     @Test
     void a_stream_of_ours_beyond_the_limit_is_refused_with_the_reason() {
-        StreamHost host = net.host(1, o -> o.resources(limits -> limits.protocolOfPeer("/few/1", streams(2, 1))));
-        StreamHost other = net.host(2);
+        Libp2pHost host = net.host(1, o -> o.resources(limits -> limits.protocolOfPeer("/few/1", streams(2, 1))));
+        Libp2pHost other = net.host(2);
         other.handle("/few/1", Stream::read);
         Connection connection = connect(host, other);
         Stream first = connection.open("/few/1");
@@ -178,7 +178,7 @@ class ResourcesOfHostTest {
     @Test
     void what_waits_to_be_read_is_counted_and_a_stream_without_memory_is_reset_alone() throws Exception {
         CountDownLatch read = new CountDownLatch(1);
-        StreamHost host = net.host(
+        Libp2pHost host = net.host(
                 1,
                 o -> o.resources(limits ->
                         limits.protocolOfPeer("/slow/1", new Limit(Count.ANY_NUMBER, new Count(9, 9, 9), 200 << 10))));
@@ -209,8 +209,8 @@ class ResourcesOfHostTest {
 
     @Test
     void nothing_is_left_behind_by_streams_and_connections_however_they_end() {
-        StreamHost one = net.host(1);
-        StreamHost two = net.host(2);
+        Libp2pHost one = net.host(1);
+        Libp2pHost two = net.host(2);
         two.handle("/echo/1", stream -> stream.write(stream.readAll(1 << 20)));
         two.handle("/throws/1", stream -> {
             throw new PeerException(PeerException.Code.UNSUPPORTED, "as it is meant to");

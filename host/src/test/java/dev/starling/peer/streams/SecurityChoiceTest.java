@@ -23,7 +23,7 @@ class SecurityChoiceTest {
     private static final String ADDRESS = "/ip4/127.0.0.1/tcp/99";
 
     private final MemoryNet net = new MemoryNet();
-    private final StreamHost dialer = net.host(1, options -> options.security(List.of("noise", "tls")));
+    private final Libp2pHost dialer = net.host(1, options -> options.security(List.of("noise", "tls")));
     private final List<ConnectionEvent> seen = new CopyOnWriteArrayList<>();
 
     @AfterEach
@@ -32,8 +32,8 @@ class SecurityChoiceTest {
         assertThat(net.failures()).isEmpty();
     }
 
-    private StreamHost listener(String... security) {
-        StreamHost host =
+    private Libp2pHost listener(String... security) {
+        Libp2pHost host =
                 net.host(2, options -> options.security(List.of(security)).listen(ADDRESS));
         host.onEvent(seen::add);
         return host;
@@ -59,7 +59,7 @@ class SecurityChoiceTest {
 
     @Test
     void who_speaks_something_else_than_before_is_asked_for_all_and_remembered_anew() {
-        StreamHost before = listener("tls");
+        Libp2pHost before = listener("tls");
         assertThat(connect().security()).isEqualTo("/tls/1.0.0");
         before.close();
         listener("noise");
@@ -72,11 +72,11 @@ class SecurityChoiceTest {
     /** Some systems throw away what has come when the connection is reset, and with it the refusal. */
     @Test
     void what_led_to_a_reset_is_not_proposed_alone_again() {
-        StreamHost before = listener("tls");
+        Libp2pHost before = listener("tls");
         assertThat(connect().security()).isEqualTo("/tls/1.0.0");
         before.close();
         AtomicBoolean welcome = new AtomicBoolean();
-        StreamHost after = net.host(
+        Libp2pHost after = net.host(
                 2,
                 options -> options.security(List.of("noise"))
                         .listen(ADDRESS)

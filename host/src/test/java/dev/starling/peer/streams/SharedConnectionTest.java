@@ -35,8 +35,8 @@ class SharedConnectionTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
     private final MemoryNet net = new MemoryNet();
-    private final StreamHost one = net.host(1);
-    private final StreamHost two = net.host(2);
+    private final Libp2pHost one = net.host(1);
+    private final Libp2pHost two = net.host(2);
 
     @AfterEach
     void nothing_failed_on_the_way() {
@@ -96,7 +96,7 @@ class SharedConnectionTest {
         AtomicInteger open = new AtomicInteger();
         AtomicInteger opened = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
-        two.serve(PingResponder.PROTOCOL, new Service.Layered(connection -> {
+        two.serve(PingResponder.PROTOCOL, new InboundStreamHandler.NonBlocking(connection -> {
             opened.incrementAndGet();
             most.accumulateAndGet(open.incrementAndGet(), Math::max);
             return new StreamUse<>(new PingResponder(), atEnd(open::decrementAndGet));
@@ -114,7 +114,7 @@ class SharedConnectionTest {
     void other_bytes_than_those_that_were_sent_are_no_answer_to_a_ping() {
         two.serve(
                 PingResponder.PROTOCOL,
-                new Service.Layered(connection -> new StreamUse<>(new FlippedBit(), atEnd(() -> {}))));
+                new InboundStreamHandler.NonBlocking(connection -> new StreamUse<>(new FlippedBit(), atEnd(() -> {}))));
         Connection connection = connect();
         assertThatThrownBy(() -> connection.ping(SOON))
                 .isInstanceOf(PeerException.class)
@@ -144,7 +144,7 @@ class SharedConnectionTest {
         AtomicInteger open = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
         ConcurrentLinkedQueue<List<String>> heard = new ConcurrentLinkedQueue<>();
-        one.serve(IdentifyMessage.PUSH_PROTOCOL, new Service.Layered(connection -> {
+        one.serve(IdentifyMessage.PUSH_PROTOCOL, new InboundStreamHandler.NonBlocking(connection -> {
             most.accumulateAndGet(open.incrementAndGet(), Math::max);
             return new StreamUse<>(new IdentifyReceiver(), new StreamUse.Result<IdentifyMessage>() {
                 @Override
@@ -177,7 +177,7 @@ class SharedConnectionTest {
     void a_push_that_was_refused_is_made_again() {
         AtomicInteger asked = new AtomicInteger();
         ConcurrentLinkedQueue<List<String>> heard = new ConcurrentLinkedQueue<>();
-        one.serve(IdentifyMessage.PUSH_PROTOCOL, new Service.Blocking(stream -> {
+        one.serve(IdentifyMessage.PUSH_PROTOCOL, new InboundStreamHandler.Blocking(stream -> {
             if (asked.incrementAndGet() <= 2) {
                 stream.reset();
             } else {

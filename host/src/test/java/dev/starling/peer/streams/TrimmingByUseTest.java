@@ -22,12 +22,12 @@ class TrimmingByUseTest {
     void a_connection_in_use_stays_and_an_older_one_without_streams_goes() {
         try (MemoryNet net = new MemoryNet()) {
             Trimming trimming = new Trimming(new Marks(9, 9), new Marks(2, 2), GRACE_NS, 1);
-            StreamHost host =
+            Libp2pHost host =
                     net.host(1, o -> o.swarm(s -> s.connections(s.connections().trimming(trimming))));
             Connection idle = connect(host, net.host(2));
             Connection[] used = new Connection[2];
             for (int i = 0; i < used.length; i++) {
-                StreamHost other = net.host(3 + i);
+                Libp2pHost other = net.host(3 + i);
                 other.handle("/wait/1", Stream::read);
                 used[i] = connect(host, other);
                 used[i].open("/wait/1").write(new byte[0]);
@@ -44,11 +44,11 @@ class TrimmingByUseTest {
         }
     }
 
-    private static Connection connect(StreamHost from, StreamHost to) {
+    private static Connection connect(Libp2pHost from, Libp2pHost to) {
         return from.connect(Optional.empty(), to.addresses(), false, SOON);
     }
 
-    private static void connect(StreamHost from, Connection to) {
+    private static void connect(Libp2pHost from, Connection to) {
         from.connect(Optional.of(to.remote()), java.util.List.of(), false, SOON);
     }
 }

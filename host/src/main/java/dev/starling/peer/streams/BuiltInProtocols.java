@@ -1,0 +1,17 @@
+package dev.starling.peer.streams;
+
+import dev.starling.peer.host.WorldDriver;
+import dev.starling.peer.link.LinkLoop;
+import dev.starling.peer.protocol.HostProtocol;
+import dev.starling.peer.streams.known.OpenedRecords;
+import dev.starling.peer.streams.self.SelfDescription;
+import java.util.List;
+
+/** Creates the protocols that every host runs: identify and ping. */
+final class BuiltInProtocols {
+    private BuiltInProtocols() {}
+
+    static List<HostProtocol> of(SelfDescription self, OpenedRecords records, LinkLoop home, WorldDriver driver) {
+        return List.of(new IdentifyService(self, records), new PingService(home, driver::waitPoint));
+    }
+}
