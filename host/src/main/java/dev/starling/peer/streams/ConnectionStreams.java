@@ -3,7 +3,7 @@ package dev.starling.peer.streams;
 import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.streams.PendingStreamOpens.OpenRequest;
-import dev.starling.peer.streams.buffer.Backlog;
+import dev.starling.peer.streams.buffer.LazyQueue;
 import dev.starling.peer.streams.share.Shares;
 import dev.starling.peer.streams.share.StreamMemory;
 import dev.starling.peer.streams.share.StreamShares;
@@ -33,7 +33,7 @@ final class ConnectionStreams {
     private final Runnable useChanged;
     private final PendingStreamOpens pendingOpens = new PendingStreamOpens();
     /** The streams with new data whose readers have not been woken yet. */
-    private final Backlog<HostedStream> unsignalled = new Backlog<>();
+    private final LazyQueue<HostedStream> unsignalled = new LazyQueue<>();
 
     private volatile int count;
 

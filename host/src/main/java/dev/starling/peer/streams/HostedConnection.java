@@ -22,7 +22,7 @@ import dev.starling.peer.protocol.StreamLink;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peer.protocol.Traffic;
 import dev.starling.peer.streams.PendingStreamOpens.OpenRequest;
-import dev.starling.peer.streams.buffer.Backlog;
+import dev.starling.peer.streams.buffer.LazyQueue;
 import dev.starling.peer.streams.share.Shares;
 import dev.starling.resources.ConnectionScope;
 import dev.starling.resources.Refusal;
@@ -60,7 +60,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
     private final LinkWriter writer;
     private final GracefulClose gracefulClose;
     /** The inputs that wait until the machine has finished the current one. */
-    private final Backlog<ConnectionInput> later = new Backlog<>();
+    private final LazyQueue<ConnectionInput> later = new LazyQueue<>();
 
     private final ConnectionStreams streams;
     private final IdentifyPushState pushState;

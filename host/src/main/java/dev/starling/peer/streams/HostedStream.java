@@ -4,8 +4,8 @@ import dev.starling.peer.Connection;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Stream;
 import dev.starling.peer.host.WaitPoint;
-import dev.starling.peer.streams.buffer.InBuffer;
-import dev.starling.peer.streams.buffer.OutBuffer;
+import dev.starling.peer.streams.buffer.ReceiveBuffer;
+import dev.starling.peer.streams.buffer.SendBuffer;
 import dev.starling.peer.streams.share.Shares;
 import dev.starling.peer.streams.share.StreamMemory;
 import dev.starling.swarm.ConnectionInput;
@@ -40,8 +40,8 @@ final class HostedStream implements Stream, StreamListener {
     private final Object writers = new Object();
     private final WaitPoint readable;
     private final WaitPoint writable;
-    private final InBuffer in = new InBuffer();
-    private final OutBuffer out = new OutBuffer();
+    private final ReceiveBuffer in = new ReceiveBuffer();
+    private final SendBuffer out = new SendBuffer();
     private final StreamMemory memory;
     private Duration timeout = FOREVER;
     private int credit;
@@ -85,7 +85,7 @@ final class HostedStream implements Stream, StreamListener {
         while (data.hasRemaining() && !refused && !full) {
             // Bytes that were buffered before a concurrent closeRead are reported by that call.
             left = data.remaining();
-            InBuffer.Piece whole = InBuffer.whole(data);
+            ReceiveBuffer.Piece whole = ReceiveBuffer.copyLargePiece(data);
             synchronized (lock) {
                 refused = readClosed || failure != null;
                 if (!refused && whole != null) {
@@ -255,7 +255,7 @@ final class HostedStream implements Stream, StreamListener {
     /** Passes the written data to the multiplexer, followed by the FIN if the stream is closed for writing. */
     private void pump() {
         while (true) {
-            OutBuffer.Chunk chunk;
+            SendBuffer.Chunk chunk;
             boolean finish;
             synchronized (lock) {
                 chunk = out.poll();
@@ -267,7 +267,7 @@ final class HostedStream implements Stream, StreamListener {
             }
             if (chunk != null) {
                 connection.feed(chunk.to(number));
-                OutBuffer.recycle(chunk);
+                SendBuffer.recycle(chunk);
                 continue;
             }
             if (finish) {
@@ -309,7 +309,7 @@ final class HostedStream implements Stream, StreamListener {
         awaitReadable();
         int bytes;
         boolean report;
-        InBuffer.Piece whole;
+        ReceiveBuffer.Piece whole;
         synchronized (lock) {
             whole = in.takeWhole(length);
             bytes = whole == null ? in.take(into, offset, length) : whole.length();
@@ -473,12 +473,12 @@ final class HostedStream implements Stream, StreamListener {
         int at = offset;
         int end = offset + length;
         while (at < end) {
-            if (end - at >= OutBuffer.WHOLE_BYTES) {
+            if (end - at >= SendBuffer.WHOLE_BYTES) {
                 synchronized (lock) {
                     at += out.fill(from, at, end - at);
                 }
             }
-            OutBuffer.Chunk whole = OutBuffer.whole(from, at, end - at);
+            SendBuffer.Chunk whole = SendBuffer.copyLargeChunk(from, at, end - at);
             boolean start;
             synchronized (lock) {
                 checkWritable();

@@ -10,17 +10,17 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-class OutBufferTest {
+class SendBufferTest {
     /** A frame of 65,519 bytes without its header: with the tag one Noise message. */
     private static final int FULL = 65_507;
 
-    private final OutBuffer buffer = new OutBuffer();
+    private final SendBuffer buffer = new SendBuffer();
     private final ByteArrayOutputStream taken = new ByteArrayOutputStream();
 
     /** The lengths of all chunks, each taken and given back. */
     private List<Integer> drain() {
         List<Integer> lengths = new ArrayList<>();
-        for (OutBuffer.Chunk chunk = buffer.poll(); chunk != null; chunk = buffer.poll()) {
+        for (SendBuffer.Chunk chunk = buffer.poll(); chunk != null; chunk = buffer.poll()) {
             ConnectionInput.Write write = chunk.to(7);
             assertThat(write.headroomBytes()).isEqualTo(12);
             assertThat(write.data().position()).isEqualTo(12);
@@ -29,7 +29,7 @@ class OutBufferTest {
             data.get(bytes);
             taken.writeBytes(bytes);
             lengths.add(bytes.length);
-            OutBuffer.recycle(chunk);
+            SendBuffer.recycle(chunk);
         }
         return lengths;
     }

@@ -8,12 +8,12 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /** The send buffer of a stream, which stores written bytes in pooled chunks. Small writes share a chunk. */
-public final class OutBuffer {
+public final class SendBuffer {
     private static final int SMALL_BYTES = 1 << 10;
     /** The space in front of a chunk's data for a frame header. */
     private static final int HEADROOM_BYTES = MuxInput.Write.HEADROOM_BYTES;
     /** With the header and a 16-byte tag, a full chunk is one Noise message of 65,535 bytes. */
-    private static final int END_MAX = Chunks.BYTES - 17;
+    private static final int END_MAX = ChunkPool.BYTES - 17;
 
     /** The amount of data from which bytes are copied outside the stream's lock. */
     public static final int WHOLE_BYTES = 16 << 10;
@@ -56,7 +56,7 @@ public final class OutBuffer {
             // More data is likely to follow a full chunk, so use a large chunk and avoid a small frame for the tail of
             // a write.
             boolean small = end - at <= SMALL_BYTES && waiting.isEmpty();
-            Chunk chunk = new Chunk(small ? new byte[HEADROOM_BYTES + SMALL_BYTES] : Chunks.take());
+            Chunk chunk = new Chunk(small ? new byte[HEADROOM_BYTES + SMALL_BYTES] : ChunkPool.take());
             at += chunk.fill(from, at, end - at);
             waiting.addLast(chunk);
         }
@@ -68,7 +68,7 @@ public final class OutBuffer {
         return last == null ? 0 : last.fill(from, offset, length);
     }
 
-    /** Appends a chunk that {@link #whole} has created. */
+    /** Appends a chunk that {@link #copyLargeChunk} has created. */
     public void add(Chunk chunk) {
         waiting.addLast(chunk);
     }
@@ -78,11 +78,11 @@ public final class OutBuffer {
      *
      * @return the chunk, or null if the data is too small for a chunk of its own
      */
-    public static @Nullable Chunk whole(byte[] from, int offset, int length) {
+    public static @Nullable Chunk copyLargeChunk(byte[] from, int offset, int length) {
         if (length < WHOLE_BYTES) {
             return null;
         }
-        Chunk chunk = new Chunk(Chunks.take());
+        Chunk chunk = new Chunk(ChunkPool.take());
         chunk.fill(from, offset, length);
         return chunk;
     }
@@ -94,7 +94,7 @@ public final class OutBuffer {
 
     /** Returns a consumed chunk's array to the pool. */
     public static void recycle(Chunk chunk) {
-        Chunks.giveBack(chunk.data);
+        ChunkPool.release(chunk.data);
     }
 
     public long bytes() {

@@ -8,8 +8,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** What was put in comes out, in order and in any portions. */
-final class InBufferTest {
-    private final InBuffer buffer = new InBuffer();
+final class ReceiveBufferTest {
+    private final ReceiveBuffer buffer = new ReceiveBuffer();
 
     @Test
     void bytes_come_out_in_order_however_they_are_cut() {
@@ -24,7 +24,7 @@ final class InBufferTest {
                     random.nextBytes(piece);
                     in.writeBytes(piece);
                     ByteBuffer data = ByteBuffer.wrap(piece);
-                    for (InBuffer.Piece whole = InBuffer.whole(data); whole != null; whole = InBuffer.whole(data)) {
+                    for (ReceiveBuffer.Piece whole = ReceiveBuffer.copyLargePiece(data); whole != null; whole = ReceiveBuffer.copyLargePiece(data)) {
                         buffer.add(whole);
                     }
                     buffer.put(data);
@@ -42,7 +42,7 @@ final class InBufferTest {
     }
 
     private void take(int wanted, ByteArrayOutputStream out) {
-        InBuffer.Piece whole = buffer.takeWhole(wanted);
+        ReceiveBuffer.Piece whole = buffer.takeWhole(wanted);
         if (whole != null) {
             byte[] into = new byte[whole.length() + 5];
             assertThat(whole.length()).isLessThanOrEqualTo(wanted);

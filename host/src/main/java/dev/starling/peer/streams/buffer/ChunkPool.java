@@ -8,14 +8,14 @@ import java.util.concurrent.BlockingQueue;
  * the connection's event loop returns it. Busy streams therefore create no garbage, and idle streams hold no memory.
  * This class is thread-safe.
  */
-public final class Chunks {
+public final class ChunkPool {
     /** The length of a chunk. One chunk with a frame header fills a Noise message of the maximum size. */
     public static final int BYTES = 64 << 10;
 
     private static final int SPARE_MAX = 32;
     private static final BlockingQueue<byte[]> SPARE = new ArrayBlockingQueue<>(SPARE_MAX);
 
-    private Chunks() {}
+    private ChunkPool() {}
 
     /** Returns a chunk with arbitrary content. */
     public static byte[] take() {
@@ -24,7 +24,7 @@ public final class Chunks {
     }
 
     /** Returns an unused chunk to the pool. Arrays of any other length are ignored. */
-    public static void giveBack(byte[] chunk) {
+    public static void release(byte[] chunk) {
         if (chunk.length == BYTES) {
             SPARE.offer(chunk);
         }

@@ -5,7 +5,7 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /** A FIFO queue that holds no memory while it is empty, because each connection has several. */
-public final class Backlog<T> {
+public final class LazyQueue<T> {
     private @Nullable Deque<T> waiting;
 
     public void add(T value) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The receive buffer of a stream, which stores unread bytes in chunks. The receive window bounds its size. When it is
  * empty, it retains at most one small chunk, so idle streams use little memory.
  */
-public final class InBuffer {
+public final class ReceiveBuffer {
     private static final int FIRST_BYTES = 1 << 10;
     /** The amount of data from which a pooled chunk is used. Less data occupies at most a few times its own size. */
     private static final int LARGE_BYTES = 8 << 10;
@@ -18,7 +18,7 @@ public final class InBuffer {
      * The amount of data from which bytes are copied outside the stream's lock. Such a piece fills at least half a
      * chunk.
      */
-    private static final int WHOLE_BYTES = Chunks.BYTES / 2;
+    private static final int WHOLE_BYTES = ChunkPool.BYTES / 2;
 
     /** A contiguous part of the received data. */
     public static final class Piece {
@@ -44,7 +44,7 @@ public final class InBuffer {
         /** Copies the whole piece and releases its chunk. The caller that removed the piece calls this once. */
         public void moveTo(byte[] into, int offset) {
             System.arraycopy(data, start, into, offset, length());
-            Chunks.giveBack(data);
+            ChunkPool.release(data);
         }
     }
 
@@ -63,16 +63,16 @@ public final class InBuffer {
      *
      * @return the piece, or null if the remaining data is too small for a piece of its own
      */
-    public static @Nullable Piece whole(ByteBuffer data) {
+    public static @Nullable Piece copyLargePiece(ByteBuffer data) {
         if (data.remaining() < WHOLE_BYTES) {
             return null;
         }
-        Piece piece = new Piece(Chunks.take());
+        Piece piece = new Piece(ChunkPool.take());
         piece.fill(data);
         return piece;
     }
 
-    /** Appends a piece that {@link #whole} has created. */
+    /** Appends a piece that {@link #copyLargePiece} has created. */
     public void add(Piece piece) {
         pieces.addLast(piece);
         size += piece.length();
@@ -90,13 +90,13 @@ public final class InBuffer {
     }
 
     private byte[] chunk(int wanted) {
-        byte[] kept = small;
-        if (kept != null) {
+        byte[] reused = small;
+        if (reused != null) {
             small = null;
-            return kept;
+            return reused;
         }
         if (wanted >= LARGE_BYTES || size >= LARGE_BYTES) {
-            return Chunks.take();
+            return ChunkPool.take();
         }
         return new byte[Integer.highestOneBit(Math.max(FIRST_BYTES, wanted) * 2 - 1)];
     }
@@ -139,7 +139,7 @@ public final class InBuffer {
         if (chunk.length == FIRST_BYTES) {
             small = chunk;
         } else {
-            Chunks.giveBack(chunk);
+            ChunkPool.release(chunk);
         }
     }
 
