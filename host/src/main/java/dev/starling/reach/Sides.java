@@ -10,7 +10,7 @@ import dev.starling.peer.Connection.Identified;
 import dev.starling.peer.protocol.HostConnection;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.streams.known.Recent;
+import dev.starling.peer.streams.known.LruCache;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -25,7 +25,7 @@ final class Sides implements HostProtocol {
     private static final int OTHERS_MAX = 256;
 
     private final SeenAddresses seen;
-    private final Recent<PeerId, NatDescription> others = new Recent<>(OTHERS_MAX);
+    private final LruCache<PeerId, NatDescription> others = new LruCache<>(OTHERS_MAX);
     private volatile @Nullable ProtocolHost host;
     private volatile @Nullable NatDescription searched;
     /** The observed addresses of this host, most observed first. */

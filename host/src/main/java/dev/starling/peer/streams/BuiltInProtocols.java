@@ -3,7 +3,7 @@ package dev.starling.peer.streams;
 import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostProtocol;
-import dev.starling.peer.streams.known.OpenedRecords;
+import dev.starling.peer.streams.known.PeerRecordCache;
 import dev.starling.peer.streams.self.SelfDescription;
 import java.util.List;
 
@@ -11,7 +11,7 @@ import java.util.List;
 final class BuiltInProtocols {
     private BuiltInProtocols() {}
 
-    static List<HostProtocol> of(SelfDescription self, OpenedRecords records, LinkLoop home, WorldDriver driver) {
+    static List<HostProtocol> of(SelfDescription self, PeerRecordCache records, LinkLoop home, WorldDriver driver) {
         return List.of(new IdentifyService(self, records), new PingService(home, driver::waitPoint));
     }
 }

@@ -5,7 +5,7 @@ import dev.starling.identity.HostCertificates;
 import dev.starling.identity.Identity;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.link.LinkLoop;
-import dev.starling.peer.streams.known.VerifiedProofs;
+import dev.starling.peer.streams.known.CachingProofVerifier;
 import dev.starling.secure.NoiseLimits;
 import dev.starling.secure.NoiseMachine;
 import dev.starling.secure.NoiseSetup;
@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class HandshakeCredentials {
     private final Identity identity;
-    private final VerifiedProofs verified;
+    private final CachingProofVerifier verified;
     private final Object lock = new Object();
     private @Nullable HostCertificates certificates;
     private @Nullable NoiseStaticKey staticKey;
 
-    HandshakeCredentials(Identity identity, VerifiedProofs verified) {
+    HandshakeCredentials(Identity identity, CachingProofVerifier verified) {
         this.identity = identity;
         this.verified = verified;
     }

@@ -11,7 +11,7 @@ import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
-import dev.starling.peer.streams.known.OpenedRecords;
+import dev.starling.peer.streams.known.PeerRecordCache;
 import dev.starling.peer.streams.self.SelfDescription;
 import dev.starling.peer.streams.self.SharedWords;
 import java.util.List;
@@ -26,11 +26,11 @@ final class IdentifyService implements HostProtocol {
     private static final long PUSH_BACKOFF_NS = 250_000_000L;
 
     private final SelfDescription self;
-    private final OpenedRecords records;
+    private final PeerRecordCache records;
     private volatile @Nullable ProtocolHost host;
 
     /** @param records the cache that verifies signed peer records */
-    IdentifyService(SelfDescription self, OpenedRecords records) {
+    IdentifyService(SelfDescription self, PeerRecordCache records) {
         this.self = self;
         this.records = records;
     }

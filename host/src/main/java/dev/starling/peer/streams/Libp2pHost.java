@@ -22,8 +22,8 @@ import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.protocol.DatagramDoor;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.streams.known.OpenedRecords;
-import dev.starling.peer.streams.known.VerifiedProofs;
+import dev.starling.peer.streams.known.PeerRecordCache;
+import dev.starling.peer.streams.known.CachingProofVerifier;
 import dev.starling.peer.streams.self.SelfDescription;
 import dev.starling.swarm.ConnectionSetup;
 import dev.starling.swarm.SwarmInput;
@@ -70,8 +70,8 @@ public final class Libp2pHost implements AutoCloseable {
     private final FailureReporter failures;
     private final StreamHandlerRunner handlers;
     private final AtomicLong undelivered = new AtomicLong();
-    private final VerifiedProofs verified = new VerifiedProofs();
-    private final OpenedRecords records = new OpenedRecords();
+    private final CachingProofVerifier verified = new CachingProofVerifier();
+    private final PeerRecordCache records = new PeerRecordCache();
     private final HandshakeCredentials credentials;
     private volatile @Nullable LocalDiscovery discovery;
     private volatile boolean closed;
@@ -414,7 +414,7 @@ public final class Libp2pHost implements AutoCloseable {
     }
 
     /** Returns the cache of verified peer records. */
-    OpenedRecords records() {
+    PeerRecordCache records() {
         return records;
     }
 

@@ -20,7 +20,7 @@ import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.streams.known.SpokenSecurity;
+import dev.starling.peer.streams.known.SecurityProtocolCache;
 import dev.starling.peer.streams.share.Shares;
 import dev.starling.peerstore.PeerBook;
 import dev.starling.peerstore.PeerBookConfig;
@@ -72,7 +72,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
 
     private final ConnectionGate gate;
     private final Shares connectionResources;
-    private final SpokenSecurity securityCache;
+    private final SecurityProtocolCache securityCache;
     /** The connections that have ended but are still sending their last data. Accessed from any thread. */
     private final Set<HostedConnection> draining = ConcurrentHashMap.newKeySet();
 
@@ -101,7 +101,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
             }
         };
         connectionResources = new Shares(options.peerOptions().resources());
-        securityCache = new SpokenSecurity(options.peerOptions().security());
+        securityCache = new SecurityProtocolCache(options.peerOptions().security());
         requests = new ConnectRequests(
                 links,
                 book,

@@ -16,7 +16,7 @@ import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
 import dev.starling.peer.link.Transport;
 import dev.starling.peer.proxy.ProxyDialer;
-import dev.starling.peer.streams.known.Recent;
+import dev.starling.peer.streams.known.LruCache;
 import dev.starling.peerstore.PeerBook;
 import java.net.URI;
 import java.util.List;
@@ -57,7 +57,7 @@ final class TransportRegistry implements LinkDriver, ProxyDialer {
     private final Map<Multiaddr, SourcePort> ports = new ConcurrentHashMap<>();
 
     /** The public IP addresses to which a listening port may have sent packets. */
-    private final Recent<IpAddress, Boolean> contacted = new Recent<>(CONTACTED_MAX);
+    private final LruCache<IpAddress, Boolean> contacted = new LruCache<>(CONTACTED_MAX);
 
     /** @param failed receives the exceptions that the protocols' transports throw */
     TransportRegistry(LinkDriver world, BiConsumer<String, RuntimeException> failed) {

@@ -10,7 +10,7 @@ import dev.starling.identity.RemoteCertificate;
  * A verifier that caches the last few hundred valid signatures and certificates, because verifying them is up to a
  * third of the cost of a handshake. A certificate's validity period is checked each time. This class is thread-safe.
  */
-public final class VerifiedProofs implements ProofVerifier {
+public final class CachingProofVerifier implements ProofVerifier {
     private static final int PROOFS_MAX = 256;
     /** Longer proofs, which come from RSA keys, are verified each time. */
     private static final int BYTES_MAX = 1024;
@@ -26,8 +26,8 @@ public final class VerifiedProofs implements ProofVerifier {
         }
     }
 
-    private final Recent<Proof, Boolean> signatures = new Recent<>(PROOFS_MAX);
-    private final Recent<Bytes, RemoteCertificate> certificates = new Recent<>(PROOFS_MAX);
+    private final LruCache<Proof, Boolean> signatures = new LruCache<>(PROOFS_MAX);
+    private final LruCache<Bytes, RemoteCertificate> certificates = new LruCache<>(PROOFS_MAX);
 
     @Override
     public boolean signature(PublicKey key, Bytes message, Bytes signature) {

@@ -10,10 +10,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-class RecentTest {
+class LruCacheTest {
     @Test
     void the_one_that_was_not_used_for_longest_goes() {
-        Recent<String, Integer> recent = new Recent<>(2);
+        LruCache<String, Integer> recent = new LruCache<>(2);
         recent.put("a", 1);
         recent.put("b", 2);
         assertThat(recent.get("a")).isEqualTo(1);
@@ -27,7 +27,7 @@ class RecentTest {
     @Test
     @Timeout(30)
     void several_threads_may_look_and_put_at_once() throws InterruptedException {
-        Recent<Integer, Integer> recent = new Recent<>(64);
+        LruCache<Integer, Integer> recent = new LruCache<>(64);
         ConcurrentLinkedQueue<Throwable> thrown = new ConcurrentLinkedQueue<>();
         List<Thread> threads = new ArrayList<>();
         for (int t = 0; t < 4; t++) {

@@ -10,14 +10,14 @@ import java.util.Optional;
  * A cache of the security protocol that remote peers last used, for a few hundred peer ids and addresses. This class is
  * thread-safe.
  */
-public final class SpokenSecurity {
-    private static final int REMEMBERED = 512;
+public final class SecurityProtocolCache {
+    private static final int CAPACITY = 512;
 
     private final List<String> ours;
-    private final Recent<Object, String> known = new Recent<>(REMEMBERED);
+    private final LruCache<Object, String> known = new LruCache<>(CAPACITY);
 
     /** @param ours the names of the locally enabled protocols, most preferred first */
-    public SpokenSecurity(List<String> ours) {
+    public SecurityProtocolCache(List<String> ours) {
         this.ours = List.copyOf(ours);
     }
 
@@ -30,16 +30,16 @@ public final class SpokenSecurity {
      * choice. For an unknown peer, the preferred protocol is still worth trying through a relay or in a hole punch,
      * where a round trip is expensive.
      *
-     * @param meeting whether the dial is part of a hole punch
+     * @param holePunch whether the dial is part of a hole punch
      */
-    public Optional<String> of(Multiaddr address, Optional<PeerId> peer, boolean meeting) {
+    public Optional<String> of(Multiaddr address, Optional<PeerId> peer, boolean holePunch) {
         if (!several()) {
             return Optional.of(ours.getFirst());
         }
         Optional<String> byPeer = peer.map(known::get);
         return byPeer.or(() ->
                         Optional.ofNullable(known.get(address.withoutPeerId().orElse(address))))
-                .or(() -> meeting || address.has(MultiaddrProtocol.P2P_CIRCUIT)
+                .or(() -> holePunch || address.has(MultiaddrProtocol.P2P_CIRCUIT)
                         ? Optional.of(ours.getFirst())
                         : Optional.empty());
     }

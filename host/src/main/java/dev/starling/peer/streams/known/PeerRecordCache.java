@@ -7,12 +7,12 @@ import dev.starling.identity.SignedEnvelope;
  * A cache of the last few hundred verified peer records. A peer that reconnects or pushes unchanged addresses sends the
  * same bytes, and verifying them is a tenth of the cost of a connection. This class is thread-safe.
  */
-public final class OpenedRecords {
+public final class PeerRecordCache {
     private static final int RECORDS_MAX = 256;
     /** Records with a longer payload are verified each time. */
     private static final int PAYLOAD_BYTES_MAX = 2048;
 
-    private final Recent<SignedEnvelope, PeerRecord> opened = new Recent<>(RECORDS_MAX);
+    private final LruCache<SignedEnvelope, PeerRecord> opened = new LruCache<>(RECORDS_MAX);
 
     /**
      * Verifies an envelope and returns its record, like {@link PeerRecord#open}.

@@ -12,7 +12,7 @@ import dev.starling.identity.RemoteCertificate;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-class VerifiedProofsTest {
+class CachingProofVerifierTest {
     private static final int ED25519 = 0x0807;
     private static final long NOW_MS = 1_800_000_000_000L;
     private static final long CENTURY_MS = 101L * 366 * 24 * 3_600_000;
@@ -20,7 +20,7 @@ class VerifiedProofsTest {
     private static final Identity BOB = Identity.generate(new SplittableRandom(2));
     private static final Bytes MESSAGE = Bytes.utf8("a static key");
 
-    private final VerifiedProofs proofs = new VerifiedProofs();
+    private final CachingProofVerifier proofs = new CachingProofVerifier();
 
     private static PublicKey key(Identity identity) {
         return PublicKey.ed25519(identity.publicKey());

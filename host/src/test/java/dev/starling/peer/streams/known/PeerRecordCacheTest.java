@@ -10,9 +10,9 @@ import dev.starling.identity.SignedEnvelope;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class OpenedRecordsTest {
+class PeerRecordCacheTest {
     private static final Identity IDENTITY = Identity.ofSeed(Bytes.wrap(new byte[32]));
-    private final OpenedRecords records = new OpenedRecords();
+    private final PeerRecordCache records = new PeerRecordCache();
 
     @Test
     void the_same_bytes_are_verified_once() {

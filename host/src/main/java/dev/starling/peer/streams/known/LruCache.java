@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param <K> the key type, which is immutable and has value equality
  * @param <V> the value type, which is immutable
  */
-public final class Recent<K, V> {
+public final class LruCache<K, V> {
     private final Map<K, V> values;
 
     /** @param max the maximum number of entries */
-    public Recent(int max) {
+    public LruCache(int max) {
         values = new LinkedHashMap<>(16, 0.75f, true) {
             @Override
             protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {
