@@ -4,14 +4,14 @@ import dev.starling.peer.host.WorldDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.streams.known.PeerRecordCache;
-import dev.starling.peer.streams.self.SelfDescription;
+import dev.starling.peer.streams.self.LocalIdentifyInfo;
 import java.util.List;
 
 /** Creates the protocols that every host runs: identify and ping. */
 final class BuiltInProtocols {
     private BuiltInProtocols() {}
 
-    static List<HostProtocol> of(SelfDescription self, PeerRecordCache records, LinkLoop home, WorldDriver driver) {
+    static List<HostProtocol> of(LocalIdentifyInfo self, PeerRecordCache records, LinkLoop home, WorldDriver driver) {
         return List.of(new IdentifyService(self, records), new PingService(home, driver::waitPoint));
     }
 }

@@ -1,13 +1,13 @@
 package dev.starling.peer.streams;
 
-import dev.starling.peer.streams.self.SelfDescription;
+import dev.starling.peer.streams.self.LocalIdentifyInfo;
 
 /**
  * Tracks which version of this host's identify information one remote peer has. Confined to the connection's event
  * loop.
  */
 final class IdentifyPushState {
-    /** The last {@link SelfDescription#version} that was sent. */
+    /** The last {@link LocalIdentifyInfo#version} that was sent. */
     int version;
     /** Whether a push is in flight. */
     boolean pushing;

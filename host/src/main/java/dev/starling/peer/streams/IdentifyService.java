@@ -12,8 +12,8 @@ import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peer.streams.known.PeerRecordCache;
-import dev.starling.peer.streams.self.SelfDescription;
-import dev.starling.peer.streams.self.SharedWords;
+import dev.starling.peer.streams.self.LocalIdentifyInfo;
+import dev.starling.peer.streams.self.IdentifyInterner;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,12 +25,12 @@ final class IdentifyService implements HostProtocol {
     /** The base of the retry backoff. The first retry waits twice this long. */
     private static final long PUSH_BACKOFF_NS = 250_000_000L;
 
-    private final SelfDescription self;
+    private final LocalIdentifyInfo self;
     private final PeerRecordCache records;
     private volatile @Nullable ProtocolHost host;
 
     /** @param records the cache that verifies signed peer records */
-    IdentifyService(SelfDescription self, PeerRecordCache records) {
+    IdentifyService(LocalIdentifyInfo self, PeerRecordCache records) {
         this.self = self;
         this.records = records;
     }
@@ -148,7 +148,7 @@ final class IdentifyService implements HostProtocol {
                 return;
             }
             connection.onIdentify(
-                    SharedWords.of(message, connection.remoteKey(), self),
+                    IdentifyInterner.of(message, connection.remoteKey(), self),
                     isValidRecord(message.record(), connection.remote()),
                     pushed);
             pushIfChanged(connection);

@@ -24,7 +24,7 @@ import dev.starling.peer.protocol.HostProtocol;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.streams.known.PeerRecordCache;
 import dev.starling.peer.streams.known.CachingProofVerifier;
-import dev.starling.peer.streams.self.SelfDescription;
+import dev.starling.peer.streams.self.LocalIdentifyInfo;
 import dev.starling.swarm.ConnectionSetup;
 import dev.starling.swarm.SwarmInput;
 import java.time.Duration;
@@ -64,7 +64,7 @@ public final class Libp2pHost implements AutoCloseable {
     private final Map<String, Shelf> shelves = new ConcurrentHashMap<>();
 
     private final HostAddresses hostAddresses;
-    private final SelfDescription self;
+    private final LocalIdentifyInfo self;
     private final SwarmDriver swarm;
     private final WaitPoint changed;
     private final FailureReporter failures;
@@ -93,7 +93,7 @@ public final class Libp2pHost implements AutoCloseable {
         listeners.addAll(options.peerOptions().listeners());
         hostAddresses = new HostAddresses(links.home(), options.peerOptions().announced(), this::addressesChanged);
         credentials = new HandshakeCredentials(options.identity(), verified);
-        self = new SelfDescription(options.identity(), options.agent());
+        self = new LocalIdentifyInfo(options.identity(), options.agent());
         changed = driver.waitPoint();
         failures = new FailureReporter(driver, links.home()::nowNs);
         handlers = new StreamHandlerRunner(driver, failures, this::count);

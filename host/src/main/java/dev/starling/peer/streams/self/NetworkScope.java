@@ -11,29 +11,29 @@ import java.util.Optional;
  * address points to its own machine. A private address, such as that of a container bridge, points to an unrelated
  * device.
  *
- * @param reach how close the peer is
+ * @param distance how close the peer is
  * @param range the private address range that a local peer shares with this host
  */
-record Audience(Reach reach, int range) {
+record NetworkScope(Distance distance, int range) {
     /** The distance of a peer. */
-    enum Reach {
+    enum Distance {
         THIS_MACHINE,
         PRIVATE_NETWORK,
         ANYWHERE
     }
 
-    private static final Audience HERE = new Audience(Reach.THIS_MACHINE, 0);
-    private static final Audience ANYONE = new Audience(Reach.ANYWHERE, 0);
+    private static final NetworkScope HERE = new NetworkScope(Distance.THIS_MACHINE, 0);
+    private static final NetworkScope ANYONE = new NetworkScope(Distance.ANYWHERE, 0);
 
     /** Returns the scope of a peer with this remote address. The location of a relayed peer is unknown. */
-    static Audience at(Multiaddr observed) {
+    static NetworkScope at(Multiaddr observed) {
         return observed.has(MultiaddrProtocol.P2P_CIRCUIT)
                 ? ANYONE
-                : ip(observed).map(Audience::of).orElse(ANYONE);
+                : ip(observed).map(NetworkScope::of).orElse(ANYONE);
     }
 
-    private static Audience of(IpAddress ip) {
-        return ip.isLoopback() ? HERE : ip.isPrivate() ? new Audience(Reach.PRIVATE_NETWORK, range(ip)) : ANYONE;
+    private static NetworkScope of(IpAddress ip) {
+        return ip.isLoopback() ? HERE : ip.isPrivate() ? new NetworkScope(Distance.PRIVATE_NETWORK, range(ip)) : ANYONE;
     }
 
     private static Optional<IpAddress> ip(Multiaddr address) {
@@ -53,11 +53,11 @@ record Audience(Reach reach, int range) {
      * and a DNS name is always usable.
      */
     boolean canUse(Multiaddr address) {
-        Audience needed = ip(address).map(Audience::of).orElse(ANYONE);
-        return switch (needed.reach) {
+        NetworkScope needed = ip(address).map(NetworkScope::of).orElse(ANYONE);
+        return switch (needed.distance) {
             case ANYWHERE -> true;
-            case PRIVATE_NETWORK -> reach == Reach.THIS_MACHINE || equals(needed);
-            case THIS_MACHINE -> reach == Reach.THIS_MACHINE;
+            case PRIVATE_NETWORK -> distance == Distance.THIS_MACHINE || equals(needed);
+            case THIS_MACHINE -> distance == Distance.THIS_MACHINE;
         };
     }
 }

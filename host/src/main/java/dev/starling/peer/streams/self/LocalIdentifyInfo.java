@@ -16,38 +16,38 @@ import java.util.concurrent.atomic.AtomicInteger;
  * This host's identify information. Each remote peer receives only the addresses that it can use. It is written on the
  * host's event loop and read from any thread.
  */
-public final class SelfDescription {
+public final class LocalIdentifyInfo {
     static final String PROTOCOL_VERSION = "ipfs/0.1.0";
 
     /** The addresses and the signed record for one network scope. */
-    private record Told(List<Multiaddr> addresses, SignedEnvelope record) {}
+    private record Advertisement(List<Multiaddr> addresses, SignedEnvelope record) {}
 
     /** One version of the addresses. The subset for each network scope is signed on first use. */
-    private final class Addresses {
+    private final class AddressVersion {
         final List<Multiaddr> all;
         final long sequence;
-        final Map<Audience, Told> told = new ConcurrentHashMap<>(4);
+        final Map<NetworkScope, Advertisement> advertisements = new ConcurrentHashMap<>(4);
 
-        Addresses(List<Multiaddr> all, long sequence) {
+        AddressVersion(List<Multiaddr> all, long sequence) {
             this.all = List.copyOf(all);
             this.sequence = sequence;
         }
 
-        Told to(Audience audience) {
-            return told.computeIfAbsent(audience, them -> {
-                List<Multiaddr> useful = all.stream().filter(them::canUse).toList();
-                return new Told(useful, PeerRecord.seal(identity, sequence, useful));
+        Advertisement to(NetworkScope audience) {
+            return advertisements.computeIfAbsent(audience, scope -> {
+                List<Multiaddr> useful = all.stream().filter(scope::canUse).toList();
+                return new Advertisement(useful, PeerRecord.seal(identity, sequence, useful));
             });
         }
     }
 
     private final Identity identity;
     private final String agent;
-    private volatile Addresses addresses = new Addresses(List.of(), 0);
+    private volatile AddressVersion addresses = new AddressVersion(List.of(), 0);
     private volatile List<String> protocols = List.of();
     private final AtomicInteger version = new AtomicInteger();
 
-    public SelfDescription(Identity identity, String agent) {
+    public LocalIdentifyInfo(Identity identity, String agent) {
         this.identity = identity;
         this.agent = agent;
     }
@@ -72,12 +72,12 @@ public final class SelfDescription {
 
     /** Returns the addresses to advertise to a peer with this remote address. */
     public List<Multiaddr> addressesFor(Multiaddr observed) {
-        return addresses.to(Audience.at(observed)).addresses();
+        return addresses.to(NetworkScope.at(observed)).addresses();
     }
 
     /** Sets new addresses. Their record gets a higher sequence number than all earlier ones (RFC 0003). */
     public void addresses(List<Multiaddr> now, long epochMs) {
-        addresses = new Addresses(now, Math.max(addresses.sequence + 1, epochMs));
+        addresses = new AddressVersion(now, Math.max(addresses.sequence + 1, epochMs));
         version.incrementAndGet();
     }
 
@@ -88,14 +88,14 @@ public final class SelfDescription {
 
     /** Returns the identify message for a connection with this remote address. */
     public IdentifyMessage message(Multiaddr observed) {
-        Told told = addresses.to(Audience.at(observed));
+        Advertisement advertisement = addresses.to(NetworkScope.at(observed));
         return new IdentifyMessage(
                 Optional.of(PublicKey.ed25519(identity.publicKey())),
-                told.addresses(),
+                advertisement.addresses(),
                 protocols,
                 Optional.of(observed),
                 Optional.of(PROTOCOL_VERSION),
                 Optional.of(agent),
-                Optional.of(told.record()));
+                Optional.of(advertisement.record()));
     }
 }

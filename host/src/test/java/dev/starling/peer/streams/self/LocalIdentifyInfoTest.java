@@ -11,12 +11,12 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** Which addresses a host tells of, and to whom. */
-class SelfDescriptionTest {
+class LocalIdentifyInfoTest {
     private static final Multiaddr LAN = Multiaddr.parse("/ip4/192.168.1.7/tcp/4001");
     private static final Multiaddr LOOPBACK = Multiaddr.parse("/ip4/127.0.0.1/tcp/4001");
     private static final Multiaddr NAMED = Multiaddr.parse("/dns4/peer.example/tcp/443/tls/ws");
 
-    private final SelfDescription self = new SelfDescription(Identity.generate(new SplittableRandom(1)), "test/1");
+    private final LocalIdentifyInfo self = new LocalIdentifyInfo(Identity.generate(new SplittableRandom(1)), "test/1");
 
     private void tells(String observed, Multiaddr... expected) {
         IdentifyMessage message = self.message(Multiaddr.parse(observed));

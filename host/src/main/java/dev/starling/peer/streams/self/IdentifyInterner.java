@@ -11,25 +11,25 @@ import java.util.List;
  * peers have the same protocols and version, and observe this host's listen address. Other values are not interned, so
  * untrusted peers cannot fill any table.
  */
-public final class SharedWords {
-    private SharedWords() {}
+public final class IdentifyInterner {
+    private IdentifyInterner() {}
 
     /**
      * Returns an equal message that reuses existing objects.
      *
-     * @param proven the remote peer's authenticated key, which the message repeats once or twice
+     * @param authenticatedKey the remote peer's authenticated key, which the message repeats once or twice
      */
-    public static IdentifyMessage of(IdentifyMessage message, PublicKey proven, SelfDescription self) {
+    public static IdentifyMessage of(IdentifyMessage message, PublicKey authenticatedKey, LocalIdentifyInfo self) {
         return new IdentifyMessage(
-                message.key().map(key -> same(key, proven)),
+                message.key().map(key -> same(key, authenticatedKey)),
                 message.listenAddresses(),
                 same(message.protocols(), self.protocols()),
                 message.observedAddress().map(address -> ours(address, self.addresses())),
-                message.protocolVersion().map(version -> same(version, SelfDescription.PROTOCOL_VERSION)),
+                message.protocolVersion().map(version -> same(version, LocalIdentifyInfo.PROTOCOL_VERSION)),
                 message.agentVersion().map(agent -> same(agent, self.agent())),
                 message.record()
                         .map(record -> new SignedEnvelope(
-                                same(record.key(), proven),
+                                same(record.key(), authenticatedKey),
                                 record.payloadType(),
                                 record.payload(),
                                 record.signature())));
