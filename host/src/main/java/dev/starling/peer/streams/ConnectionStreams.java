@@ -4,9 +4,9 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.protocol.StreamService;
 import dev.starling.peer.streams.PendingStreamOpens.OpenRequest;
 import dev.starling.peer.streams.buffer.LazyQueue;
-import dev.starling.peer.streams.share.Shares;
+import dev.starling.peer.streams.share.ConnectionResources;
 import dev.starling.peer.streams.share.StreamMemory;
-import dev.starling.peer.streams.share.StreamShares;
+import dev.starling.peer.streams.share.StreamResources;
 import dev.starling.resources.Refusal;
 import dev.starling.resources.Reserved;
 import dev.starling.resources.StreamScope;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ConnectionStreams {
     final StreamTable listeners = new StreamTable();
-    final StreamShares resources = new StreamShares();
+    final StreamResources resources = new StreamResources();
 
     private final HostedConnection connection;
     private final Consumer<ConnectionInput> later;
@@ -55,7 +55,7 @@ final class ConnectionStreams {
     /** Requests an outbound stream. Returns null, or the refusal if a resource limit is reached. */
     @Nullable
     Refusal requestOpen(List<String> protocols, Function<StreamScope, OpenRequest> by) {
-        return switch (resources.ask()) {
+        return switch (resources.reserveOutbound()) {
             case Reserved.Refused<StreamScope>(Refusal refusal) -> refusal;
             case Reserved.Granted<StreamScope>(StreamScope scope) -> {
                 long token = pendingOpens.add(by.apply(scope));
@@ -77,10 +77,10 @@ final class ConnectionStreams {
     /** Handles an outbound stream that has been opened. */
     void opened(long token, long stream, String protocol) {
         OpenRequest by = pendingOpens.take(token);
-        Optional<Refusal> refusal = by == null ? Optional.empty() : resources.agreed(stream, protocol, by.scope());
+        Optional<Refusal> refusal = by == null ? Optional.empty() : resources.attributeToProtocol(stream, protocol, by.scope());
         if (by == null || refusal.isPresent()) {
             later.accept(new ConnectionInput.Reset(stream));
-            refusal.ifPresent(why -> PendingStreamOpens.fail(Objects.requireNonNull(by), Shares.CODE, why.reason()));
+            refusal.ifPresent(why -> PendingStreamOpens.fail(Objects.requireNonNull(by), ConnectionResources.CODE, why.reason()));
             return;
         }
         switch (by) {

@@ -9,7 +9,7 @@ import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.protocol.ProtocolHost;
-import dev.starling.peer.streams.share.Shares;
+import dev.starling.peer.streams.share.ConnectionResources;
 import dev.starling.resources.ConnectionScope;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DialBackConnection implements ConnectionLifecycleListener {
     private final Libp2pHost host;
-    private final Shares connectionResources;
+    private final ConnectionResources connectionResources;
     private final LinkLoop home;
     private final long number;
     private final PeerId peer;
@@ -34,7 +34,7 @@ final class DialBackConnection implements ConnectionLifecycleListener {
     private boolean answered;
 
     DialBackConnection(
-            Libp2pHost host, Shares connectionResources, LinkLoop home, long number, PeerId peer, ProtocolHost.Answer answer) {
+            Libp2pHost host, ConnectionResources connectionResources, LinkLoop home, long number, PeerId peer, ProtocolHost.Answer answer) {
         this.host = host;
         this.connectionResources = connectionResources;
         this.home = home;
@@ -45,14 +45,14 @@ final class DialBackConnection implements ConnectionLifecycleListener {
     }
 
     void begin(TransportRegistry links, Multiaddr address, Duration timeout) {
-        Optional<String> refusal = connectionResources.take(number, false, address);
+        Optional<String> refusal = connectionResources.reserve(number, false, address);
         if (refusal.isPresent()) {
             fail(refusal.get());
             return;
         }
         end.at(home.nowNs() + timeout.toNanos());
         dialing = links.dialUnnamed(address, this::arrived, (code, reason) -> {
-            connectionResources.giveBack(number);
+            connectionResources.release(number);
             fail(reason);
         });
     }
@@ -64,7 +64,7 @@ final class DialBackConnection implements ConnectionLifecycleListener {
             begun.cancel();
         }
         if (made == null) {
-            connectionResources.giveBack(number);
+            connectionResources.release(number);
         } else {
             made.loop().execute(() -> made.abort("timeout", "the dial-back timed out"));
         }
@@ -113,7 +113,7 @@ final class DialBackConnection implements ConnectionLifecycleListener {
     public void ended(HostedConnection made, String code, String reason) {
         home.execute(() -> {
             end.at(Env.NEVER);
-            connectionResources.giveBack(number);
+            connectionResources.release(number);
             fail(reason);
         });
     }

@@ -23,7 +23,7 @@ import dev.starling.peer.protocol.StreamUse;
 import dev.starling.peer.protocol.Traffic;
 import dev.starling.peer.streams.PendingStreamOpens.OpenRequest;
 import dev.starling.peer.streams.buffer.LazyQueue;
-import dev.starling.peer.streams.share.Shares;
+import dev.starling.peer.streams.share.ConnectionResources;
 import dev.starling.resources.ConnectionScope;
 import dev.starling.resources.Refusal;
 import dev.starling.secure.Secured;
@@ -220,9 +220,9 @@ final class HostedConnection implements HostConnection, LinkHandler {
             case ConnectionOutput.Ready(Secured channel, String id) -> {
                 secured = channel;
                 muxer = id;
-                Optional<Refusal> refusal = streams.resources.proven(channel.remoteId());
+                Optional<Refusal> refusal = streams.resources.attributeToPeer(channel.remoteId());
                 if (refusal.isPresent()) {
-                    abort(Shares.CODE, refusal.get().reason());
+                    abort(ConnectionResources.CODE, refusal.get().reason());
                 } else {
                     lifecycle.secured(this);
                     // From then on, new requests get another connection. This one stays open because hole punching uses
@@ -339,7 +339,7 @@ final class HostedConnection implements HostConnection, LinkHandler {
         }
         Refusal refusal = streams.requestOpen(protocols, scope -> new OpenRequest.ForProtocol(stream, scope));
         if (refusal != null) {
-            stream.connectionLost(Shares.CODE, refusal.reason());
+            stream.connectionLost(ConnectionResources.CODE, refusal.reason());
         }
         return stream;
     }

@@ -6,7 +6,7 @@ import dev.starling.peer.Stream;
 import dev.starling.peer.host.WaitPoint;
 import dev.starling.peer.streams.buffer.ReceiveBuffer;
 import dev.starling.peer.streams.buffer.SendBuffer;
-import dev.starling.peer.streams.share.Shares;
+import dev.starling.peer.streams.share.ConnectionResources;
 import dev.starling.peer.streams.share.StreamMemory;
 import dev.starling.swarm.ConnectionInput;
 import java.io.ByteArrayOutputStream;
@@ -93,7 +93,7 @@ final class HostedStream implements Stream, StreamListener {
                 } else if (!refused) {
                     in.put(data);
                 }
-                full = !refused && !memory.holds(in.size());
+                full = !refused && !memory.reserve(in.size());
             }
         }
         if (refused) {
@@ -101,7 +101,7 @@ final class HostedStream implements Stream, StreamListener {
             return;
         }
         if (full) {
-            abort(PeerException.Code.BUSY, "was reset because there is no memory for its unread data", Shares.CODE);
+            abort(PeerException.Code.BUSY, "was reset because there is no memory for its unread data", ConnectionResources.CODE);
             return;
         }
         if (unsignalledBytes == 0) {
@@ -242,7 +242,7 @@ final class HostedStream implements Stream, StreamListener {
                 return;
             }
             failure = cause;
-            memory.empty();
+            memory.release();
             out.clear();
             if (discard) {
                 in.clear();
@@ -332,7 +332,7 @@ final class HostedStream implements Stream, StreamListener {
     /** Counts consumed bytes and returns whether to report them to the multiplexer now. The caller holds the lock. */
     private boolean count(int bytes) {
         if (in.size() == 0) {
-            memory.empty();
+            memory.release();
         }
         boolean before = unreported >= REPORT_BYTES;
         unreported += bytes;
@@ -543,7 +543,7 @@ final class HostedStream implements Stream, StreamListener {
                 unreported += in.size();
             }
             in.clear();
-            memory.empty();
+            memory.release();
             if (failure != null) {
                 return;
             }

@@ -3,7 +3,7 @@ package dev.starling.peer.streams;
 import dev.starling.core.Sparse;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
-import dev.starling.peer.streams.share.Shares;
+import dev.starling.peer.streams.share.ConnectionResources;
 import dev.starling.resources.StreamScope;
 import dev.starling.text.Times;
 import java.time.Duration;
@@ -90,7 +90,7 @@ final class PendingStreamOpens {
     private static PeerException.Code cause(String code) {
         return switch (code) {
             case "closed", "gone-away" -> PeerException.Code.CLOSED;
-            case "too-many", "too-many-waiting", "full", Shares.CODE -> PeerException.Code.BUSY;
+            case "too-many", "too-many-waiting", "full", ConnectionResources.CODE -> PeerException.Code.BUSY;
             case "reset" -> PeerException.Code.RESET;
             case "timeout" -> PeerException.Code.TIMEOUT;
             default -> PeerException.Code.PROTOCOL;

@@ -21,7 +21,7 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.LoopEnv;
 import dev.starling.peer.protocol.ProtocolHost;
 import dev.starling.peer.streams.known.SecurityProtocolCache;
-import dev.starling.peer.streams.share.Shares;
+import dev.starling.peer.streams.share.ConnectionResources;
 import dev.starling.peerstore.PeerBook;
 import dev.starling.peerstore.PeerBookConfig;
 import dev.starling.resources.ConnectionScope;
@@ -71,7 +71,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
     private final ConcurrentSkipListMap<Long, HostedConnection> established = new ConcurrentSkipListMap<>();
 
     private final ConnectionGate gate;
-    private final Shares connectionResources;
+    private final ConnectionResources connectionResources;
     private final SecurityProtocolCache securityCache;
     /** The connections that have ended but are still sending their last data. Accessed from any thread. */
     private final Set<HostedConnection> draining = ConcurrentHashMap.newKeySet();
@@ -100,7 +100,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
                 return false;
             }
         };
-        connectionResources = new Shares(options.peerOptions().resources());
+        connectionResources = new ConnectionResources(options.peerOptions().resources());
         securityCache = new SecurityProtocolCache(options.peerOptions().security());
         requests = new ConnectRequests(
                 links,
@@ -177,8 +177,8 @@ final class SwarmDriver implements ConnectionLifecycleListener {
             refuse(connection, GATED, "the application's connection gate rejected the connection from " + remote);
             return;
         }
-        connectionResources.take(number, true, remote)
-                .ifPresentOrElse(reason -> refuse(connection, Shares.CODE, reason), () -> begin(connection));
+        connectionResources.reserve(number, true, remote)
+                .ifPresentOrElse(reason -> refuse(connection, ConnectionResources.CODE, reason), () -> begin(connection));
     }
 
     /** Rejects a connection because of a local decision. */
@@ -222,9 +222,9 @@ final class SwarmDriver implements ConnectionLifecycleListener {
             feed(new SwarmInput.Gone(number, GATED, "the application's connection gate rejected this address"));
             return;
         }
-        Optional<String> refusal = connectionResources.take(number, false, attempt.address());
+        Optional<String> refusal = connectionResources.reserve(number, false, attempt.address());
         if (refusal.isPresent()) {
-            feed(new SwarmInput.Gone(number, Shares.CODE, refusal.get()));
+            feed(new SwarmInput.Gone(number, ConnectionResources.CODE, refusal.get()));
             return;
         }
         Dialing dialing = links.dial(
@@ -232,7 +232,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
                 link -> arrived(attempt, link),
                 (code, reason) -> {
                     if (dials.remove(number) != null) {
-                        connectionResources.giveBack(number);
+                        connectionResources.release(number);
                         feed(new SwarmInput.Gone(number, code, reason));
                     }
                 });
@@ -250,7 +250,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
                 return;
             }
             if (connection.hasEnded()) {
-                connectionResources.giveBack(number);
+                connectionResources.release(number);
                 feed(new SwarmInput.Gone(number, "ended-early", "the connection ended at once"));
                 return;
             }
@@ -324,7 +324,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
             if (live.remove(connection.number()) == null) {
                 return;
             }
-            connectionResources.giveBack(connection.number());
+            connectionResources.release(connection.number());
             if (retryWithAllSecurity(connection, code)) {
                 return;
             }
@@ -374,7 +374,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
 
     private void drop(long link, String code, String reason) {
         attempts.remove(link);
-        connectionResources.giveBack(link);
+        connectionResources.release(link);
         Dialing dialing = dials.remove(link);
         if (dialing != null) {
             dialing.cancel();
@@ -567,7 +567,7 @@ final class SwarmDriver implements ConnectionLifecycleListener {
 
     /** Returns the resource usage of connections and streams, and the number of refusals. */
     SortedMap<String, Long> resources() {
-        return connectionResources.use();
+        return connectionResources.usage();
     }
 
     /** Fails all pending requests after the world has closed the links. */

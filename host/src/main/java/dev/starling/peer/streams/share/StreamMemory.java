@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Accounts in steps for the unread data of one stream, up to the initial window size. Window growth is reserved
- * separately when it happens ({@link StreamShares}). A stream without data reserves nothing. Guarded by the stream's
+ * separately when it happens ({@link StreamResources}). A stream without data reserves nothing. Guarded by the stream's
  * lock.
  */
 public final class StreamMemory {
@@ -29,7 +29,7 @@ public final class StreamMemory {
      *
      * @return false if the memory limit is reached
      */
-    public boolean holds(int bytes) {
+    public boolean reserve(int bytes) {
         int counted = Math.min(bytes, YamuxConfig.Windows.FIRST_BYTES);
         return counted <= FREE_BYTES || counted <= reserved || grow(counted);
     }
@@ -52,7 +52,7 @@ public final class StreamMemory {
     }
 
     /** Releases the reservation because the buffer is empty or will not be read. */
-    public void empty() {
+    public void release() {
         Reservation present = reservation;
         if (present != null) {
             reserved = 0;

@@ -20,10 +20,10 @@ final class StreamMemoryTest {
     private final Resources resources = new Resources(options.resources());
     private int peers;
 
-    private StreamShares connection() {
-        StreamShares shares = new StreamShares();
+    private StreamResources connection() {
+        StreamResources shares = new StreamResources();
         shares.begin(resources.openConnection(true, Optional.empty()).granted().orElseThrow());
-        assertThat(shares.proven(
+        assertThat(shares.attributeToPeer(
                         Identity.generate(new SplittableRandom(peers++)).peerId()))
                 .isEmpty();
         return shares;
@@ -34,7 +34,7 @@ final class StreamMemoryTest {
     }
 
     /** Doubles the window of a stream as often as it may; the window. */
-    private int grown(StreamShares shares, long stream) {
+    private int grown(StreamResources shares, long stream) {
         int window = FIRST;
         while (window < options.yamux().windows().bytesMax() && shares.take(stream, window)) {
             window *= 2;
@@ -44,16 +44,16 @@ final class StreamMemoryTest {
 
     @Test
     void a_stream_may_hold_all_that_its_window_permits_and_it_counts_once() {
-        StreamShares shares = connection();
+        StreamResources shares = connection();
         assertThat(shares.accept(1, "/any/1")).isEmpty();
         int window = grown(shares, 1);
         assertThat(window).isEqualTo(options.yamux().windows().bytesMax());
         StreamMemory memory = shares.memory(1);
         for (int bytes = 1; bytes <= window; bytes += 100_000) {
-            assertThat(memory.holds(bytes)).as("%,d bytes", bytes).isTrue();
+            assertThat(memory.reserve(bytes)).as("%,d bytes", bytes).isTrue();
         }
         assertThat(inUse()).isEqualTo(window);
-        memory.empty();
+        memory.release();
         assertThat(inUse()).isEqualTo(window - FIRST);
         shares.giveBack(1);
         assertThat(inUse()).isZero();
@@ -64,7 +64,7 @@ final class StreamMemoryTest {
         List<Integer> windows = new ArrayList<>();
         List<StreamMemory> memories = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
-            StreamShares shares = connection();
+            StreamResources shares = connection();
             assertThat(shares.accept(1, "/any/1")).isEmpty();
             windows.add(grown(shares, 1));
             memories.add(shares.memory(1));
@@ -72,14 +72,14 @@ final class StreamMemoryTest {
         assertThat(windows.getFirst()).isEqualTo(options.yamux().windows().bytesMax());
         assertThat(windows.getLast()).as("there is no memory for more").isEqualTo(FIRST);
         for (int i = 0; i < windows.size(); i++) {
-            assertThat(memories.get(i).holds(windows.get(i))).as("all may come").isTrue();
+            assertThat(memories.get(i).reserve(windows.get(i))).as("all may come").isTrue();
         }
         assertThat(resources.use()).containsKey("refused.resources.system.memory");
     }
 
     @Test
     void with_the_connection_all_comes_back() {
-        StreamShares shares = connection();
+        StreamResources shares = connection();
         assertThat(shares.accept(1, "/any/1")).isEmpty();
         assertThat(shares.accept(3, "/any/1")).isEmpty();
         grown(shares, 1);
@@ -92,7 +92,7 @@ final class StreamMemoryTest {
 
     @Test
     void a_stream_whose_protocol_is_not_known_is_promised_nothing() {
-        StreamShares shares = connection();
+        StreamResources shares = connection();
         assertThat(shares.take(1, FIRST)).isFalse();
         assertThat(inUse()).isZero();
     }

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
  * Holds the resource reservation of each connection, from its admission or the start of its dial. Runs on the host's
  * event loop.
  */
-public final class Shares {
+public final class ConnectionResources {
     /** The code for everything that is refused because of a resource limit. */
     public static final String CODE = SwarmInput.RESOURCE_LIMIT;
 
     private final Resources resources;
     private final Map<Long, ConnectionScope> scopes = new HashMap<>();
 
-    public Shares(ResourceLimits limits) {
+    public ConnectionResources(ResourceLimits limits) {
         resources = new Resources(limits);
     }
 
@@ -35,7 +35,7 @@ public final class Shares {
      *
      * @return the reason for a refusal, or empty on success
      */
-    public Optional<String> take(long link, boolean inbound, Multiaddr remote) {
+    public Optional<String> reserve(long link, boolean inbound, Multiaddr remote) {
         return switch (resources.openConnection(inbound, address(remote))) {
             case Reserved.Granted<ConnectionScope>(ConnectionScope scope) -> {
                 scopes.put(link, scope);
@@ -58,7 +58,7 @@ public final class Shares {
     }
 
     /** Releases the reservation of a link that has ended. */
-    public void giveBack(long link) {
+    public void release(long link) {
         ConnectionScope scope = scopes.remove(link);
         if (scope != null) {
             scope.release();
@@ -66,7 +66,7 @@ public final class Shares {
     }
 
     /** Returns the current resource usage. May be called from any thread. */
-    public SortedMap<String, Long> use() {
+    public SortedMap<String, Long> usage() {
         return resources.use();
     }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * streams count once their protocol is known, and only the multiplexer's limit applies before that. It also reserves
  * memory when a window grows beyond its initial size. Runs on the connection's event loop.
  */
-public final class StreamShares implements YamuxMachine.Growth {
+public final class StreamResources implements YamuxMachine.Growth {
     private Map<Long, StreamScope> scopes = Map.of();
     private @Nullable ConnectionScope connection;
     /** The memory reservations for the growth of each stream's window. */
@@ -33,7 +33,7 @@ public final class StreamShares implements YamuxMachine.Growth {
      *
      * @return the refusal if that peer's limit is reached
      */
-    public Optional<Refusal> proven(PeerId peer) {
+    public Optional<Refusal> attributeToPeer(PeerId peer) {
         ConnectionScope scope = connection;
         return scope == null ? Optional.empty() : scope.attribute(peer);
     }
@@ -47,7 +47,7 @@ public final class StreamShares implements YamuxMachine.Growth {
     }
 
     /** Reserves an outbound stream. */
-    public Reserved<StreamScope> ask() {
+    public Reserved<StreamScope> reserveOutbound() {
         return connection().openStream(false);
     }
 
@@ -55,12 +55,12 @@ public final class StreamShares implements YamuxMachine.Growth {
     public Optional<Refusal> accept(long stream, String protocol) {
         return switch (connection().openStream(true)) {
             case Reserved.Refused<StreamScope>(Refusal refusal) -> Optional.of(refusal);
-            case Reserved.Granted<StreamScope>(StreamScope scope) -> agreed(stream, protocol, scope);
+            case Reserved.Granted<StreamScope>(StreamScope scope) -> attributeToProtocol(stream, protocol, scope);
         };
     }
 
     /** Attributes a stream to its negotiated protocol. */
-    public Optional<Refusal> agreed(long stream, String protocol, StreamScope scope) {
+    public Optional<Refusal> attributeToProtocol(long stream, String protocol, StreamScope scope) {
         Optional<Refusal> refusal = scope.attribute(protocol);
         if (refusal.isPresent()) {
             scope.release();
