@@ -35,13 +35,13 @@ public final class PeerBook {
     public static final int PROTOCOL_CHARS_MAX = 256;
 
     private final PeerBookConfig config;
-    private final Map<PeerId, Entry> entries = new LinkedHashMap<>();
+    private final Map<PeerId, PeerEntry> entries = new LinkedHashMap<>();
     /** The peers that were reached and are not connected now, least recently seen first. */
-    private final Map<PeerId, Entry> met = new LinkedHashMap<>();
+    private final Map<PeerId, PeerEntry> reachedPeers = new LinkedHashMap<>();
     /** The unverified peers by source network, each group with the least recently reported first. */
-    private final Map<Optional<IpAddress>, Map<PeerId, Entry>> strangers = new LinkedHashMap<>();
+    private final Map<Optional<IpAddress>, Map<PeerId, PeerEntry>> unverified = new LinkedHashMap<>();
 
-    private int strangerCount;
+    private int unverifiedCount;
     private long weight;
 
     /** Creates an empty peer store. */
@@ -59,71 +59,71 @@ public final class PeerBook {
      * Returns whether an address may be accepted from the given source. The rule prevents a remote peer from making us
      * dial hosts that only we can reach. A DNS name must be checked again after resolution.
      *
-     * @param teller the IP address of the source, or empty for local information
+     * @param reporter the IP address of the source, or empty for local information
      */
-    public static boolean acceptable(Multiaddr address, Optional<IpAddress> teller) {
-        return ToldAddress.acceptable(address, teller);
+    public static boolean acceptable(Multiaddr address, Optional<IpAddress> reporter) {
+        return AddressFilter.acceptable(address, reporter);
     }
 
     /**
      * Returns the {@link #acceptable} addresses without DNS names, for a caller that cannot apply the rule after
      * resolution.
      */
-    public static List<Multiaddr> acceptableIpAddresses(List<Multiaddr> addresses, IpAddress teller) {
+    public static List<Multiaddr> acceptableIpAddresses(List<Multiaddr> addresses, IpAddress reporter) {
         return addresses.stream()
-                .filter(address -> address.endpoint().isPresent() && acceptable(address, Optional.of(teller)))
+                .filter(address -> address.endpoint().isPresent() && acceptable(address, Optional.of(reporter)))
                 .toList();
     }
 
     /**
      * Adds unauthenticated addresses of a peer. Addresses that name another peer or are not acceptable are skipped.
      *
-     * @param teller the IP address of the source, or empty for local information
+     * @param reporter the IP address of the source, or empty for local information
      * @return the number of addresses accepted
      */
-    public int learned(PeerId peer, List<Multiaddr> addresses, Optional<IpAddress> teller, long nowNs) {
-        return take(peer, addresses, AddressKind.LEARNED, teller, nowNs);
+    public int learned(PeerId peer, List<Multiaddr> addresses, Optional<IpAddress> reporter, long nowNs) {
+        return addAddresses(peer, addresses, AddressKind.LEARNED, reporter, nowNs);
     }
 
-    private int take(PeerId peer, List<Multiaddr> addresses, AddressKind kind, Optional<IpAddress> teller, long nowNs) {
-        List<Multiaddr> taken = new ArrayList<>();
+    private int addAddresses(PeerId peer, List<Multiaddr> addresses, AddressKind kind, Optional<IpAddress> reporter, long nowNs) {
+        List<Multiaddr> accepted = new ArrayList<>();
         for (Multiaddr address : addresses) {
-            boolean elsewhere =
+            boolean otherPeer =
                     address.peerId().isPresent() && !address.peerId().get().equals(peer);
-            if (!elsewhere && taken.size() < config.addressesMax() && acceptable(address, teller)) {
-                address.withoutPeerId().ifPresent(taken::add);
+            if (!otherPeer && accepted.size() < config.addressesMax() && acceptable(address, reporter)) {
+                address.withoutPeerId().ifPresent(accepted::add);
             }
         }
-        if (taken.isEmpty()) {
+        if (accepted.isEmpty()) {
             return 0;
         }
-        long lifeNs = kind == AddressKind.CERTIFIED
+        long ttlNs = kind == AddressKind.CERTIFIED
                 ? config.life().certifiedNs()
                 : config.life().learnedNs();
-        change(peer, teller, nowNs, entry -> {
-            for (Multiaddr address : taken) {
-                Entry.Known known = entry.known(address);
+        change(peer, reporter, nowNs, entry -> {
+            for (Multiaddr address : accepted) {
+                PeerEntry.AddressState known = entry.stateOf(address);
                 if (known == null) {
-                    entry.addresses.put(address.bytes(), new Entry.Known(kind, nowNs + lifeNs, 0));
+                    entry.addresses.put(address.bytes(), new PeerEntry.AddressState(kind, nowNs + ttlNs, 0));
                 } else if (known.failures == 0 || kind == AddressKind.CERTIFIED) {
                     // Repeated reports do not extend the TTL of an address that has failed.
                     known.kind = kind.compareTo(known.kind) < 0 ? kind : known.kind;
-                    known.untilNs = Math.max(known.untilNs, nowNs + lifeNs);
+                    known.untilNs = Math.max(known.untilNs, nowNs + ttlNs);
                 }
             }
         });
-        return taken.size();
+        return accepted.size();
     }
 
     /**
      * Stores a signed peer record, which replaces the peer's previous one.
      *
-     * @param teller the IP address of the source, which need not be the peer itself
+     * @param reporter the IP address of the source, which need not be the peer itself
      * @return false if the record is not newer than the stored one
      * @throws IllegalArgumentException if the envelope is not a peer record or its signature is invalid
      */
-    public boolean certified(SignedEnvelope envelope, Optional<IpAddress> teller, long nowNs) {
-        return certified(envelope, PeerRecord.open(envelope), teller, nowNs);
+    public boolean certified(SignedEnvelope envelope, Optional<IpAddress> reporter, long nowNs) {
+        return certified(envelope, PeerRecord.open(envelope), reporter, nowNs);
     }
 
     /**
@@ -131,22 +131,22 @@ public final class PeerBook {
      *
      * @param record the result of {@link PeerRecord#open} for the envelope
      */
-    public boolean certified(SignedEnvelope envelope, PeerRecord record, Optional<IpAddress> teller, long nowNs) {
-        Entry before = entries.get(record.peerId());
+    public boolean certified(SignedEnvelope envelope, PeerRecord record, Optional<IpAddress> reporter, long nowNs) {
+        PeerEntry before = entries.get(record.peerId());
         if (before != null && before.sequenced && Long.compareUnsigned(record.sequence(), before.sequence) <= 0) {
             return false;
         }
-        take(record.peerId(), record.addresses(), AddressKind.CERTIFIED, teller, nowNs);
-        Entry entry = entries.get(record.peerId());
+        addAddresses(record.peerId(), record.addresses(), AddressKind.CERTIFIED, reporter, nowNs);
+        PeerEntry entry = entries.get(record.peerId());
         if (entry == null) {
             return true;
         }
-        change(record.peerId(), teller, nowNs, changed -> {
+        change(record.peerId(), reporter, nowNs, changed -> {
             changed.sequenced = true;
             changed.sequence = record.sequence();
             // For unverified peers only the addresses are stored, because an attacker can generate any number of keys
             // and records.
-            changed.record = changed.stranger() ? Bytes.EMPTY : envelope.encoded();
+            changed.record = changed.isUnverified() ? Bytes.EMPTY : envelope.encoded();
             changed.addresses
                     .entrySet()
                     .removeIf(address -> address.getValue().kind == AddressKind.CERTIFIED
@@ -165,15 +165,15 @@ public final class PeerBook {
             entry.reached = true;
             bare.ifPresent(known -> entry.addresses.put(
                     known.bytes(),
-                    new Entry.Known(AddressKind.CONFIRMED, nowNs + config.life().confirmedNs(), 0)));
+                    new PeerEntry.AddressState(AddressKind.CONFIRMED, nowNs + config.life().confirmedNs(), 0)));
         });
     }
 
     /** Records a failed dial. */
     public void failed(PeerId peer, Multiaddr address, long nowNs) {
-        Entry entry = entries.get(peer);
-        Entry.Known known =
-                entry == null ? null : address.withoutPeerId().map(entry::known).orElse(null);
+        PeerEntry entry = entries.get(peer);
+        PeerEntry.AddressState known =
+                entry == null ? null : address.withoutPeerId().map(entry::stateOf).orElse(null);
         if (known == null) {
             return;
         }
@@ -188,11 +188,11 @@ public final class PeerBook {
 
     /** Removes an address, for example because it leads to a different peer. */
     public void forget(PeerId peer, Multiaddr address) {
-        Entry entry = entries.get(peer);
+        PeerEntry entry = entries.get(peer);
         if (entry != null) {
             address.withoutPeerId().ifPresent(bare -> entry.addresses.remove(bare.bytes()));
             reweigh(entry);
-            if (entry.stranger() && entry.addresses.isEmpty()) {
+            if (entry.isUnverified() && entry.addresses.isEmpty()) {
                 remove(entry);
             }
         }
@@ -200,7 +200,7 @@ public final class PeerBook {
 
     /** Returns the peer's addresses without its id, ordered by fewest failures and then by most trusted source. */
     public List<Multiaddr> addresses(PeerId peer, long nowNs) {
-        Entry entry = entries.get(peer);
+        PeerEntry entry = entries.get(peer);
         return entry == null
                 ? List.of()
                 : entry.ranked(nowNs).stream()
@@ -210,8 +210,8 @@ public final class PeerBook {
 
     /** Returns whether a dial to this address has reached the peer. */
     public boolean confirmed(PeerId peer, Multiaddr address) {
-        Entry entry = entries.get(peer);
-        Entry.Known known = entry == null ? null : entry.known(address);
+        PeerEntry entry = entries.get(peer);
+        PeerEntry.AddressState known = entry == null ? null : entry.stateOf(address);
         return known != null && known.kind == AddressKind.CONFIRMED;
     }
 
@@ -228,18 +228,18 @@ public final class PeerBook {
 
     /** Records that the peer's last connection has closed. */
     public void disconnected(PeerId peer, long nowNs) {
-        Entry entry = entries.get(peer);
+        PeerEntry entry = entries.get(peer);
         if (entry == null || !entry.connected) {
             return;
         }
         change(peer, entry.source, nowNs, left -> {
             left.connected = false;
-            for (Entry.Known known : left.addresses.values()) {
+            for (PeerEntry.AddressState known : left.addresses.values()) {
                 if (known.kind == AddressKind.CONFIRMED && known.failures == 0) {
                     known.untilNs = nowNs + config.life().confirmedNs();
                 }
             }
-            left.record = left.stranger() ? Bytes.EMPTY : left.record;
+            left.record = left.isUnverified() ? Bytes.EMPTY : left.record;
         });
     }
 
@@ -256,13 +256,13 @@ public final class PeerBook {
      * neither connected nor were ever reached.
      */
     public void identified(PeerId peer, List<String> protocols, Optional<String> agent, long nowNs) {
-        List<String> kept = protocols.stream()
+        List<String> retained = protocols.stream()
                 .filter(protocol -> protocol.length() <= PROTOCOL_CHARS_MAX)
                 .distinct()
                 .limit(config.protocolsMax())
                 .toList();
         update(peer, nowNs, entry -> {
-            entry.protocols(kept, config.peerBytesMax());
+            entry.protocols(retained, config.peerBytesMax());
             agent.ifPresent(
                     name -> entry.agent = name.length() <= AGENT_CHARS_MAX ? name : name.substring(0, AGENT_CHARS_MAX));
         });
@@ -281,7 +281,7 @@ public final class PeerBook {
 
     /** Returns the smoothed RTT, or empty if it has not been measured. */
     public OptionalLong latencyNs(PeerId peer) {
-        Entry entry = entries.get(peer);
+        PeerEntry entry = entries.get(peer);
         return entry == null || entry.latencyNs == 0 ? OptionalLong.empty() : OptionalLong.of(entry.latencyNs);
     }
 
@@ -290,7 +290,7 @@ public final class PeerBook {
         return Optional.ofNullable(entries.get(peer)).map(entry -> view(entry, nowNs));
     }
 
-    private static KnownPeer view(Entry entry, long nowNs) {
+    private static KnownPeer view(PeerEntry entry, long nowNs) {
         return new KnownPeer(
                 entry.peer,
                 entry.ranked(nowNs).stream()
@@ -325,107 +325,107 @@ public final class PeerBook {
 
     // ---- limits
 
-    private void update(PeerId peer, long nowNs, Consumer<Entry> change) {
-        Entry entry = entries.get(peer);
-        if (entry != null && !entry.stranger()) {
+    private void update(PeerId peer, long nowNs, Consumer<PeerEntry> change) {
+        PeerEntry entry = entries.get(peer);
+        if (entry != null && !entry.isUnverified()) {
             change(peer, entry.source, nowNs, change);
         }
     }
 
     /** Changes or creates an entry, and then enforces the limits. */
-    private void change(PeerId peer, Optional<IpAddress> teller, long nowNs, Consumer<Entry> change) {
-        Entry entry = entries.get(peer);
+    private void change(PeerId peer, Optional<IpAddress> reporter, long nowNs, Consumer<PeerEntry> change) {
+        PeerEntry entry = entries.get(peer);
         if (entry == null) {
-            entry = new Entry(peer, teller.map(PeerBook::neighbourhood), nowNs);
+            entry = new PeerEntry(peer, reporter.map(PeerBook::sourceNetwork), nowNs);
         } else {
-            shelve(entry, false);
+            index(entry, false);
         }
         change.accept(entry);
         entry.seenNs = nowNs;
-        settle(entry);
+        insert(entry);
     }
 
     /** Inserts an entry and enforces the limits. An unverified peer without addresses is dropped instead. */
-    private void settle(Entry entry) {
-        if (entry.stranger() && entry.addresses.isEmpty()) {
+    private void insert(PeerEntry entry) {
+        if (entry.isUnverified() && entry.addresses.isEmpty()) {
             entries.remove(entry.peer);
             return;
         }
-        entry.fit(entry.stranger() ? config.strangerAddressesMax() : config.addressesMax(), config.peerBytesMax());
-        shelve(entry, true);
-        makeRoom();
+        entry.trim(entry.isUnverified() ? config.strangerAddressesMax() : config.addressesMax(), config.peerBytesMax());
+        index(entry, true);
+        enforceLimits();
     }
 
-    static IpAddress neighbourhood(IpAddress ip) {
+    static IpAddress sourceNetwork(IpAddress ip) {
         return ip.v4() ? ip.prefix() : new IpAddress(ip.high() & -1L << 32, 0, false);
     }
 
     /** Adds an entry to its eviction list and to the total size, or removes it from them. */
-    void shelve(Entry entry, boolean in) {
-        if (in) {
+    void index(PeerEntry entry, boolean add) {
+        if (add) {
             entries.put(entry.peer, entry);
-            weight += entry.weigh();
+            weight += entry.updateWeight();
         } else {
             weight -= entry.weight();
         }
-        if (entry.stranger()) {
-            Map<PeerId, Entry> shelf = strangers.computeIfAbsent(entry.source, source -> new LinkedHashMap<>());
-            if (in) {
-                strangerCount += shelf.put(entry.peer, entry) == null ? 1 : 0;
+        if (entry.isUnverified()) {
+            Map<PeerId, PeerEntry> group = unverified.computeIfAbsent(entry.source, source -> new LinkedHashMap<>());
+            if (add) {
+                unverifiedCount += group.put(entry.peer, entry) == null ? 1 : 0;
             } else {
-                strangerCount -= shelf.remove(entry.peer) == null ? 0 : 1;
-                if (shelf.isEmpty()) {
-                    strangers.remove(entry.source);
+                unverifiedCount -= group.remove(entry.peer) == null ? 0 : 1;
+                if (group.isEmpty()) {
+                    unverified.remove(entry.source);
                 }
             }
         } else if (!entry.connected) {
-            if (in) {
-                met.put(entry.peer, entry);
+            if (add) {
+                reachedPeers.put(entry.peer, entry);
             } else {
-                met.remove(entry.peer);
+                reachedPeers.remove(entry.peer);
             }
         }
     }
 
-    private void reweigh(Entry entry) {
+    private void reweigh(PeerEntry entry) {
         weight -= entry.weight();
-        weight += entry.weigh();
+        weight += entry.updateWeight();
     }
 
-    void remove(Entry entry) {
-        shelve(entry, false);
+    void remove(PeerEntry entry) {
+        index(entry, false);
         entries.remove(entry.peer);
     }
 
-    void makeRoom() {
-        while (strangerCount > config.strangersMax()
+    void enforceLimits() {
+        while (unverifiedCount > config.strangersMax()
                 || ((entries.size() > config.peersMax() || weight > config.bytesMax())
-                        && (strangerCount > 0 || !met.isEmpty()))) {
-            Entry stranger = oldestOfMostTold();
-            remove(stranger == null ? met.values().iterator().next() : stranger);
+                        && (unverifiedCount > 0 || !reachedPeers.isEmpty()))) {
+            PeerEntry victim = oldestOfLargestSource();
+            remove(victim == null ? reachedPeers.values().iterator().next() : victim);
         }
     }
 
-    private @Nullable Entry oldestOfMostTold() {
-        Map<PeerId, Entry> most = null;
-        for (Map<PeerId, Entry> shelf : strangers.values()) {
-            if (most == null || shelf.size() > most.size()) {
-                most = shelf;
+    private @Nullable PeerEntry oldestOfLargestSource() {
+        Map<PeerId, PeerEntry> largest = null;
+        for (Map<PeerId, PeerEntry> group : unverified.values()) {
+            if (largest == null || group.size() > largest.size()) {
+                largest = group;
             }
         }
-        return most == null ? null : most.values().iterator().next();
+        return largest == null ? null : largest.values().iterator().next();
     }
 
     /** Removes expired addresses and peers. The owner should call this periodically. */
     public void sweep(long nowNs) {
-        for (Entry entry : List.copyOf(entries.values())) {
-            if (entry.addresses.values().removeIf(known -> entry.over(known, nowNs))) {
+        for (PeerEntry entry : List.copyOf(entries.values())) {
+            if (entry.addresses.values().removeIf(known -> entry.isExpired(known, nowNs))) {
                 reweigh(entry);
             }
-            boolean over = entry.stranger()
+            boolean expired = entry.isUnverified()
                     ? entry.addresses.isEmpty()
                     : nowNs - entry.seenNs > config.life().peerNs();
-            if (over && !entry.connected) {
+            if (expired && !entry.connected) {
                 remove(entry);
             }
         }
@@ -440,7 +440,7 @@ public final class PeerBook {
      * @param bytesMax the maximum size of the snapshot
      */
     public Bytes snapshot(long nowNs, long epochMs, int bytesMax) {
-        return BookCodec.encode(this, nowNs, epochMs, bytesMax);
+        return PeerStoreCodec.encode(this, nowNs, epochMs, bytesMax);
     }
 
     /**
@@ -449,20 +449,20 @@ public final class PeerBook {
      * @throws IllegalArgumentException if the snapshot is invalid, in which case nothing is added
      */
     public void restore(Bytes snapshot, long nowNs, long epochMs) {
-        for (Entry entry : BookCodec.decode(snapshot, config, nowNs, epochMs)) {
+        for (PeerEntry entry : PeerStoreCodec.decode(snapshot, config, nowNs, epochMs)) {
             if (!entries.containsKey(entry.peer)) {
-                settle(entry);
+                insert(entry);
             }
         }
     }
 
     /** Returns all entries, most valuable first. */
-    List<Entry> byWorth() {
-        List<Entry> all = new ArrayList<>();
+    List<PeerEntry> byPriority() {
+        List<PeerEntry> all = new ArrayList<>();
         entries.values().stream().filter(entry -> entry.connected).forEach(all::add);
-        all.addAll(new ArrayList<>(met.values()).reversed());
-        for (Map<PeerId, Entry> shelf : strangers.values()) {
-            all.addAll(new ArrayList<>(shelf.values()).reversed());
+        all.addAll(new ArrayList<>(reachedPeers.values()).reversed());
+        for (Map<PeerId, PeerEntry> group : unverified.values()) {
+            all.addAll(new ArrayList<>(group.values()).reversed());
         }
         return all;
     }

@@ -38,7 +38,7 @@ public record PeerBookConfig(
                 || strangersMax < 0
                 || strangersMax > peersMax
                 || bytesMax < 1
-                || peerBytesMax < Entry.BYTES_MIN
+                || peerBytesMax < PeerEntry.BYTES_MIN
                 || addressesMax < 1
                 || strangerAddressesMax < 1
                 || strangerAddressesMax > addressesMax
@@ -46,7 +46,7 @@ public record PeerBookConfig(
                 || failuresMax < 1) {
             throw new IllegalArgumentException(
                     "invalid peer store limits: they must allow at least one peer with one address and "
-                            + Entry.BYTES_MIN
+                            + PeerEntry.BYTES_MIN
                             + " bytes, and the limits for unreached peers must not exceed the general ones");
         }
     }
@@ -73,10 +73,10 @@ public record PeerBookConfig(
     }
 
     /** Returns a copy with the given limits on all peers and on peers that were never reached. */
-    public PeerBookConfig peers(int all, int strangers) {
+    public PeerBookConfig peers(int all, int unverified) {
         return new PeerBookConfig(
                 all,
-                strangers,
+                unverified,
                 bytesMax,
                 peerBytesMax,
                 addressesMax,

@@ -22,7 +22,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 /** A book outlives the process. */
-final class BookCodecTest {
+final class PeerStoreCodecTest {
     private static final long SECOND = 1_000_000_000L;
     private static final long HOUR = 3600 * SECOND;
     private static final long NOW_MS = 1_800_000_000_000L;

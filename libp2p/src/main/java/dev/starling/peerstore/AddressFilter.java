@@ -12,24 +12,24 @@ import java.util.Optional;
  * <p>A peer on the internet may report public addresses, a peer on a private network may also report private ones, and
  * only a peer on this machine may report loopback addresses. Well-known ports other than 80 and 443 are rejected.
  */
-final class ToldAddress {
+final class AddressFilter {
     private static final int FIRST_FREE_PORT = 1024;
 
-    private ToldAddress() {}
+    private AddressFilter() {}
 
     /**
      * Returns whether the address may be accepted.
      *
-     * @param teller the observed IP address of the source, or empty for local information
+     * @param reporter the observed IP address of the source, or empty for local information
      */
-    static boolean acceptable(Multiaddr address, Optional<IpAddress> teller) {
+    static boolean acceptable(Multiaddr address, Optional<IpAddress> reporter) {
         Optional<Endpoint> endpoint = address.endpoint();
         if (endpoint.isEmpty()) {
             return switch (address.components().getFirst().protocol()) {
                 case P2P -> false;
                 // A zone or a path has a meaning only on the machine that names it, and a zone may precede any IP
                 // address.
-                case IP6ZONE, UNIX -> teller.isEmpty();
+                case IP6ZONE, UNIX -> reporter.isEmpty();
                 // The dialer applies this rule again to each address that a DNS name resolves to.
                 default -> true;
             };
@@ -39,32 +39,32 @@ final class ToldAddress {
         if (ip.isAny() || ip.isMulticastOrReserved() || port == 0) {
             return false;
         }
-        if (teller.isEmpty()) {
+        if (reporter.isEmpty()) {
             return true;
         }
         if (port < FIRST_FREE_PORT && port != 80 && port != 443) {
             return false;
         }
-        IpAddress from = teller.get().leadsTo();
+        IpAddress from = reporter.get().leadsTo();
         if (ip.isLoopback()) {
             return from.isLoopback();
         }
         if (ip.isPrivate()) {
             return from.isPrivate() || from.isLoopback();
         }
-        return isOfLabs(ip) ? isOfLabs(from) : !special(ip);
+        return isBenchmarking(ip) ? isBenchmarking(from) : !isSpecialPurpose(ip);
     }
 
     /**
      * Tests for the benchmarking range 198.18/15 (RFC 2544), which labs use as their internet. It is accepted only from
      * sources in the same range.
      */
-    private static boolean isOfLabs(IpAddress ip) {
+    private static boolean isBenchmarking(IpAddress ip) {
         return ip.v4() && ip.ipv4() >>> 17 == 0xc612 >>> 1;
     }
 
     /** Tests for the documentation and protocol assignment blocks (RFC 6890), which contain no peers. */
-    private static boolean special(IpAddress ip) {
+    private static boolean isSpecialPurpose(IpAddress ip) {
         if (!ip.v4()) {
             return ip.high() >>> 32 == 0x20010db8L;
         }

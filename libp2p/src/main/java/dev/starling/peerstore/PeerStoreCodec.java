@@ -23,7 +23,7 @@ import java.util.Optional;
  * <p>The decoder reads only what this class has written. The file has a checksum, so a snapshot that is invalid anyway
  * is rejected as a whole.
  */
-final class BookCodec {
+final class PeerStoreCodec {
     private static final int VERSION = 1;
     private static final long MS = 1_000_000L;
     /** The maximum duration, 73 years, which keeps sums from overflowing. */
@@ -34,11 +34,11 @@ final class BookCodec {
     private static final int KEY_BYTES_MAX = 4 << 10;
     private static final AddressKind[] KINDS = AddressKind.values();
 
-    private BookCodec() {}
+    private PeerStoreCodec() {}
 
     static Bytes encode(PeerBook book, long nowNs, long epochMs, int bytesMax) {
         ProtoWriter out = new ProtoWriter().number(1, VERSION).number(2, Math.max(0, epochMs));
-        for (Entry entry : book.byWorth()) {
+        for (PeerEntry entry : book.byPriority()) {
             ProtoWriter peer = encode(entry, nowNs);
             if (out.length() + peer.length() + 8 > bytesMax) {
                 break;
@@ -48,13 +48,13 @@ final class BookCodec {
         return out.toBytes();
     }
 
-    private static ProtoWriter encode(Entry entry, long nowNs) {
+    private static ProtoWriter encode(PeerEntry entry, long nowNs) {
         ProtoWriter out = new ProtoWriter()
                 .bytes(1, entry.peer.bytes())
                 .bool(2, entry.reached)
                 .number(3, entry.connected ? 0 : Math.max(0, (nowNs - entry.seenNs) / MS));
-        for (Map.Entry<Bytes, Entry.Known> address : entry.ranked(nowNs)) {
-            Entry.Known known = address.getValue();
+        for (Map.Entry<Bytes, PeerEntry.AddressState> address : entry.ranked(nowNs)) {
+            PeerEntry.AddressState known = address.getValue();
             out.message(
                     4,
                     new ProtoWriter()
@@ -83,21 +83,21 @@ final class BookCodec {
         return out;
     }
 
-    static List<Entry> decode(Bytes snapshot, PeerBookConfig config, long nowNs, long epochMs) {
-        Map<PeerId, Entry> entries = new LinkedHashMap<>();
+    static List<PeerEntry> decode(Bytes snapshot, PeerBookConfig config, long nowNs, long epochMs) {
+        Map<PeerId, PeerEntry> entries = new LinkedHashMap<>();
         ProtoReader in = ProtoReader.of(snapshot);
         long version = 0;
-        long awayMs = 0;
+        long downtimeMs = 0;
         while (in.next()) {
             switch (in.field()) {
                 case 1 -> version = in.number();
                 case 2 -> {
                     long writtenMs = in.number();
                     require(writtenMs >= 0, "the peer store snapshot has an invalid timestamp");
-                    awayMs = Math.clamp(epochMs - writtenMs, 0, MS_MAX);
+                    downtimeMs = Math.clamp(epochMs - writtenMs, 0, MS_MAX);
                 }
                 case 3 -> {
-                    Entry entry = new PeerReader(config, nowNs, awayMs).read(in.message());
+                    PeerEntry entry = new PeerReader(config, nowNs, downtimeMs).read(in.message());
                     require(
                             entries.size() < config.peersMax() || entries.containsKey(entry.peer),
                             "the peer store snapshot has too many peers");
@@ -113,9 +113,9 @@ final class BookCodec {
         return new ArrayList<>(entries.values()).reversed();
     }
 
-    private static void require(boolean holds, String what) {
-        if (!holds) {
-            throw new IllegalArgumentException(what);
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new IllegalArgumentException(message);
         }
     }
 
@@ -125,15 +125,15 @@ final class BookCodec {
     }
 
     /** Decodes one peer of a snapshot. */
-    private record PeerReader(PeerBookConfig config, long nowNs, long awayMs) {
-        Entry read(ProtoReader in) {
+    private record PeerReader(PeerBookConfig config, long nowNs, long downtimeMs) {
+        PeerEntry read(ProtoReader in) {
             require(in.next() && in.field() == 1, "a peer entry does not begin with the peer id");
-            Entry entry = new Entry(PeerId.of(in.bytes(PEER_ID_BYTES_MAX)), Optional.empty(), nowNs);
+            PeerEntry entry = new PeerEntry(PeerId.of(in.bytes(PEER_ID_BYTES_MAX)), Optional.empty(), nowNs);
             List<String> protocols = new ArrayList<>();
             while (in.next()) {
                 switch (in.field()) {
                     case 2 -> entry.reached = in.bool();
-                    case 3 -> entry.seenNs = nowNs - ns(awayMs + bounded(in.number()));
+                    case 3 -> entry.seenNs = nowNs - ns(downtimeMs + bounded(in.number()));
                     case 4 -> address(in.message(), entry);
                     case 5 -> entry.key = PublicKey.of(in.bytes(KEY_BYTES_MAX)).encoded();
                     case 6 ->
@@ -158,7 +158,7 @@ final class BookCodec {
             return entry;
         }
 
-        private void address(ProtoReader in, Entry entry) {
+        private void address(ProtoReader in, PeerEntry entry) {
             Bytes address = Bytes.EMPTY;
             long kind = 0;
             long leftMs = 0;
@@ -177,9 +177,9 @@ final class BookCodec {
             require(!address.isEmpty() && kind >= 0 && kind < KINDS.length, "an address is incomplete");
             require(failures >= 0 && failures < 1000, "an address entry has the invalid failure count " + failures);
             require(entry.addresses.size() < config.addressesMax(), "too many addresses");
-            if (leftMs > awayMs) {
-                long untilNs = nowNs + ns(leftMs - awayMs);
-                entry.addresses.put(address, new Entry.Known(KINDS[(int) kind], untilNs, (int) failures));
+            if (leftMs > downtimeMs) {
+                long untilNs = nowNs + ns(leftMs - downtimeMs);
+                entry.addresses.put(address, new PeerEntry.AddressState(KINDS[(int) kind], untilNs, (int) failures));
             }
         }
 

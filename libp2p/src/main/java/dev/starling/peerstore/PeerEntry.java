@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The peer store's data about one peer. Addresses, key and record are stored in binary form, which takes a quarter of
  * the memory.
  */
-final class Entry {
+final class PeerEntry {
     /** The estimated memory overhead of an entry, in bytes. */
     private static final int WEIGHT = 400;
 
@@ -26,12 +26,12 @@ final class Entry {
     static final int BYTES_MIN = 16 << 10;
 
     /** The source, expiry time and failure count of an address. */
-    static final class Known {
+    static final class AddressState {
         AddressKind kind;
         long untilNs;
         int failures;
 
-        Known(AddressKind kind, long untilNs, int failures) {
+        AddressState(AddressKind kind, long untilNs, int failures) {
             this.kind = kind;
             this.untilNs = untilNs;
             this.failures = failures;
@@ -39,7 +39,7 @@ final class Entry {
     }
 
     final PeerId peer;
-    final Map<Bytes, Known> addresses = new LinkedHashMap<>();
+    final Map<Bytes, AddressState> addresses = new LinkedHashMap<>();
     /** The network from which we first learned of the peer, or empty if the information is local. */
     Optional<IpAddress> source;
 
@@ -63,30 +63,30 @@ final class Entry {
     boolean reached;
     private long weight;
 
-    Entry(PeerId peer, Optional<IpAddress> source, long nowNs) {
+    PeerEntry(PeerId peer, Optional<IpAddress> source, long nowNs) {
         this.peer = peer;
         this.source = source;
         seenNs = nowNs;
     }
 
     /** Returns whether the peer is neither connected nor has ever been reached. Such peers are evicted first. */
-    boolean stranger() {
+    boolean isUnverified() {
         return !connected && !reached;
     }
 
     @Nullable
-    Known known(Multiaddr address) {
+    AddressState stateOf(Multiaddr address) {
         return addresses.get(address.bytes());
     }
 
     /** Returns whether the address has expired. */
-    boolean over(Known known, long nowNs) {
-        return known.untilNs <= nowNs && !(connected && known.kind == AddressKind.CONFIRMED);
+    boolean isExpired(AddressState state, long nowNs) {
+        return state.untilNs <= nowNs && !(connected && state.kind == AddressKind.CONFIRMED);
     }
 
     /** Drops the worst addresses until the entry is within the limits. */
-    void fit(int addressesMax, int bytesMax) {
-        while (addresses.size() > addressesMax || (weigh() > bytesMax && addresses.size() > 1)) {
+    void trim(int addressesMax, int bytesMax) {
+        while (addresses.size() > addressesMax || (updateWeight() > bytesMax && addresses.size() > 1)) {
             Bytes worst = addresses.entrySet().stream()
                     .max(Map.Entry.comparingByValue(byValue()))
                     .orElseThrow()
@@ -97,16 +97,16 @@ final class Entry {
 
     /** Stores as many of the protocols as fit into half of the entry's size limit. */
     void protocols(List<String> wanted, int bytesMax) {
-        List<String> kept = new ArrayList<>();
+        List<String> retained = new ArrayList<>();
         int weight = 0;
         for (String protocol : wanted) {
             weight += weight(protocol);
             if (weight > bytesMax / 2) {
                 break;
             }
-            kept.add(protocol);
+            retained.add(protocol);
         }
-        protocols = List.copyOf(kept);
+        protocols = List.copyOf(retained);
     }
 
     private static int weight(String protocol) {
@@ -116,16 +116,16 @@ final class Entry {
     /**
      * Returns the order of addresses from best to worst: fewest failures, then most trusted source, then latest expiry.
      */
-    static Comparator<Known> byValue() {
-        return Comparator.comparingInt((Known k) -> k.failures)
+    static Comparator<AddressState> byValue() {
+        return Comparator.comparingInt((AddressState k) -> k.failures)
                 .thenComparing(k -> k.kind)
-                .thenComparing(Comparator.comparingLong((Known k) -> k.untilNs).reversed());
+                .thenComparing(Comparator.comparingLong((AddressState k) -> k.untilNs).reversed());
     }
 
-    List<Map.Entry<Bytes, Known>> ranked(long nowNs) {
-        List<Map.Entry<Bytes, Known>> ranked = new ArrayList<>();
-        for (Map.Entry<Bytes, Known> address : addresses.entrySet()) {
-            if (!over(address.getValue(), nowNs)) {
+    List<Map.Entry<Bytes, AddressState>> ranked(long nowNs) {
+        List<Map.Entry<Bytes, AddressState>> ranked = new ArrayList<>();
+        for (Map.Entry<Bytes, AddressState> address : addresses.entrySet()) {
+            if (!isExpired(address.getValue(), nowNs)) {
                 ranked.add(address);
             }
         }
@@ -134,7 +134,7 @@ final class Entry {
     }
 
     /** Recomputes and returns the estimated memory use, in bytes. */
-    long weigh() {
+    long updateWeight() {
         long sum = WEIGHT + key.length() + record.length() + 2L * agent.length();
         for (Bytes address : addresses.keySet()) {
             sum += PART_WEIGHT + address.length();
