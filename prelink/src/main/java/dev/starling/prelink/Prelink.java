@@ -41,7 +41,7 @@ public final class Prelink {
             for (Path jar : jars) {
                 String name = jar.getFileName().toString();
                 if (name.startsWith("starling-")) {
-                    rewrite(jar, EntryRewriter.ofClasses(bytes -> PlainCalls.in(classes, bytes)));
+                    rewrite(jar, EntryRewriter.ofClasses(bytes -> InvokeDynamicRewriter.rewrite(classes, bytes)));
                 } else if (name.startsWith("picocli-")) {
                     rewrite(jar, EntryRewriter.ofClasses(bytes -> ClassVersionUpgrade.apply(classes, bytes)));
                 } else if (name.startsWith("bcprov-")) {

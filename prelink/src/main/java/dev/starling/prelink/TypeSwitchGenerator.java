@@ -12,13 +12,13 @@ import java.util.function.Consumer;
  * Generates a sequence of {@code instanceof} tests for a type {@code switch}, following the contract of
  * {@code SwitchBootstraps.typeSwitch}.
  */
-final class TypeSwitches {
+final class TypeSwitchGenerator {
     private static final ClassDesc BOOTSTRAPS = ClassDesc.of("java.lang.runtime.SwitchBootstraps");
     private static final int SELECTOR = 0;
     /** The parameter with the first case to test, which is the one after a case whose guard failed. */
     private static final int RESTART = 1;
 
-    private TypeSwitches() {}
+    private TypeSwitchGenerator() {}
 
     /**
      * Returns the body of an equivalent static method, or empty for other calls and for switches with constant cases.

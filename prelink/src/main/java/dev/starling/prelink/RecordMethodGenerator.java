@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  * {@code ObjectMethods}, so that hash tables iterate in the same order, and simulations run identically, in the command
  * line and in the library.
  */
-final class RecordMethods {
+final class RecordMethodGenerator {
     private static final ClassDesc BOOTSTRAP = ClassDesc.of("java.lang.runtime.ObjectMethods");
     private static final ClassDesc OBJECTS = ClassDesc.of("java.util.Objects");
     /** The index of the first getter in the bootstrap arguments, after the record's class and the component names. */
@@ -34,7 +34,7 @@ final class RecordMethods {
     private static final int THIS = 0;
     private static final int THAT = 1;
 
-    private RecordMethods() {}
+    private RecordMethodGenerator() {}
 
     private record Component(ClassDesc owner, String name, ClassDesc type) {
         static Component of(DirectMethodHandleDesc getter) {

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * Replaces the invokedynamic instructions of one class whose behaviour is known with calls to generated private
  * methods.
  */
-final class PlainCalls {
+final class InvokeDynamicRewriter {
     private static final int FLAGS = ClassFile.ACC_PRIVATE | ClassFile.ACC_STATIC | ClassFile.ACC_SYNTHETIC;
 
     private record Added(String name, MethodTypeDesc type, Consumer<CodeBuilder> body) {}
@@ -27,22 +27,22 @@ final class PlainCalls {
     private final ClassModel model;
     private final List<Added> added = new ArrayList<>();
 
-    private PlainCalls(ClassModel model) {
+    private InvokeDynamicRewriter(ClassModel model) {
         this.model = model;
     }
 
     /**
      * Returns the rewritten class, or the original if it has no such instructions. The rewrite is therefore idempotent.
      */
-    static byte[] in(ClassFile classes, byte[] original) {
+    static byte[] rewrite(ClassFile classes, byte[] original) {
         ClassModel model = classes.parse(original);
-        if (model.methods().stream().noneMatch(PlainCalls::hasKnownCall)) {
+        if (model.methods().stream().noneMatch(InvokeDynamicRewriter::hasKnownCall)) {
             return original;
         }
-        PlainCalls calls = new PlainCalls(model);
+        InvokeDynamicRewriter calls = new InvokeDynamicRewriter(model);
         return classes.transformClass(
                 model,
-                ClassTransform.transformingMethodBodies(PlainCalls::hasKnownCall, calls::replace)
+                ClassTransform.transformingMethodBodies(InvokeDynamicRewriter::hasKnownCall, calls::replace)
                         .andThen(ClassTransform.endHandler(calls::addMethods)));
     }
 
@@ -54,7 +54,7 @@ final class PlainCalls {
     }
 
     private static Optional<Consumer<CodeBuilder>> body(InvokeDynamicInstruction call) {
-        return TypeSwitches.body(call).or(() -> RecordMethods.body(call));
+        return TypeSwitchGenerator.body(call).or(() -> RecordMethodGenerator.body(call));
     }
 
     private void replace(CodeBuilder code, CodeElement element) {
