@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ByteLink implements LinkHandler {
     /** The handler of one protocol phase. */
-    public interface Talk {
+    public interface Handler {
         /** Called when this handler takes over the link. */
         default void begin(ByteLink link) {}
 
@@ -27,7 +27,7 @@ public final class ByteLink implements LinkHandler {
         void received(ByteLink link, ByteBuffer data);
 
         /** Called when the send queue has drained enough for more data. */
-        default void room(ByteLink link) {}
+        default void writable(ByteLink link) {}
 
         /** Called when the remote peer has finished sending. */
         default void ended(ByteLink link) {
@@ -39,32 +39,32 @@ public final class ByteLink implements LinkHandler {
     }
 
     /** The limit on an incomplete message. Gnutella's have up to 64 KiB and a header. */
-    private static final int LEFT_MAX = 65 << 10;
+    private static final int BUFFERED_BYTES_MAX = 65 << 10;
     /** The limit on unsent bytes. A peer that reads more slowly is disconnected. */
     private static final long UNSENT_MAX = 1 << 20;
 
     /** The low-water mark at which a bulk sender continues. */
-    public static final int ROOM = 256 << 10;
+    public static final int LOW_WATER_BYTES = 256 << 10;
 
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private final Link link;
     private final AtomicLong unsent = new AtomicLong();
-    private Talk talk;
+    private Handler handler;
     private ByteBuffer left = NOTHING;
     private LinkLoop.@Nullable Timer expiry;
     private boolean handedOver;
     private boolean closed;
 
-    private ByteLink(Link link, Talk talk) {
+    private ByteLink(Link link, Handler handler) {
         this.link = link;
-        this.talk = talk;
+        this.handler = handler;
     }
 
     /** Attaches a handler to a new link. */
-    public static ByteLink begin(Link link, Talk talk) {
-        ByteLink made = new ByteLink(link, talk);
-        talk.begin(made);
+    public static ByteLink begin(Link link, Handler handler) {
+        ByteLink made = new ByteLink(link, handler);
+        handler.begin(made);
         return made;
     }
 
@@ -77,18 +77,18 @@ public final class ByteLink implements LinkHandler {
     }
 
     /**
-     * Aborts the link after a timeout, unless the handler is replaced or {@link #stays} is called first. Called on the
+     * Aborts the link after a timeout, unless the handler is replaced or {@link #cancelTimeout} is called first. Called on the
      * link's loop.
      */
-    public void within(Duration patience) {
-        stays();
+    public void abortAfter(Duration timeout) {
+        cancelTimeout();
         LinkLoop.Timer waiting = loop().timer(this::abort);
-        waiting.at(loop().nowNs() + patience.toNanos());
+        waiting.at(loop().nowNs() + timeout.toNanos());
         expiry = waiting;
     }
 
-    /** Cancels the timeout of {@link #within}. Called on the link's loop. */
-    public void stays() {
+    /** Cancels the timeout of {@link #abortAfter}. Called on the link's loop. */
+    public void cancelTimeout() {
         LinkLoop.Timer waiting = expiry;
         if (waiting != null) {
             waiting.at(Env.NEVER);
@@ -97,9 +97,9 @@ public final class ByteLink implements LinkHandler {
     }
 
     /** Replaces the handler. The new one receives the unconsumed bytes. */
-    public void become(Talk next) {
-        stays();
-        talk = next;
+    public void become(Handler next) {
+        cancelTimeout();
+        handler = next;
         handedOver = true;
         next.begin(this);
     }
@@ -142,10 +142,10 @@ public final class ByteLink implements LinkHandler {
             while (further && all.hasRemaining() && !closed) {
                 int before = all.position();
                 handedOver = false;
-                talk.received(this, all);
+                handler.received(this, all);
                 further = handedOver || all.position() != before;
             }
-        } catch (IllegalArgumentException nonsense) {
+        } catch (IllegalArgumentException malformed) {
             all.position(all.limit());
             abort();
         }
@@ -155,7 +155,7 @@ public final class ByteLink implements LinkHandler {
     private void keep(ByteBuffer rest) {
         if (!rest.hasRemaining()) {
             left = NOTHING;
-        } else if (rest.remaining() > LEFT_MAX) {
+        } else if (rest.remaining() > BUFFERED_BYTES_MAX) {
             left = NOTHING;
             abort();
         } else {
@@ -170,20 +170,20 @@ public final class ByteLink implements LinkHandler {
     @Override
     public void sent(int bytes) {
         long left = unsent.addAndGet(-bytes);
-        if (left <= ROOM && left + bytes > ROOM && !closed) {
-            talk.room(this);
+        if (left <= LOW_WATER_BYTES && left + bytes > LOW_WATER_BYTES && !closed) {
+            handler.writable(this);
         }
     }
 
     @Override
     public void ended() {
-        talk.ended(this);
+        handler.ended(this);
     }
 
     @Override
     public void closed(String code, String reason) {
         closed = true;
-        stays();
-        talk.closed(this);
+        cancelTimeout();
+        handler.closed(this);
     }
 }

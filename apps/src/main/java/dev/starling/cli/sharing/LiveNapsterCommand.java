@@ -11,7 +11,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
-import dev.starling.programs.Traffic;
+import dev.starling.programs.TrafficCounter;
 import dev.starling.programs.napster.NapsterHub;
 import dev.starling.programs.napster.NapsterMember;
 import dev.starling.programs.napster.NapsterPeer;
@@ -106,7 +106,7 @@ public final class LiveNapsterCommand extends CliCommand {
 
     private int serve(World world, StopSignal stop, Console console) {
         Multiaddr at = SharingOptions.listen(this, listen == null ? SERVER : listen);
-        try (NapsterHub hub = new NapsterHub(world, at, random(), new Traffic())) {
+        try (NapsterHub hub = new NapsterHub(world, at, random(), new TrafficCounter())) {
             String address = hub.address().toString();
             console.result(() -> JsonLine.event("listening").with("address", address), () -> "listening at " + address);
             stop.await();

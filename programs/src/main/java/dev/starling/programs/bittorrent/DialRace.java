@@ -6,7 +6,7 @@ import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkHandler;
-import dev.starling.programs.TimelyDial;
+import dev.starling.programs.TimedDial;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,7 +31,7 @@ final class DialRace {
     }
 
     void start(LinkDriver links, IpAddress from, LinkAcceptor byTcp) {
-        TimelyDial.begin(links, from, to, link -> connected(link, byTcp), (code, reason) -> {
+        TimedDial.begin(links, from, to, link -> connected(link, byTcp), (code, reason) -> {
             startUtp();
             failed();
         });
@@ -47,7 +47,7 @@ final class DialRace {
     }
 
     private LinkHandler connected(Link link, LinkAcceptor acceptor) {
-        return won.compareAndSet(false, true) ? acceptor.accepted(link) : TimelyDial.discard(link);
+        return won.compareAndSet(false, true) ? acceptor.accepted(link) : TimedDial.discard(link);
     }
 
     private void failed() {

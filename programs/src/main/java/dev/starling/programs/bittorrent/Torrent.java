@@ -14,7 +14,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.Pending;
 import dev.starling.peer.World;
-import dev.starling.programs.MachineRun;
+import dev.starling.programs.MachineRunner;
 import dev.starling.transfer.Store;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -69,7 +69,7 @@ public final class Torrent implements AutoCloseable {
     private final World world;
     private final Function<Metainfo, Store.Part> opens;
     private final Dials dials;
-    private final MachineRun<TorrentInput, TorrentOutput> run;
+    private final MachineRunner<TorrentInput, TorrentOutput> run;
     private final Map<Integer, PeerLink> links = new ConcurrentHashMap<>();
     private final Map<PeerLink, Integer> numbers = new ConcurrentHashMap<>();
     private final Map<Integer, Serving> servings = new ConcurrentHashMap<>();
@@ -140,13 +140,13 @@ public final class Torrent implements AutoCloseable {
         complete = world.pending();
         over = world.pending();
         announced = world.pending();
-        run = new MachineRun<>(
+        run = new MachineRunner<>(
                 world,
                 new TorrentMachine(config, infoHash, peerId, unwanted),
                 new TorrentInput.Tick(),
                 random,
                 this::perform);
-        webSeeds = new WebSeeds(world, this::fetch, run::giveSurely, nextNumber::getAndIncrement);
+        webSeeds = new WebSeeds(world, this::fetch, run::submitUnbounded, nextNumber::getAndIncrement);
         run.start("a swarm");
     }
 
@@ -166,7 +166,7 @@ public final class Torrent implements AutoCloseable {
         if (!opening.compareAndSet(false, true)) {
             return;
         }
-        run.giveSurely(new TorrentInput.Known(known));
+        run.submitUnbounded(new TorrentInput.Known(known));
         world.spawn("looks at " + known.name(), () -> {
             try {
                 open(known);
@@ -197,7 +197,7 @@ public final class Torrent implements AutoCloseable {
         keptBytes = there.stream().mapToLong(known::bytesOf).sum();
         wholeBefore = there.cardinality() == known.pieces();
         checked.complete(there.cardinality());
-        run.giveSurely(new TorrentInput.Opened(known, there));
+        run.submitUnbounded(new TorrentInput.Opened(known, there));
         if (!wholeBefore) {
             webSeeds.begin(known);
         }
@@ -235,7 +235,7 @@ public final class Torrent implements AutoCloseable {
      * @param own whether the user named them, which exempts them from the filter for private addresses
      */
     public void found(List<Endpoint> peers, boolean own) {
-        run.giveSurely(new TorrentInput.Found(peers, own));
+        run.submitUnbounded(new TorrentInput.Found(peers, own));
     }
 
     /** Records that the first announce has completed or failed. */
@@ -245,7 +245,7 @@ public final class Torrent implements AutoCloseable {
 
     void notReached(Endpoint at) {
         unreachable.incrementAndGet();
-        run.giveSurely(new TorrentInput.NotReached(at));
+        run.submitUnbounded(new TorrentInput.NotReached(at));
     }
 
     /** Adds a connection that has completed its handshake. */
@@ -253,7 +253,7 @@ public final class Torrent implements AutoCloseable {
         int number = nextNumber.getAndIncrement();
         links.put(number, link);
         numbers.put(link, number);
-        run.giveSurely(new TorrentInput.Linked(number, at, dialed, theirs));
+        run.submitUnbounded(new TorrentInput.Linked(number, at, dialed, theirs));
         return swarm;
     }
 
@@ -269,12 +269,12 @@ public final class Torrent implements AutoCloseable {
 
         @Override
         public void received(PeerLink link, WireMessage message) {
-            run.giveSurely(new TorrentInput.Received(number(link), message));
+            run.submitUnbounded(new TorrentInput.Received(number(link), message));
         }
 
         @Override
         public void served(PeerLink link, int bytes) {
-            run.giveSurely(new TorrentInput.Served(number(link), bytes));
+            run.submitUnbounded(new TorrentInput.Served(number(link), bytes));
         }
 
         @Override
@@ -293,7 +293,7 @@ public final class Torrent implements AutoCloseable {
             if (number != null) {
                 links.remove(number);
                 servings.remove(number);
-                run.giveSurely(new TorrentInput.Unlinked(number));
+                run.submitUnbounded(new TorrentInput.Unlinked(number));
             }
         }
     }
@@ -301,7 +301,7 @@ public final class Torrent implements AutoCloseable {
     private final class Disk implements TorrentDisk.Watch {
         @Override
         public void checked(int piece, boolean right) {
-            run.giveSurely(new TorrentInput.Checked(piece, right));
+            run.submitUnbounded(new TorrentInput.Checked(piece, right));
         }
 
         @Override
@@ -427,7 +427,7 @@ public final class Torrent implements AutoCloseable {
                         + next.getLast().length()
                         - next.getFirst().begin();
                 if (!send(next, bytes)) {
-                    run.giveSurely(new TorrentInput.Served(peer, bytes));
+                    run.submitUnbounded(new TorrentInput.Served(peer, bytes));
                 }
             }
         }

@@ -15,7 +15,7 @@ import dev.starling.peer.http.UrlText;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkHandler;
-import dev.starling.programs.TimelyDial;
+import dev.starling.programs.TimedDial;
 import dev.starling.transfer.Store;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -263,7 +263,7 @@ public final class TorrentClient implements AutoCloseable {
         if (way == Way.BY_DATAGRAMS) {
             port.dial(at, link -> dialed(link, torrent, at, infoHash, way), (code, reason) -> torrent.notReached(at));
         } else {
-            TimelyDial.begin(
+            TimedDial.begin(
                     links,
                     from,
                     at,

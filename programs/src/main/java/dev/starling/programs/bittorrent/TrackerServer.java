@@ -119,7 +119,7 @@ public final class TrackerServer implements AutoCloseable {
     }
 
     /** Serves one HTTP request. The tracker also runs in the simulator, so it uses the sans-IO parser. */
-    private final class Asked implements ByteLink.Talk {
+    private final class Asked implements ByteLink.Handler {
         private static final Duration WITHIN = Duration.ofSeconds(15);
 
         private final HeadReader reader = new HeadReader(QUESTION_BYTES_MAX, StandardCharsets.ISO_8859_1);
@@ -127,7 +127,7 @@ public final class TrackerServer implements AutoCloseable {
 
         @Override
         public void begin(ByteLink link) {
-            link.within(WITHIN);
+            link.abortAfter(WITHIN);
         }
 
         @Override

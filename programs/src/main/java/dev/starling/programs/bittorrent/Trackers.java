@@ -12,7 +12,7 @@ import dev.starling.peer.http.HttpStatusException;
 import dev.starling.peer.http.UrlText;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.WebQuestion;
-import dev.starling.programs.MachineRun;
+import dev.starling.programs.MachineRunner;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -51,7 +51,7 @@ final class Trackers implements AutoCloseable {
             Bytes infoHash,
             Bytes peerId,
             int port,
-            MachineRun<Announcer.Input, Announcer.AnnounceRequest> run,
+            MachineRunner<Announcer.Input, Announcer.AnnounceRequest> run,
             Map<String, TorrentSource> statuses,
             Map<String, Bytes> trackerIds) {}
 
@@ -76,7 +76,7 @@ final class Trackers implements AutoCloseable {
             return;
         }
         Announcer announcer = new Announcer(trackers);
-        MachineRun<Announcer.Input, Announcer.AnnounceRequest> run = new MachineRun<>(
+        MachineRunner<Announcer.Input, Announcer.AnnounceRequest> run = new MachineRunner<>(
                 world,
                 announcer,
                 new Announcer.Input.Tick(),
@@ -92,14 +92,14 @@ final class Trackers implements AutoCloseable {
     void begin(Torrent torrent) {
         Followed one = followed.get(torrent);
         if (one != null) {
-            one.run().give(new Announcer.Input.Start());
+            one.run().submit(new Announcer.Input.Start());
         }
     }
 
     void completed(Torrent torrent) {
         Followed one = followed.get(torrent);
         if (one != null) {
-            one.run().give(new Announcer.Input.Completed());
+            one.run().submit(new Announcer.Input.Completed());
         }
     }
 
@@ -162,10 +162,10 @@ final class Trackers implements AutoCloseable {
                             ask.tracker(),
                             source(ask.tracker(), "it named " + peers + (peers == 1 ? " peer" : " peers"), false));
             torrent.found(answer.peers(), false);
-            one.run().give(new Announcer.Input.Answered(ask.tracker(), answer.intervalSeconds()));
+            one.run().submit(new Announcer.Input.Answered(ask.tracker(), answer.intervalSeconds()));
         } catch (PeerException | IllegalArgumentException e) {
             one.statuses().put(ask.tracker(), source(ask.tracker(), String.valueOf(e.getMessage()), true));
-            one.run().give(new Announcer.Input.Failed(ask.tracker()));
+            one.run().submit(new Announcer.Input.Failed(ask.tracker()));
         }
         torrent.announced();
     }
@@ -227,7 +227,7 @@ final class Trackers implements AutoCloseable {
         Duration began = world.elapsed();
         // A "completed" that arrived after "stopped" would register this peer again.
         awaitLastWords(began.plus(Duration.ofNanos(FAREWELL.toNanos() / 2)));
-        followed.values().forEach(one -> one.run().give(new Announcer.Input.Stop()));
+        followed.values().forEach(one -> one.run().submit(new Announcer.Input.Stop()));
         awaitLastWords(began.plus(FAREWELL));
         followed.values().forEach(one -> one.run().close());
         udp.close();

@@ -9,7 +9,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
 import dev.starling.peer.http.UrlText;
-import dev.starling.programs.MachineRun;
+import dev.starling.programs.MachineRunner;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -33,7 +33,7 @@ final class WebSeeds implements AutoCloseable {
         byte[] fetch(String address, long begin, int bytes);
     }
 
-    private record Server(String url, MachineRun<WebSeed.Input, WebSeed.Output> run) {}
+    private record Server(String url, MachineRunner<WebSeed.Input, WebSeed.Output> run) {}
 
     private final World world;
     private final Web web;
@@ -97,12 +97,12 @@ final class WebSeeds implements AutoCloseable {
         }
         int number = peerNumbers.getAsInt();
         WebSeed seed = new WebSeed(known, url);
-        MachineRun<WebSeed.Input, WebSeed.Output> run = new MachineRun<>(
+        MachineRunner<WebSeed.Input, WebSeed.Output> run = new MachineRunner<>(
                 world, seed, new WebSeed.Input.Tick(), new SplittableRandom(number), output -> perform(number, output));
         active.put(number, new Server(url, run));
         run.start("a web server");
         swarm.accept(new TorrentInput.Linked(number, NOWHERE, false, seed.handshake()));
-        run.give(new WebSeed.Input.Start());
+        run.submit(new WebSeed.Input.Start());
     }
 
     private void perform(int number, WebSeed.Output output) {
@@ -129,7 +129,7 @@ final class WebSeeds implements AutoCloseable {
             failed(number, server, "its file is shorter than the torrent says");
         } else if (active.containsKey(number)) {
             report(server.url(), "it sends data", false);
-            server.run().give(new WebSeed.Input.Fetched(bytes));
+            server.run().submit(new WebSeed.Input.Fetched(bytes));
         }
     }
 
@@ -139,7 +139,7 @@ final class WebSeeds implements AutoCloseable {
         }
         report(server.url(), reason, true);
         if (untried.isEmpty()) {
-            server.run().give(new WebSeed.Input.Failed());
+            server.run().submit(new WebSeed.Input.Failed());
         } else {
             replaced.add(server.url());
             replace(number);
@@ -157,7 +157,7 @@ final class WebSeeds implements AutoCloseable {
     void said(int number, WireMessage message) {
         Server server = active.get(number);
         if (server != null) {
-            server.run().give(new WebSeed.Input.Said(message));
+            server.run().submit(new WebSeed.Input.Said(message));
         }
     }
 

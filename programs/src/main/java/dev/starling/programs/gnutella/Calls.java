@@ -6,7 +6,7 @@ import dev.starling.gnutella.Guid;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.programs.ByteLink;
-import dev.starling.programs.TimelyDial;
+import dev.starling.programs.TimedDial;
 import dev.starling.programs.transfer.OwnFiles;
 import dev.starling.programs.transfer.UploadTalk;
 import dev.starling.programs.transfer.Way;
@@ -64,7 +64,7 @@ final class Calls {
                 await(hit, caller, ask, index);
                 return;
             }
-            TimelyDial.begin(
+            TimedDial.begin(
                     links,
                     hit.address(),
                     link -> ByteLink.begin(link, caller.talk(false)),
@@ -97,7 +97,7 @@ final class Calls {
     }
 
     /** Handles the GIV line of an inbound connection. Returns null if no push was requested from that servent. */
-    ByteLink.@Nullable Talk called(String words) {
+    ByteLink.@Nullable Handler called(String words) {
         Matcher who = WORDS.matcher(words);
         Way.Caller caller = who.matches() ? waiting.remove(who.group(1).toLowerCase(Locale.ROOT)) : null;
         return caller == null ? null : caller.talk(true);
@@ -115,7 +115,7 @@ final class Calls {
             calling.decrementAndGet();
             return;
         }
-        TimelyDial.begin(
+        TimedDial.begin(
                 links,
                 address,
                 link -> {

@@ -8,7 +8,7 @@ import dev.starling.gnutella.GnutellaMessage.Result;
 import dev.starling.gnutella.Guid;
 import dev.starling.gnutella.Library;
 import dev.starling.peer.World;
-import dev.starling.programs.Traffic;
+import dev.starling.programs.TrafficCounter;
 import dev.starling.programs.transfer.Downloads;
 import dev.starling.programs.transfer.FileFetch;
 import dev.starling.programs.transfer.FoundFile;
@@ -101,7 +101,7 @@ public final class GnutellaMember implements AutoCloseable {
                 shared.<Library>map(files -> files).orElse(Library.EMPTY),
                 shared.<OwnFiles>map(files -> files).orElse(OwnFiles.NONE),
                 random.split(),
-                new Traffic(),
+                new TrafficCounter(),
                 () -> plan.first,
                 new Told());
     }

@@ -25,9 +25,9 @@ import dev.starling.peer.World;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.programs.ByteLink;
-import dev.starling.programs.MachineRun;
-import dev.starling.programs.TimelyDial;
-import dev.starling.programs.Traffic;
+import dev.starling.programs.MachineRunner;
+import dev.starling.programs.TimedDial;
+import dev.starling.programs.TrafficCounter;
 import dev.starling.programs.transfer.OwnFiles;
 import dev.starling.programs.transfer.UploadTalk;
 import dev.starling.programs.transfer.Way;
@@ -130,11 +130,11 @@ public final class Servent implements AutoCloseable {
     private volatile Endpoint told;
 
     private final OwnFiles files;
-    private final Traffic traffic;
+    private final TrafficCounter traffic;
     private final Watch watch;
     private final HostCache hosts;
     private final LinkLoop.Timer again;
-    private final MachineRun<
+    private final MachineRunner<
                     OverlayInput<GnutellaMessage, GnutellaCommand>, OverlayOutput<GnutellaMessage, GnutellaEvent>>
             run;
     /** The connections that have completed the handshake, by the machine's link numbers. */
@@ -172,7 +172,7 @@ public final class Servent implements AutoCloseable {
             Library library,
             OwnFiles files,
             SplittableRandom random,
-            Traffic traffic,
+            TrafficCounter traffic,
             Supplier<List<Endpoint>> bootstrap,
             Watch watch) {
         this(world, number, role, Manners.plain(listenHost), library, files, random, traffic, bootstrap, watch);
@@ -187,7 +187,7 @@ public final class Servent implements AutoCloseable {
             Library library,
             OwnFiles files,
             SplittableRandom random,
-            Traffic traffic,
+            TrafficCounter traffic,
             Supplier<List<Endpoint>> bootstrap,
             Watch watch) {
         this.manners = manners;
@@ -210,7 +210,7 @@ public final class Servent implements AutoCloseable {
         Guid self = Guid.random(random);
         calls = new Calls(links, self, files, this::mayConnect);
         GnutellaMachine machine = new GnutellaMachine(config(role), self, new Self(), library);
-        run = new MachineRun<>(world, counted(machine), new OverlayInput.Tick<>(), random, this::perform);
+        run = new MachineRunner<>(world, counted(machine), new OverlayInput.Tick<>(), random, this::perform);
         run.start("servent " + number);
     }
 
@@ -232,7 +232,7 @@ public final class Servent implements AutoCloseable {
                     Env<? super OverlayOutput<GnutellaMessage, GnutellaEvent>> env) {
                 int before = machine.duplicates();
                 machine.handle(input, env);
-                traffic.again(machine.duplicates() - before);
+                traffic.addDuplicates(machine.duplicates() - before);
             }
 
             @Override
@@ -263,7 +263,7 @@ public final class Servent implements AutoCloseable {
     public Way way(GnutellaMessage.QueryHit hit, long index) {
         return calls.way(
                 hit,
-                wanted -> run.give(new OverlayInput.Command<>(
+                wanted -> run.submit(new OverlayInput.Command<>(
                         new GnutellaCommand.AskPush(Guid.random(new SplittableRandom()), hit.servent(), wanted, told))),
                 index);
     }
@@ -328,7 +328,7 @@ public final class Servent implements AutoCloseable {
             throw new IllegalArgumentException("a query has up to " + GnutellaCodec.QUERY_TEXT_BYTES_MAX
                     + " bytes of text, not " + words.length());
         }
-        run.give(new OverlayInput.Command<>(new GnutellaCommand.Search(guid, words)));
+        run.submit(new OverlayInput.Command<>(new GnutellaCommand.Search(guid, words)));
     }
 
     private void seek() {
@@ -345,7 +345,7 @@ public final class Servent implements AutoCloseable {
             }
         }
         for (Endpoint other : chosen) {
-            TimelyDial.begin(
+            TimedDial.begin(
                     links,
                     other,
                     link -> ByteLink.begin(link, ServentLink.made(new Own(Optional.of(other)), link.remoteAddress())),
@@ -411,7 +411,7 @@ public final class Servent implements AutoCloseable {
         }
 
         @Override
-        public ByteLink.@Nullable Talk called(String words) {
+        public ByteLink.@Nullable Handler called(String words) {
             return calls.called(words);
         }
 
@@ -442,13 +442,13 @@ public final class Servent implements AutoCloseable {
                     dialing--;
                 }
             }
-            run.give(
+            run.submit(
                     role == Role.SERVENT
                             ? new OverlayInput.LinkUp<>(made)
                             : new OverlayInput.Command<>(new GnutellaCommand.Meet(made, agreed.other())));
             if (role == Role.SERVENT && dialed.isPresent()) {
                 // Pongs fill the host cache before it is needed.
-                run.give(new OverlayInput.Command<>(
+                run.submit(new OverlayInput.Command<>(
                         new GnutellaCommand.Discover(Guid.random(link.loop().random()), DISCOVER_TTL)));
             }
             synchronized (Servent.this) {
@@ -460,7 +460,7 @@ public final class Servent implements AutoCloseable {
 
         @Override
         public void received(int from, GnutellaMessage message) {
-            run.give(new OverlayInput.Received<>(from, message));
+            run.submit(new OverlayInput.Received<>(from, message));
         }
 
         @Override
@@ -475,7 +475,7 @@ public final class Servent implements AutoCloseable {
                 if (gone != null && !closed) {
                     watch.lost(gone.contact());
                 }
-                run.give(new OverlayInput.LinkDown<>(from.get()));
+                run.submit(new OverlayInput.LinkDown<>(from.get()));
                 links.home().execute(Servent.this::seek);
             } else {
                 dialed.ifPresent(other -> over(other, refusal));
@@ -483,7 +483,7 @@ public final class Servent implements AutoCloseable {
         }
 
         @Override
-        public ByteLink.Talk upload() {
+        public ByteLink.Handler upload() {
             return UploadTalk.gnutella(files);
         }
     }

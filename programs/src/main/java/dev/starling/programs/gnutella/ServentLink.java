@@ -45,7 +45,7 @@ final class ServentLink {
         void refused(String why, List<Endpoint> tries);
 
         /** Handles the GIV line of a push connection. Returns null if none was requested. */
-        ByteLink.@Nullable Talk called(String words);
+        ByteLink.@Nullable Handler called(String words);
 
         void received(int number, GnutellaMessage message);
 
@@ -53,27 +53,27 @@ final class ServentLink {
         void gone(ByteLink link, Optional<Integer> number);
 
         /** Returns the handler for a file request. */
-        ByteLink.Talk upload();
+        ByteLink.Handler upload();
     }
 
     private ServentLink() {}
 
     /** Returns the handler for an inbound connection, whose first bytes select a handshake or a file transfer. */
-    static ByteLink.Talk taken(Owner owner) {
+    static ByteLink.Handler taken(Owner owner) {
         return new FirstBytes(owner);
     }
 
     /** Returns the handler for an outbound connection. */
-    static ByteLink.Talk made(Owner owner, Multiaddr remote) {
+    static ByteLink.Handler made(Owner owner, Multiaddr remote) {
         return new Handshake(owner, true, remote);
     }
 
-    private record FirstBytes(Owner owner) implements ByteLink.Talk {
+    private record FirstBytes(Owner owner) implements ByteLink.Handler {
         private static final int ENOUGH = 4;
 
         @Override
         public void begin(ByteLink link) {
-            link.within(HandshakeMachine.TIMEOUT);
+            link.abortAfter(HandshakeMachine.TIMEOUT);
         }
 
         @Override
@@ -99,12 +99,12 @@ final class ServentLink {
     }
 
     /** Reads {@code GIV INDEX:SERVENT/NAME} and an empty line. The downloader's requests follow. */
-    private record Called(Owner owner) implements ByteLink.Talk {
+    private record Called(Owner owner) implements ByteLink.Handler {
         private static final int WORDS_MAX = 1_024;
 
         @Override
         public void begin(ByteLink link) {
-            link.within(HandshakeMachine.TIMEOUT);
+            link.abortAfter(HandshakeMachine.TIMEOUT);
         }
 
         @Override
@@ -113,7 +113,7 @@ final class ServentLink {
                 if (data.get(at) == '\n' && data.get(at - 1) == '\n') {
                     byte[] words = new byte[at - 1 - data.position()];
                     data.get(words).position(at + 1);
-                    ByteLink.Talk next = owner.called(new String(words, StandardCharsets.UTF_8));
+                    ByteLink.Handler next = owner.called(new String(words, StandardCharsets.UTF_8));
                     if (next == null) {
                         link.abort();
                     } else {
@@ -133,7 +133,7 @@ final class ServentLink {
         }
     }
 
-    private static final class Handshake implements ByteLink.Talk {
+    private static final class Handshake implements ByteLink.Handler {
         private static final Duration LINGER = Duration.ofSeconds(2);
 
         private final Owner owner;
@@ -182,7 +182,7 @@ final class ServentLink {
             }
         }
 
-        private ByteLink.Talk agreed(ByteLink link, Agreed agreed) {
+        private ByteLink.Handler agreed(ByteLink link, Agreed agreed) {
             @Nullable
             DeflatedMessages stream =
                     machine.sendsDeflated() || machine.receivesDeflated() ? new DeflatedMessages() : null;
@@ -217,7 +217,7 @@ final class ServentLink {
      * @param stream the compression state, or null if neither direction is compressed
      */
     private record Messages(
-            Owner owner, int number, @Nullable DeflatedMessages stream, boolean inflates) implements ByteLink.Talk {
+            Owner owner, int number, @Nullable DeflatedMessages stream, boolean inflates) implements ByteLink.Handler {
         @Override
         public void received(ByteLink link, ByteBuffer data) {
             if (stream != null && inflates) {

@@ -10,7 +10,7 @@ import dev.starling.napster.NapsterUpload;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.programs.ByteLink;
-import dev.starling.programs.TimelyDial;
+import dev.starling.programs.TimedDial;
 import dev.starling.programs.transfer.OwnFiles;
 import dev.starling.programs.transfer.UploadTalk;
 import dev.starling.programs.transfer.Way;
@@ -111,7 +111,7 @@ final class NapsterCalls {
                             : ", which is connected to with --private only"));
             return true;
         }
-        TimelyDial.begin(
+        TimedDial.begin(
                 links,
                 owner,
                 link -> ByteLink.begin(link, mine.caller.talk(false)),
@@ -145,7 +145,7 @@ final class NapsterCalls {
     }
 
     private void bring(Endpoint other, long number, Offered file) {
-        TimelyDial.begin(
+        TimedDial.begin(
                 links,
                 other,
                 link -> ByteLink.begin(
@@ -165,16 +165,16 @@ final class NapsterCalls {
     }
 
     /** Returns the handler for an inbound connection, which requests or delivers a file. */
-    ByteLink.Talk taken() {
+    ByteLink.Handler taken() {
         return new Greeting();
     }
 
-    private final class Greeting implements ByteLink.Talk {
+    private final class Greeting implements ByteLink.Handler {
         private static final int ENOUGH = 4;
 
         @Override
         public void begin(ByteLink link) {
-            link.within(PATIENCE);
+            link.abortAfter(PATIENCE);
             link.send(new byte[] {'1'});
         }
 

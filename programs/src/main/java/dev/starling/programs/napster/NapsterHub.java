@@ -15,8 +15,8 @@ import dev.starling.peer.World;
 import dev.starling.peer.link.Link;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.programs.ByteLink;
-import dev.starling.programs.MachineRun;
-import dev.starling.programs.Traffic;
+import dev.starling.programs.MachineRunner;
+import dev.starling.programs.TrafficCounter;
 import java.time.Duration;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -32,21 +32,21 @@ public final class NapsterHub implements AutoCloseable {
 
     private final LinkDriver links;
     private final Endpoint address;
-    private final Traffic traffic;
+    private final TrafficCounter traffic;
     private final Map<Integer, ByteLink> clients = new ConcurrentHashMap<>();
     private final AtomicInteger numbers = new AtomicInteger();
-    private final MachineRun<OverlayInput<NapsterMessage, NapsterCommand>, OverlayOutput<NapsterMessage, NapsterEvent>>
+    private final MachineRunner<OverlayInput<NapsterMessage, NapsterCommand>, OverlayOutput<NapsterMessage, NapsterEvent>>
             run;
 
-    public NapsterHub(World world, String listenHost, SplittableRandom random, Traffic traffic) {
+    public NapsterHub(World world, String listenHost, SplittableRandom random, TrafficCounter traffic) {
         this(world, Multiaddr.parse("/ip4/" + listenHost + "/tcp/0"), random, traffic);
     }
 
     /** Starts a server on a given address. */
-    public NapsterHub(World world, Multiaddr listen, SplittableRandom random, Traffic traffic) {
+    public NapsterHub(World world, Multiaddr listen, SplittableRandom random, TrafficCounter traffic) {
         this.traffic = traffic;
         NapsterServer server = new NapsterServer(NapsterConfig.DEFAULT, this::addressOf);
-        run = new MachineRun<>(world, server, new OverlayInput.Tick<>(), random, this::perform);
+        run = new MachineRunner<>(world, server, new OverlayInput.Tick<>(), random, this::perform);
         run.start("napster server");
         links = world.links();
         address = links.listen(listen, this::taken)
@@ -63,12 +63,12 @@ public final class NapsterHub implements AutoCloseable {
     private ByteLink taken(Link link) {
         int number = numbers.getAndIncrement();
         ByteLink made = ByteLink.begin(
-                link, new NapsterTalk(message -> run.give(new OverlayInput.Received<>(number, message)), () -> {
+                link, new NapsterTalk(message -> run.submit(new OverlayInput.Received<>(number, message)), () -> {
                     clients.remove(number);
-                    run.give(new OverlayInput.LinkDown<>(number));
+                    run.submit(new OverlayInput.LinkDown<>(number));
                 }));
         clients.put(number, made);
-        made.within(LOGIN);
+        made.abortAfter(LOGIN);
         return made;
     }
 
@@ -85,7 +85,7 @@ public final class NapsterHub implements AutoCloseable {
             ByteLink to = clients.get(send.to());
             if (to != null) {
                 if (send.message() instanceof NapsterMessage.LoginAccepted) {
-                    to.loop().execute(to::stays);
+                    to.loop().execute(to::cancelTimeout);
                 }
                 NapsterCodec.answer(send.message()).ifPresent(bytes -> {
                     traffic.sent(bytes.length());

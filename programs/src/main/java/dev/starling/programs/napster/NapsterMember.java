@@ -6,7 +6,7 @@ import dev.starling.napster.NapsterCodec;
 import dev.starling.napster.NapsterEvent;
 import dev.starling.napster.NapsterMessage;
 import dev.starling.peer.World;
-import dev.starling.programs.Traffic;
+import dev.starling.programs.TrafficCounter;
 import dev.starling.programs.transfer.Downloads;
 import dev.starling.programs.transfer.FileFetch;
 import dev.starling.programs.transfer.FoundFile;
@@ -96,7 +96,7 @@ public final class NapsterMember implements AutoCloseable {
                 tunes,
                 shared.<OwnFiles>map(all -> all).orElse(OwnFiles.NONE),
                 random,
-                new Traffic(),
+                new TrafficCounter(),
                 new Told());
     }
 

@@ -12,9 +12,9 @@ import dev.starling.napster.NapsterMessage;
 import dev.starling.peer.World;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.programs.ByteLink;
-import dev.starling.programs.MachineRun;
-import dev.starling.programs.TimelyDial;
-import dev.starling.programs.Traffic;
+import dev.starling.programs.MachineRunner;
+import dev.starling.programs.TimedDial;
+import dev.starling.programs.TrafficCounter;
 import dev.starling.programs.transfer.OwnFiles;
 import dev.starling.programs.transfer.Way;
 import java.util.List;
@@ -68,11 +68,11 @@ public final class NapsterPeer implements AutoCloseable {
     private final List<NapsterMessage.Tune> tunes;
     private final int port;
     private final NapsterCalls calls;
-    private final Traffic traffic;
+    private final TrafficCounter traffic;
     private final Watch watch;
     private final AtomicReference<@Nullable ByteLink> up = new AtomicReference<>();
     private final AtomicBoolean loggedIn = new AtomicBoolean();
-    private final MachineRun<OverlayInput<NapsterMessage, NapsterCommand>, OverlayOutput<NapsterMessage, NapsterEvent>>
+    private final MachineRunner<OverlayInput<NapsterMessage, NapsterCommand>, OverlayOutput<NapsterMessage, NapsterEvent>>
             run;
 
     /**
@@ -89,7 +89,7 @@ public final class NapsterPeer implements AutoCloseable {
             List<NapsterMessage.Tune> tunes,
             OwnFiles files,
             SplittableRandom random,
-            Traffic traffic,
+            TrafficCounter traffic,
             Watch watch) {
         this(
                 world,
@@ -112,7 +112,7 @@ public final class NapsterPeer implements AutoCloseable {
             List<NapsterMessage.Tune> tunes,
             OwnFiles files,
             SplittableRandom random,
-            Traffic traffic,
+            TrafficCounter traffic,
             Watch watch) {
         this.self = self;
         this.number = number;
@@ -128,7 +128,7 @@ public final class NapsterPeer implements AutoCloseable {
                 .endpoint()
                 .orElseThrow()
                 .port();
-        run = new MachineRun<>(world, new NapsterClient(SERVER), new OverlayInput.Tick<>(), random, this::perform);
+        run = new MachineRunner<>(world, new NapsterClient(SERVER), new OverlayInput.Tick<>(), random, this::perform);
         run.start("napster client " + number);
     }
 
@@ -151,7 +151,7 @@ public final class NapsterPeer implements AutoCloseable {
 
     /** Connects to the server, logs in and announces the shared files. */
     public void join() {
-        TimelyDial.begin(
+        TimedDial.begin(
                 links,
                 server,
                 link -> {
@@ -159,8 +159,8 @@ public final class NapsterPeer implements AutoCloseable {
                             link,
                             new NapsterTalk(this::received, () -> serverGone("the server closed the connection")));
                     up.set(made);
-                    run.give(new OverlayInput.LinkUp<>(SERVER));
-                    run.give(new OverlayInput.Command<>(new NapsterCommand.Enter(
+                    run.submit(new OverlayInput.LinkUp<>(SERVER));
+                    run.submit(new OverlayInput.Command<>(new NapsterCommand.Enter(
                             new NapsterMessage.Login(self.nick, "x", self.firewalled ? 0 : port, "starling", CABLE))));
                     return made;
                 },
@@ -178,14 +178,14 @@ public final class NapsterPeer implements AutoCloseable {
     private void received(NapsterMessage message) {
         watch.heard(this, message);
         if (!(message instanceof NapsterMessage.Other other && calls.asked(other))) {
-            run.give(new OverlayInput.Received<>(SERVER, message));
+            run.submit(new OverlayInput.Received<>(SERVER, message));
         }
     }
 
     private void serverGone(String why) {
         loggedIn.set(false);
         up.set(null);
-        run.give(new OverlayInput.LinkDown<>(SERVER));
+        run.submit(new OverlayInput.LinkDown<>(SERVER));
         watch.alone(this, why);
     }
 
@@ -196,11 +196,11 @@ public final class NapsterPeer implements AutoCloseable {
      */
     public void search(String words) {
         NapsterCodec.encode(new NapsterMessage.Search(words, 1, List.of()));
-        run.give(new OverlayInput.Command<>(new NapsterCommand.Find(words)));
+        run.submit(new OverlayInput.Command<>(new NapsterCommand.Find(words)));
     }
 
     public void fetch(String nick, String file) {
-        run.give(new OverlayInput.Command<>(new NapsterCommand.Fetch(nick, file)));
+        run.submit(new OverlayInput.Command<>(new NapsterCommand.Fetch(nick, file)));
     }
 
     private void perform(OverlayOutput<NapsterMessage, NapsterEvent> output) {

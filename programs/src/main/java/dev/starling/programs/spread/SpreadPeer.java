@@ -19,8 +19,8 @@ import dev.starling.membership.hyparview.HyParViewMachine;
 import dev.starling.peer.Peer;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
-import dev.starling.programs.MachineRun;
-import dev.starling.programs.Traffic;
+import dev.starling.programs.MachineRunner;
+import dev.starling.programs.TrafficCounter;
 import dev.starling.programs.frames.PeerBook;
 import dev.starling.programs.frames.StreamLinks;
 import dev.starling.tree.plumtree.PlumtreeConfig;
@@ -75,11 +75,11 @@ public final class SpreadPeer implements AutoCloseable {
     public final int number;
     public final Peer peer;
     private final World world;
-    private final Traffic traffic;
+    private final TrafficCounter traffic;
     private final PeerBook book;
     private final SpreadCodec codec;
     private final StreamLinks links;
-    private final MachineRun<
+    private final MachineRunner<
                     OverlayInput<SpreadFrame, SpreadMachine.Order>, OverlayOutput<SpreadFrame, SpreadMachine.Told>>
             run;
     private final Set<Integer> neighbours = new ConcurrentSkipListSet<>();
@@ -112,7 +112,7 @@ public final class SpreadPeer implements AutoCloseable {
             int number,
             List<Multiaddr> contacts,
             SplittableRandom random,
-            Traffic traffic,
+            TrafficCounter traffic,
             BiConsumer<? super SpreadPeer, ? super Delivered> delivered) {
         this.world = world;
         this.number = number;
@@ -128,7 +128,7 @@ public final class SpreadPeer implements AutoCloseable {
                 HyParViewConfig.DEFAULT.times(
                         period.toNanos(), HyParViewConfig.DEFAULT.answerNs(), HyParViewConfig.DEFAULT.refreshNs()),
                 PeerBook.SELF);
-        run = new MachineRun<>(
+        run = new MachineRunner<>(
                 world,
                 settings.way() == Way.PLUMTREE
                         ? new SpreadMachine<>(members, tree())
@@ -150,7 +150,7 @@ public final class SpreadPeer implements AutoCloseable {
 
                     @Override
                     public void down(int other) {
-                        run.give(new OverlayInput.LinkDown<>(other));
+                        run.submit(new OverlayInput.LinkDown<>(other));
                     }
                 });
         run.start("peer " + number);
@@ -189,12 +189,12 @@ public final class SpreadPeer implements AutoCloseable {
 
     /** Joins the overlay through a member. The first peer passes its own address. */
     public void join(Multiaddr contact) {
-        run.give(new OverlayInput.Command<>(
+        run.submit(new OverlayInput.Command<>(
                 new SpreadMachine.Order.Member(new MembershipCommand.Join(book.number(contact)))));
     }
 
     public void publish(Item item) {
-        run.give(new OverlayInput.Command<>(new SpreadMachine.Order.Spread(new Publish(item))));
+        run.submit(new OverlayInput.Command<>(new SpreadMachine.Order.Spread(new Publish(item))));
     }
 
     /** Returns the peers in HyParView's active view. */
@@ -208,12 +208,12 @@ public final class SpreadPeer implements AutoCloseable {
     private void received(int from, SpreadFrame frame) {
         item(frame).ifPresent(item -> {
             // The count is corrected if the item turns out to be new.
-            traffic.again(1);
+            traffic.addDuplicates(1);
             synchronized (bringers) {
                 bringers.putIfAbsent(item.id(), from);
             }
         });
-        run.give(new OverlayInput.Received<>(from, frame));
+        run.submit(new OverlayInput.Received<>(from, frame));
     }
 
     private static Optional<Item> item(SpreadFrame frame) {
@@ -250,7 +250,7 @@ public final class SpreadPeer implements AutoCloseable {
                     case SpreadMachine.Told.Linked linked -> changed(linked.change());
                     case SpreadMachine.Told.Came came -> {
                         if (came.delivered().hops() > 0) {
-                            traffic.again(-1);
+                            traffic.addDuplicates(-1);
                         }
                         delivered.accept(this, came.delivered());
                     }

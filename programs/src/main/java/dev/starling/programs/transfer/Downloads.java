@@ -8,7 +8,7 @@ import dev.starling.gnutella.transfer.TransferOutput;
 import dev.starling.napster.NapsterDownload;
 import dev.starling.peer.link.LinkDriver;
 import dev.starling.programs.ByteLink;
-import dev.starling.programs.TimelyDial;
+import dev.starling.programs.TimedDial;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Queue;
@@ -159,7 +159,7 @@ public final class Downloads {
                 over(failed);
                 return;
             }
-            TimelyDial.begin(
+            TimedDial.begin(
                     links,
                     source,
                     link -> ByteLink.begin(

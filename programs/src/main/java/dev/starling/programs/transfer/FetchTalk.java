@@ -11,7 +11,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Downloads the rest of a file on one link by driving its protocol's state machine. */
-final class FetchTalk implements ByteLink.Talk {
+final class FetchTalk implements ByteLink.Handler {
     /** The download that owns the link. */
     interface Owner {
         /**

@@ -137,7 +137,7 @@ public final class FileFetch implements FetchTalk.Owner, AutoCloseable {
         }
         source.way.reach(new Way.Caller() {
             @Override
-            public ByteLink.Talk talk(boolean called) {
+            public ByteLink.Handler talk(boolean called) {
                 synchronized (FileFetch.this) {
                     return new FetchTalk(
                             called

@@ -14,7 +14,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Serves files on one link, at a fixed rate or as fast as the link allows. */
-public final class UploadTalk implements ByteLink.Talk {
+public final class UploadTalk implements ByteLink.Handler {
     private static final Duration PIECE_EVERY = Duration.ofMillis(125);
     private static final int PIECE_BYTES = 128 << 10;
     private static final int RETRY_SECONDS = 5;
@@ -73,7 +73,7 @@ public final class UploadTalk implements ByteLink.Talk {
     }
 
     @Override
-    public void room(ByteLink link) {
+    public void writable(ByteLink link) {
         if (!paced) {
             stream(link);
         }
@@ -146,7 +146,7 @@ public final class UploadTalk implements ByteLink.Talk {
 
     /** Reads the next piece if the link has room, one read at a time. */
     private void stream(ByteLink link) {
-        if (left == 0 || reading || link.unsent() > ByteLink.ROOM) {
+        if (left == 0 || reading || link.unsent() > ByteLink.LOW_WATER_BYTES) {
             return;
         }
         reading = true;

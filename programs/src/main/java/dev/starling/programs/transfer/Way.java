@@ -7,7 +7,7 @@ public interface Way {
     /** The party that needs the connection. */
     interface Caller {
         /** Returns the connection's handler. {@code called} is true if the source has opened it. */
-        ByteLink.Talk talk(boolean called);
+        ByteLink.Handler talk(boolean called);
 
         /** Reports that there will be no connection, with a human-readable reason. */
         void unreachable(String why);

@@ -12,7 +12,7 @@ import dev.starling.gnutella.GnutellaMessage.Result;
 import dev.starling.gnutella.Guid;
 import dev.starling.gnutella.Library;
 import dev.starling.programs.ByteLink;
-import dev.starling.programs.Traffic;
+import dev.starling.programs.TrafficCounter;
 import dev.starling.programs.transfer.Downloads;
 import dev.starling.programs.transfer.FileFetch;
 import dev.starling.programs.transfer.MemoryShare;
@@ -55,7 +55,7 @@ class LiveServentsTest {
                 files == null ? Library.EMPTY : files,
                 files == null ? OwnFiles.NONE : files,
                 new SplittableRandom(role.ordinal()),
-                new Traffic(),
+                new TrafficCounter(),
                 () -> first,
                 (who, hit) -> hits.add(hit));
         made.join();
@@ -117,7 +117,7 @@ class LiveServentsTest {
                 Library.EMPTY,
                 OwnFiles.NONE,
                 new SplittableRandom(7),
-                new Traffic(),
+                new TrafficCounter(),
                 () -> List.of(ultrapeer.address()),
                 new Servent.Watch() {
                     @Override
@@ -204,7 +204,7 @@ class LiveServentsTest {
         List<String> reached = Collections.synchronizedList(new ArrayList<>());
         seeker.way(hit, 0xffff_ffffL).reach(new Way.Caller() {
             @Override
-            public ByteLink.Talk talk(boolean called) {
+            public ByteLink.Handler talk(boolean called) {
                 reached.add("called " + called);
                 return UploadTalk.gnutella(OwnFiles.NONE);
             }
@@ -232,7 +232,7 @@ class LiveServentsTest {
         assertThat(ends).containsExactly("closed");
     }
 
-    private record Silent(List<String> ends) implements ByteLink.Talk {
+    private record Silent(List<String> ends) implements ByteLink.Handler {
         @Override
         public void received(ByteLink link, ByteBuffer data) {}
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.gnutella.GnutellaConfig.Role;
 import dev.starling.gnutella.Library;
 import dev.starling.net.RealWorld;
-import dev.starling.programs.Traffic;
+import dev.starling.programs.TrafficCounter;
 import dev.starling.programs.transfer.Songs;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -40,7 +40,7 @@ class ServentWireTest {
                         Library.EMPTY,
                         songs,
                         new SplittableRandom(1),
-                        new Traffic(),
+                        new TrafficCounter(),
                         List::of,
                         (who, hit) -> {})) {
             int port = servent.address().port();

@@ -8,7 +8,7 @@ import dev.starling.napster.NapsterCodec;
 import dev.starling.napster.NapsterEvent;
 import dev.starling.napster.NapsterMessage;
 import dev.starling.programs.ByteLink;
-import dev.starling.programs.Traffic;
+import dev.starling.programs.TrafficCounter;
 import dev.starling.programs.transfer.Downloads;
 import dev.starling.programs.transfer.FileFetch;
 import dev.starling.programs.transfer.FoundFile;
@@ -35,7 +35,7 @@ class NapsterCallsTest {
     private static final String NAME = "moonlight sonata.mp3";
 
     private final SimulatedWorld world = SimulatedWorld.seeded(1);
-    private final NapsterHub hub = new NapsterHub(world, "0.0.0.0", new SplittableRandom(1), new Traffic());
+    private final NapsterHub hub = new NapsterHub(world, "0.0.0.0", new SplittableRandom(1), new TrafficCounter());
     private final MemoryShare original = MemoryShare.filled(NAME, BYTES);
     private final SharedFiles shared = new SharedFiles(world, original, given -> {});
     private final List<NapsterMessage.Result> results = new ArrayList<>();
@@ -49,7 +49,7 @@ class NapsterCallsTest {
                 tunes,
                 shared,
                 new SplittableRandom(2),
-                new Traffic(),
+                new TrafficCounter(),
                 new NapsterPeer.Watch() {
                     @Override
                     public void found(NapsterPeer who, NapsterEvent.Found found) {

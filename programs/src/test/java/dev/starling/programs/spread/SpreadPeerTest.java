@@ -2,7 +2,7 @@ package dev.starling.programs.spread;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.programs.Traffic;
+import dev.starling.programs.TrafficCounter;
 import dev.starling.sim.SimulatedWorld;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ class SpreadPeerTest {
             List<SpreadPeer> peers = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
                 SpreadPeer peer = new SpreadPeer(
-                        world, settings, i, List.of(), new SplittableRandom(i), new Traffic(), (who, delivered) -> {});
+                        world, settings, i, List.of(), new SplittableRandom(i), new TrafficCounter(), (who, delivered) -> {});
                 peer.join((i == 0 ? peer : peers.getFirst()).address());
                 peers.add(peer);
                 world.run(Duration.ofSeconds(2));

@@ -7,7 +7,7 @@ import dev.starling.gnutella.GnutellaMessage.Result;
 import dev.starling.gnutella.Guid;
 import dev.starling.gnutella.Library;
 import dev.starling.peer.World;
-import dev.starling.programs.Traffic;
+import dev.starling.programs.TrafficCounter;
 import dev.starling.programs.gnutella.Servent;
 import dev.starling.programs.transfer.Downloads;
 import dev.starling.testbed.Topology;
@@ -28,7 +28,7 @@ final class GnutellaNet implements OverlayNet {
 
     private final World world;
     private final OverlaySettings settings;
-    private final Traffic traffic;
+    private final TrafficCounter traffic;
     private final Downloads downloads;
     private final SplittableRandom random;
     private final FileStock stock;
@@ -40,7 +40,7 @@ final class GnutellaNet implements OverlayNet {
     private final Map<Endpoint, Integer> numbers = new ConcurrentHashMap<>();
     private int nextNumber;
 
-    GnutellaNet(World world, OverlaySettings settings, Traffic traffic, Downloads downloads) {
+    GnutellaNet(World world, OverlaySettings settings, TrafficCounter traffic, Downloads downloads) {
         this.world = world;
         this.settings = settings;
         this.traffic = traffic;

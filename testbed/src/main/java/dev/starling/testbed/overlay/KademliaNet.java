@@ -7,7 +7,7 @@ import dev.starling.kad.KadConfig;
 import dev.starling.kad.wire.KadKey;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
-import dev.starling.programs.Traffic;
+import dev.starling.programs.TrafficCounter;
 import dev.starling.testbed.overlay.OverlayPicture.Node;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,7 +45,7 @@ final class KademliaNet implements OverlayNet {
     private record Content(Bytes key, int provider) {}
 
     private final World world;
-    private final Traffic traffic;
+    private final TrafficCounter traffic;
     private final SplittableRandom random;
     private final OverlayHosts hosts;
     private final Map<Integer, Dht> members = new TreeMap<>();
@@ -57,7 +57,7 @@ final class KademliaNet implements OverlayNet {
     private Arrivals arrivals = new Arrivals();
     private @Nullable Content hidden;
 
-    KademliaNet(World world, OverlaySettings settings, Traffic traffic) {
+    KademliaNet(World world, OverlaySettings settings, TrafficCounter traffic) {
         this.world = world;
         this.traffic = traffic;
         random = new SplittableRandom(settings.seed());
@@ -176,7 +176,7 @@ final class KademliaNet implements OverlayNet {
             Dht.Traffic now = dht.traffic();
             Dht.Traffic before = counted.getOrDefault(number, new Dht.Traffic(0, 0));
             counted.put(number, now);
-            traffic.add(new Traffic.Count(now.messages() - before.messages(), now.bytes() - before.bytes(), 0));
+            traffic.add(new TrafficCounter.Count(now.messages() - before.messages(), now.bytes() - before.bytes(), 0));
         });
     }
 

@@ -4,7 +4,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.napster.NapsterEvent;
 import dev.starling.napster.NapsterMessage;
 import dev.starling.peer.World;
-import dev.starling.programs.Traffic;
+import dev.starling.programs.TrafficCounter;
 import dev.starling.programs.napster.NapsterHub;
 import dev.starling.programs.napster.NapsterPeer;
 import dev.starling.programs.transfer.Downloads;
@@ -27,7 +27,7 @@ final class NapsterNet implements OverlayNet {
 
     private final World world;
     private final OverlaySettings settings;
-    private final Traffic traffic;
+    private final TrafficCounter traffic;
     private final Downloads downloads;
     private final SplittableRandom random;
     private final FileStock stock;
@@ -38,7 +38,7 @@ final class NapsterNet implements OverlayNet {
     private boolean serverUp = true;
     private int nextNumber;
 
-    NapsterNet(World world, OverlaySettings settings, Traffic traffic, Downloads downloads) {
+    NapsterNet(World world, OverlaySettings settings, TrafficCounter traffic, Downloads downloads) {
         this.world = world;
         this.settings = settings;
         this.traffic = traffic;

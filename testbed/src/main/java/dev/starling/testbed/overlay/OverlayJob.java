@@ -1,7 +1,7 @@
 package dev.starling.testbed.overlay;
 
 import dev.starling.peer.World;
-import dev.starling.programs.Traffic;
+import dev.starling.programs.TrafficCounter;
 import dev.starling.programs.transfer.Downloads;
 import dev.starling.testbed.Progress;
 import java.time.Duration;
@@ -31,7 +31,7 @@ public final class OverlayJob implements AutoCloseable {
     private OverlaySettings settings;
     private final Progress progress;
     private final Runnable checking;
-    private final Traffic traffic = new Traffic();
+    private final TrafficCounter traffic = new TrafficCounter();
     private final Downloads downloads = new Downloads(FileStock::compare);
     private OverlayNet net;
     private final SplittableRandom fate;
@@ -58,7 +58,7 @@ public final class OverlayJob implements AutoCloseable {
         net = net(world, settings, traffic, downloads);
     }
 
-    private static OverlayNet net(World world, OverlaySettings settings, Traffic traffic, Downloads downloads) {
+    private static OverlayNet net(World world, OverlaySettings settings, TrafficCounter traffic, Downloads downloads) {
         return switch (settings.kind()) {
             case GOSSIP, PLUMTREE -> new SpreadNet(world, settings, traffic);
             case GOSSIPSUB -> new TopicNet(world, settings, traffic);
@@ -136,13 +136,13 @@ public final class OverlayJob implements AutoCloseable {
 
     private OverlayRound round(Duration atMost, BooleanSupplier done) {
         net.count();
-        Traffic.Count before = traffic.count();
+        TrafficCounter.Count before = traffic.count();
         double beganMs = world.elapsed().toNanos() / 1e6;
         net.begin();
         await(atMost, done);
         net.count();
         OverlayNet.Reach reach = net.reach();
-        Traffic.Count sent = traffic.count().minus(before);
+        TrafficCounter.Count sent = traffic.count().minus(before);
         int alive = net.alive().size();
         OverlayRound round = new OverlayRound(
                 rounds.size() + 1,

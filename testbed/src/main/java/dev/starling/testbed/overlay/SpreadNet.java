@@ -6,7 +6,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.epidemic.Delivered;
 import dev.starling.epidemic.Item;
 import dev.starling.peer.World;
-import dev.starling.programs.Traffic;
+import dev.starling.programs.TrafficCounter;
 import dev.starling.programs.spread.SpreadPeer;
 import dev.starling.testbed.Topology;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ final class SpreadNet implements OverlayNet {
 
     private final World world;
     private final SpreadPeer.Settings own;
-    private final Traffic traffic;
+    private final TrafficCounter traffic;
     private final SplittableRandom random;
     private final TreeMap<Integer, SpreadPeer> peers = new TreeMap<>();
     private final Map<Long, Round> rounds = new ConcurrentHashMap<>();
@@ -37,7 +37,7 @@ final class SpreadNet implements OverlayNet {
     private long nextId = 1;
     private Round last = new Round(-1, new Arrivals(), new Path(0, -1, "", Double.NaN, 0));
 
-    SpreadNet(World world, OverlaySettings settings, Traffic traffic) {
+    SpreadNet(World world, OverlaySettings settings, TrafficCounter traffic) {
         this.world = world;
         SpreadPeer.Way way = settings.kind() == OverlayKind.PLUMTREE ? SpreadPeer.Way.PLUMTREE : SpreadPeer.Way.GOSSIP;
         own = new SpreadPeer.Settings(way, settings.peers(), settings.listenHost());

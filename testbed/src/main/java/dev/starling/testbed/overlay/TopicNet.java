@@ -4,7 +4,7 @@ import dev.starling.encoding.PeerId;
 import dev.starling.gossipsub.Verdict;
 import dev.starling.peer.Peer;
 import dev.starling.peer.World;
-import dev.starling.programs.Traffic;
+import dev.starling.programs.TrafficCounter;
 import dev.starling.testbed.Topology;
 import dev.starling.testbed.overlay.OverlayPicture.Node;
 import dev.starling.topics.Gossip;
@@ -45,17 +45,17 @@ final class TopicNet implements OverlayNet {
     }
 
     private final World world;
-    private final Traffic traffic;
+    private final TrafficCounter traffic;
     private final OverlayHosts hosts;
     private final TreeMap<Integer, Member> members = new TreeMap<>();
     private final Map<String, Round> rounds = new ConcurrentHashMap<>();
     /** Each host's traffic counters at the last update. */
-    private final Map<Integer, Traffic.Count> counted = new TreeMap<>();
+    private final Map<Integer, TrafficCounter.Count> counted = new TreeMap<>();
 
     private int nextRound;
     private Round last = new Round(-1, new Arrivals(), new Path(0, -1, "", Double.NaN, 0));
 
-    TopicNet(World world, OverlaySettings settings, Traffic traffic) {
+    TopicNet(World world, OverlaySettings settings, TrafficCounter traffic) {
         this.world = world;
         this.traffic = traffic;
         hosts = new OverlayHosts(world, settings, new SplittableRandom(settings.seed()));
@@ -165,11 +165,11 @@ final class TopicNet implements OverlayNet {
     public void count() {
         members.forEach((number, member) -> {
             SortedMap<String, Long> counters = member.gossip.counters();
-            Traffic.Count now = new Traffic.Count(
+            TrafficCounter.Count now = new TrafficCounter.Count(
                     counters.getOrDefault("sent", 0L),
                     counters.getOrDefault("sent-bytes", 0L),
                     counters.getOrDefault("duplicates", 0L));
-            Traffic.Count before = counted.put(number, now);
+            TrafficCounter.Count before = counted.put(number, now);
             traffic.add(before == null ? now : now.minus(before));
         });
     }

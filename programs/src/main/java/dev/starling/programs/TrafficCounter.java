@@ -3,7 +3,7 @@ package dev.starling.programs;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts the protocol traffic of a group of peers. Thread-safe. */
-public final class Traffic {
+public final class TrafficCounter {
     /** A snapshot of the counters. */
     public record Count(long messages, long bytes, long duplicates) {
         public Count minus(Count before) {
@@ -29,7 +29,7 @@ public final class Traffic {
     }
 
     /** Counts duplicates. A negative number corrects an earlier count. */
-    public void again(int times) {
+    public void addDuplicates(int times) {
         duplicates.add(times);
     }
 

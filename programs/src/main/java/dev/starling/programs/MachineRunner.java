@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Runs one state machine in a world. Any thread may submit inputs. The first submitter handles them in order and
  * performs the outputs. A separate task sleeps until the machine's deadline and submits the ticks.
  */
-public final class MachineRun<I, O> implements AutoCloseable {
+public final class MachineRunner<I, O> implements AutoCloseable {
     /** The capacity of the inbox, which only a flood reaches. Further inputs are dropped. */
     private static final int INBOX_MAX = 50_000;
 
@@ -25,7 +25,7 @@ public final class MachineRun<I, O> implements AutoCloseable {
     private final Machine<I, O> machine;
     private final I tick;
     private final Consumer<? super O> performed;
-    private final Now env;
+    private final RunnerEnv env;
     private final ArrayDeque<I> inbox = new ArrayDeque<>();
     private boolean running;
     private boolean closed;
@@ -41,29 +41,29 @@ public final class MachineRun<I, O> implements AutoCloseable {
      * @param tick the input that signals the machine's deadline
      * @param performed receives the outputs after each input; it must not block
      */
-    public MachineRun(
+    public MachineRunner(
             World world, Machine<I, O> machine, I tick, RandomGenerator random, Consumer<? super O> performed) {
         this.world = world;
         this.machine = machine;
         this.tick = tick;
         this.performed = performed;
-        env = new Now(random);
+        env = new RunnerEnv(random);
         dueNs = machine.deadlineNs();
     }
 
-    public MachineRun<I, O> start(String name) {
+    public MachineRunner<I, O> start(String name) {
         world.spawn("ticks of " + name, this::ticks);
         return this;
     }
 
     /** Handles an input now, or queues it behind earlier ones. It never blocks. */
-    public void give(I input) {
-        give(input, INBOX_MAX);
+    public void submit(I input) {
+        submit(input, INBOX_MAX);
     }
 
     /** Submits an input that is never dropped. The caller must apply backpressure by means of {@link #waiting}. */
-    public void giveSurely(I input) {
-        give(input, Integer.MAX_VALUE);
+    public void submitUnbounded(I input) {
+        submit(input, Integer.MAX_VALUE);
     }
 
     /** Returns the number of queued inputs. */
@@ -73,7 +73,7 @@ public final class MachineRun<I, O> implements AutoCloseable {
         }
     }
 
-    private void give(I input, int waitingMax) {
+    private void submit(I input, int waitingMax) {
         synchronized (inbox) {
             if (closed || inbox.size() >= waitingMax) {
                 return;
@@ -138,7 +138,7 @@ public final class MachineRun<I, O> implements AutoCloseable {
                 wake = woken;
             }
             if (due) {
-                give(tick);
+                submit(tick);
             } else {
                 woken.await(Duration.ofNanos(waitNs));
             }
@@ -159,12 +159,12 @@ public final class MachineRun<I, O> implements AutoCloseable {
     }
 
     /** The machine's environment during one input. */
-    private final class Now implements Env<O> {
+    private final class RunnerEnv implements Env<O> {
         private final RandomGenerator random;
         private final ArrayDeque<O> outputs = new ArrayDeque<>();
         private long nowNs;
 
-        Now(RandomGenerator random) {
+        RunnerEnv(RandomGenerator random) {
             this.random = random;
         }
 

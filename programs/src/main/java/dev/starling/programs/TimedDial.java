@@ -13,22 +13,22 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A TCP dial with its own timeout. If a NAT drops the SYN, the kernel would otherwise retry for two minutes. */
-public final class TimelyDial {
+public final class TimedDial {
     /** The timeout, which allows four SYNs. */
-    private static final Duration WITHIN = Duration.ofSeconds(8);
+    private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
     private final AtomicBoolean settled = new AtomicBoolean();
     private final LinkAcceptor connected;
     private final Dialing.Failure failure;
 
-    private TimelyDial(LinkAcceptor connected, Dialing.Failure failure) {
+    private TimedDial(LinkAcceptor connected, Dialing.Failure failure) {
         this.connected = connected;
         this.failure = failure;
     }
 
     /** Dials an endpoint. Exactly one of the callbacks is called. */
     public static void begin(LinkDriver links, Endpoint to, LinkAcceptor connected, Dialing.Failure failure) {
-        TimelyDial dial = new TimelyDial(connected, failure);
+        TimedDial dial = new TimedDial(connected, failure);
         dial.limit(links, to, links.dial(Multiaddr.of(to, "tcp"), dial::linked, dial::failed));
     }
 
@@ -39,16 +39,16 @@ public final class TimelyDial {
             begin(links, to, connected, failure);
             return;
         }
-        TimelyDial dial = new TimelyDial(connected, failure);
+        TimedDial dial = new TimedDial(connected, failure);
         dial.limit(links, to, links.dialFromAddress(from, Multiaddr.of(to, "tcp"), dial::linked, dial::failed));
     }
 
     private void limit(LinkDriver links, Endpoint to, Dialing dialing) {
         Runnable late = () -> {
             dialing.cancel();
-            failed("timeout", to + " does not answer within " + WITHIN.toSeconds() + " s");
+            failed("timeout", to + " does not answer within " + TIMEOUT.toSeconds() + " s");
         };
-        links.home().execute(() -> links.home().timer(late).at(links.home().nowNs() + WITHIN.toNanos()));
+        links.home().execute(() -> links.home().timer(late).at(links.home().nowNs() + TIMEOUT.toNanos()));
     }
 
     private LinkHandler linked(Link link) {
@@ -61,7 +61,7 @@ public final class TimelyDial {
     /** Aborts a link that is no longer needed, and returns a handler that ignores it. */
     public static LinkHandler discard(Link link) {
         link.abort();
-        return ByteLink.begin(link, new TooLate());
+        return ByteLink.begin(link, new DiscardingHandler());
     }
 
     private void failed(String code, String reason) {
@@ -70,7 +70,7 @@ public final class TimelyDial {
         }
     }
 
-    private static final class TooLate implements ByteLink.Talk {
+    private static final class DiscardingHandler implements ByteLink.Handler {
         @Override
         public void received(ByteLink link, ByteBuffer data) {}
 

@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** Machines of the overlays, driven in a world. */
-class MachineRunTest {
+class MachineRunnerTest {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
     /** Says when it gets the tick that it wants a second after each word. */
@@ -39,11 +39,11 @@ class MachineRunTest {
     void a_deadline_that_an_input_sets_is_kept_though_none_was_awaited() {
         List<String> said = new ArrayList<>();
         try (SimulatedWorld world = SimulatedWorld.seeded(1);
-                MachineRun<String, String> run =
-                        new MachineRun<>(world, new Clockwork(), "tick", new SplittableRandom(1), said::add)) {
+                MachineRunner<String, String> run =
+                        new MachineRunner<>(world, new Clockwork(), "tick", new SplittableRandom(1), said::add)) {
             run.start("clockwork");
             world.run(Duration.ofSeconds(5));
-            run.give("word");
+            run.submit("word");
             world.run(Duration.ofSeconds(5));
             assertThat(said).containsExactly("tick at 6 s");
         }
