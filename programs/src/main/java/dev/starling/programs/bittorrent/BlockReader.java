@@ -26,14 +26,14 @@ final class BlockReader {
 
     private final Metainfo torrent;
     private final Store.Part files;
-    private final TorrentRow row;
+    private final StorageOffsets offsets;
     private final ArrayDeque<ByteBuffer> spare = new ArrayDeque<>();
     private int made;
 
-    BlockReader(Metainfo torrent, Store.Part files, TorrentRow row) {
+    BlockReader(Metainfo torrent, Store.Part files, StorageOffsets offsets) {
         this.torrent = torrent;
         this.files = files;
-        this.row = row;
+        this.offsets = offsets;
     }
 
     /**
@@ -48,9 +48,9 @@ final class BlockReader {
         WireMessage.Block first = blocks.getFirst();
         long position = (long) first.piece() * torrent.pieceBytes() + first.begin();
         // Padding needs the zeros of a new buffer.
-        ByteBuffer all = bytes >= LONG_BYTES && !row.hasPadding(position, bytes) ? lent() : null;
+        ByteBuffer all = bytes >= LONG_BYTES && !offsets.hasPadding(position, bytes) ? acquire() : null;
         ByteBuffer into = all == null ? ByteBuffer.allocate(heads + bytes) : all.clear();
-        row.of(position, bytes, (at, offset, count) -> files.read(at, into.slice(heads + offset, count)));
+        offsets.forEachSlice(position, bytes, (at, offset, count) -> files.read(at, into.slice(heads + offset, count)));
         // The data was read behind the space for all headers, and each block now moves forward to follow its own.
         int from = heads;
         for (WireMessage.Block block : blocks) {
@@ -63,7 +63,7 @@ final class BlockReader {
     }
 
     /** Returns a pooled buffer, or null if all are in use. */
-    private synchronized @Nullable ByteBuffer lent() {
+    private synchronized @Nullable ByteBuffer acquire() {
         if (spare.isEmpty() && made < BUFFERS_MAX) {
             made++;
             return ByteBuffer.allocateDirect(BUFFER_BYTES);
@@ -73,10 +73,10 @@ final class BlockReader {
 
     /** Returns the action that releases the messages. It does not retain a heap buffer. */
     Runnable release(ByteBuffer messages) {
-        return messages.isDirect() ? () -> giveBack(messages) : () -> {};
+        return messages.isDirect() ? () -> recycle(messages) : () -> {};
     }
 
-    private synchronized void giveBack(ByteBuffer buffer) {
+    private synchronized void recycle(ByteBuffer buffer) {
         spare.addLast(buffer);
     }
 }

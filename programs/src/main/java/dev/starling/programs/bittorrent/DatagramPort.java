@@ -58,15 +58,15 @@ final class DatagramPort implements AutoCloseable {
         this.loop = loop;
         this.accepted = accepted;
         this.found = found;
-        byte[] chance = Hashes.sha256(world.newIdentity().peerId().bytes().toArray());
+        byte[] seed = Hashes.sha256(world.newIdentity().peerId().bytes().toArray());
         datagrams = world.datagrams();
-        DhtMachine table = new DhtMachine(Bytes.of(chance, 0, 20), Bytes.of(chance), privateAddresses);
+        DhtMachine table = new DhtMachine(Bytes.of(seed, 0, 20), Bytes.of(seed), privateAddresses);
         run = datagrams.open(new DatagramJob<>(
-                "torrents", new TorrentPort(table, dht), List.of(at), DATAGRAM_BYTES_MAX, this::told, broken -> {}));
+                "torrents", new TorrentPort(table, dht), List.of(at), DATAGRAM_BYTES_MAX, this::onEvent, broken -> {}));
         run.begin();
     }
 
-    private void told(TorrentPort.Event news) {
+    private void onEvent(TorrentPort.Event news) {
         switch (news) {
             case TorrentPort.Event.Table(DhtEvent.Found(Bytes infoHash, List<Endpoint> peers)) ->
                 found.accept(infoHash, peers);
@@ -75,7 +75,7 @@ final class DatagramPort implements AutoCloseable {
         }
     }
 
-    void meet(List<Endpoint> nodes) {
+    void addNodes(List<Endpoint> nodes) {
         run.command(new TorrentPort.Command.Table(new DhtCommand.AddNodes(nodes)));
     }
 
@@ -83,7 +83,7 @@ final class DatagramPort implements AutoCloseable {
         run.command(new TorrentPort.Command.Table(new DhtCommand.Seek(infoHash, port)));
     }
 
-    void onlyRead() {
+    void setReadOnly() {
         run.command(new TorrentPort.Command.Table(new DhtCommand.ReadOnly()));
     }
 
@@ -101,12 +101,12 @@ final class DatagramPort implements AutoCloseable {
         loop.execute(() -> {
             int number = dialed.incrementAndGet();
             attempts.put(number, new Attempt(connected, failure));
-            say(new UtpCommand.Dial(number, to));
+            command(new UtpCommand.Dial(number, to));
         });
     }
 
-    boolean say(UtpCommand wish) {
-        return run.command(new TorrentPort.Command.Stream(wish));
+    boolean command(UtpCommand command) {
+        return run.command(new TorrentPort.Command.Stream(command));
     }
 
     private void stream(UtpEvent event) {

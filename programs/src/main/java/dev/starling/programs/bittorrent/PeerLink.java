@@ -30,7 +30,7 @@ final class PeerLink implements LinkHandler {
          * @return the local handshake, or null for an unknown torrent
          */
         @Nullable
-        WireHandshake greeted(PeerLink link, WireHandshake theirs);
+        WireHandshake onHandshake(PeerLink link, WireHandshake theirs);
 
         /** Returns the info-hashes that MSE may select. */
         Collection<Bytes> infoHashes();
@@ -65,10 +65,10 @@ final class PeerLink implements LinkHandler {
     private static final int SERVED_STEP_BYTES = 64 << 10;
 
     /** A queued write, of which {@code contents} bytes are block data. {@code done} runs when its buffer is free. */
-    private record Leaving(int bytes, int contents, Runnable done) {}
+    private record PendingWrite(int bytes, int contents, Runnable done) {}
 
     /** A queued write with its buffer, until it is passed to the link. */
-    private record Outgoing(ByteBuffer buffer, Leaving leaving) {}
+    private record Outgoing(ByteBuffer buffer, PendingWrite leaving) {}
 
     private final Link link;
     private final Owner owner;
@@ -76,17 +76,17 @@ final class PeerLink implements LinkHandler {
     private final ConcurrentLinkedQueue<Outgoing> outbox = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicLong unreadBytes = new AtomicLong();
-    private final LinkLoop.Timer patience;
+    private final LinkLoop.Timer handshakeTimer;
     private final ByteBuffer first = ByteBuffer.allocate(WireHandshake.BYTES);
     private final WireReader reader = new WireReader(this::array);
 
-    private @Nullable Disguise disguise;
+    private @Nullable Disguise mse;
     private @Nullable Swarm swarm;
-    private boolean heard;
+    private boolean receivedAny;
     private boolean closed;
 
     // The writes that have not been sent, for reporting uploaded bytes.
-    private final ArrayDeque<Leaving> leaving = new ArrayDeque<>();
+    private final ArrayDeque<PendingWrite> leaving = new ArrayDeque<>();
     private int leftOfFirst;
     /** The payload bytes of the first write that have already been reported. */
     private int servedOfFirst;
@@ -105,12 +105,12 @@ final class PeerLink implements LinkHandler {
         this.link = link;
         this.owner = owner;
         this.ours = ours;
-        patience = link.loop().timer(link::abort);
-        patience.at(link.loop().nowNs() + HANDSHAKE_NS);
+        handshakeTimer = link.loop().timer(link::abort);
+        handshakeTimer.at(link.loop().nowNs() + HANDSHAKE_NS);
         if (ours != null && disguised) {
-            disguise =
+            mse =
                     Disguise.dialing(ours.infoHash(), ours.encode(), link.loop().random());
-            send(disguise.key());
+            send(mse.key());
         } else if (ours != null) {
             send(ours.encode());
         }
@@ -141,7 +141,7 @@ final class PeerLink implements LinkHandler {
             abort();
             return;
         }
-        outbox.add(new Outgoing(bytes, new Leaving(bytes.remaining(), contents, done)));
+        outbox.add(new Outgoing(bytes, new PendingWrite(bytes.remaining(), contents, done)));
         if (scheduled.compareAndSet(false, true)) {
             link.loop().execute(this::flush);
         }
@@ -156,7 +156,7 @@ final class PeerLink implements LinkHandler {
                 continue;
             }
             leaving(next.leaving());
-            link.lend(disguised(next.buffer()));
+            link.lend(encrypted(next.buffer()));
             some = true;
         }
         if (some) {
@@ -164,17 +164,17 @@ final class PeerLink implements LinkHandler {
         }
     }
 
-    private ByteBuffer disguised(ByteBuffer plain) {
-        if (disguise == null || !disguise.isDone() || !disguise.isCiphered()) {
+    private ByteBuffer encrypted(ByteBuffer plain) {
+        if (mse == null || !mse.isDone() || !mse.isCiphered()) {
             return plain;
         }
         byte[] bytes = new byte[plain.remaining()];
         plain.get(bytes);
-        disguise.encrypt(bytes);
+        mse.encrypt(bytes);
         return ByteBuffer.wrap(bytes);
     }
 
-    private void leaving(Leaving next) {
+    private void leaving(PendingWrite next) {
         if (leaving.isEmpty()) {
             leftOfFirst = next.bytes();
         }
@@ -182,8 +182,8 @@ final class PeerLink implements LinkHandler {
     }
 
     /** Tests whether the remote peer has sent anything. */
-    boolean hasHeard() {
-        return heard;
+    boolean hasReceived() {
+        return receivedAny;
     }
 
     void abort() {
@@ -203,20 +203,20 @@ final class PeerLink implements LinkHandler {
     @Override
     public void received(ByteBuffer data) {
         try {
-            undisguised(data);
-        } catch (IllegalArgumentException nonsense) {
+            decrypt(data);
+        } catch (IllegalArgumentException malformed) {
             link.abort();
         }
         data.position(data.limit());
     }
 
-    private void undisguised(ByteBuffer data) {
-        if (!heard && ours == null && !WireHandshake.isBeginning(data)) {
-            disguise = Disguise.accepting(owner::infoHashes, link.loop().random());
-            send(disguise.key());
+    private void decrypt(ByteBuffer data) {
+        if (!receivedAny && ours == null && !WireHandshake.isBeginning(data)) {
+            mse = Disguise.accepting(owner::infoHashes, link.loop().random());
+            send(mse.key());
         }
-        heard = true;
-        Disguise known = disguise;
+        receivedAny = true;
+        Disguise known = mse;
         if (known == null) {
             plain(data);
         } else if (known.isDone()) {
@@ -235,7 +235,7 @@ final class PeerLink implements LinkHandler {
                 link.write(ByteBuffer.wrap(answer));
                 link.flush();
                 unreadBytes.addAndGet(answer.length);
-                leaving(new Leaving(answer.length, 0, () -> {}));
+                leaving(new PendingWrite(answer.length, 0, () -> {}));
             }
             if (known.isDone()) {
                 plain(ByteBuffer.wrap(known.rest()));
@@ -245,7 +245,7 @@ final class PeerLink implements LinkHandler {
 
     private void plain(ByteBuffer data) {
         if (swarm == null) {
-            greet(data);
+            readHandshake(data);
         }
         Swarm known = swarm;
         if (known != null && !closed) {
@@ -256,7 +256,7 @@ final class PeerLink implements LinkHandler {
         }
     }
 
-    private void greet(ByteBuffer data) {
+    private void readHandshake(ByteBuffer data) {
         while (first.hasRemaining() && data.hasRemaining()) {
             first.put(data.get());
         }
@@ -268,7 +268,7 @@ final class PeerLink implements LinkHandler {
         }
         WireHandshake theirs = WireHandshake.decode(first.array());
         if (ours == null) {
-            WireHandshake answer = owner.greeted(this, theirs);
+            WireHandshake answer = owner.onHandshake(this, theirs);
             if (answer == null) {
                 link.abort();
                 return;
@@ -278,7 +278,7 @@ final class PeerLink implements LinkHandler {
             link.abort();
             return;
         }
-        patience.at(Env.NEVER);
+        handshakeTimer.at(Env.NEVER);
         swarm = owner.linked(this, theirs);
     }
 
@@ -295,7 +295,7 @@ final class PeerLink implements LinkHandler {
             left -= count;
             leftOfFirst -= count;
             if (leftOfFirst == 0) {
-                Leaving gone = leaving.removeFirst();
+                PendingWrite gone = leaving.removeFirst();
                 gone.done().run();
                 contents += gone.contents() - servedOfFirst;
                 servedOfFirst = 0;
@@ -324,7 +324,7 @@ final class PeerLink implements LinkHandler {
         closed = true;
         leaving.forEach(lost -> lost.done().run());
         leaving.clear();
-        patience.at(Env.NEVER);
+        handshakeTimer.at(Env.NEVER);
         if (swarm != null) {
             swarm.closed(this);
         } else {

@@ -68,11 +68,11 @@ public final class Torrent implements AutoCloseable {
 
     private final World world;
     private final Function<Metainfo, Store.Part> opens;
-    private final Dials dials;
+    private final ClientServices dials;
     private final MachineRunner<TorrentInput, TorrentOutput> run;
     private final Map<Integer, PeerLink> links = new ConcurrentHashMap<>();
     private final Map<PeerLink, Integer> numbers = new ConcurrentHashMap<>();
-    private final Map<Integer, Serving> servings = new ConcurrentHashMap<>();
+    private final Map<Integer, UploadQueue> uploadQueues = new ConcurrentHashMap<>();
     private final AtomicInteger nextNumber = new AtomicInteger();
     private final AtomicBoolean opening = new AtomicBoolean();
     private final Pending<Metainfo> described;
@@ -81,12 +81,12 @@ public final class Torrent implements AutoCloseable {
     private final Pending<String> over;
     private final Pending<Boolean> announced;
     /** Whether the torrent was complete at the start, in which case trackers must not count a download. */
-    private volatile boolean wholeBefore;
+    private volatile boolean completeAtStart;
 
     private volatile long keptBytes;
 
     private final Consumer<Torrent> completed;
-    private final BlockArrays arrays = new BlockArrays(2 * TorrentDisk.BEHIND_BYTES);
+    private final BlockBufferPool arrays = new BlockBufferPool(2 * TorrentDisk.BEHIND_BYTES);
     private final Swarm swarm = new Swarm();
     private final WebSeeds webSeeds;
 
@@ -104,7 +104,7 @@ public final class Torrent implements AutoCloseable {
     private final List<Endpoint> banned = new CopyOnWriteArrayList<>();
 
     /** The client's services for a torrent. */
-    interface Dials {
+    interface ClientServices {
         void dial(Torrent torrent, Endpoint at);
 
         /** Adds a DHT node that a peer has advertised. */
@@ -129,7 +129,7 @@ public final class Torrent implements AutoCloseable {
             RandomGenerator random,
             Function<Metainfo, Store.Part> opens,
             Function<Metainfo, BitSet> unwanted,
-            Dials dials,
+            ClientServices dials,
             Consumer<Torrent> completed) {
         this.world = world;
         this.opens = opens;
@@ -195,10 +195,10 @@ public final class Torrent implements AutoCloseable {
             });
         }
         keptBytes = there.stream().mapToLong(known::bytesOf).sum();
-        wholeBefore = there.cardinality() == known.pieces();
+        completeAtStart = there.cardinality() == known.pieces();
         checked.complete(there.cardinality());
         run.submitUnbounded(new TorrentInput.Opened(known, there));
-        if (!wholeBefore) {
+        if (!completeAtStart) {
             webSeeds.begin(known);
         }
     }
@@ -292,13 +292,13 @@ public final class Torrent implements AutoCloseable {
             Integer number = numbers.remove(link);
             if (number != null) {
                 links.remove(number);
-                servings.remove(number);
+                uploadQueues.remove(number);
                 run.submitUnbounded(new TorrentInput.Unlinked(number));
             }
         }
     }
 
-    private final class Disk implements TorrentDisk.Watch {
+    private final class Disk implements TorrentDisk.Listener {
         @Override
         public void checked(int piece, boolean right) {
             run.submitUnbounded(new TorrentInput.Checked(piece, right));
@@ -325,11 +325,11 @@ public final class Torrent implements AutoCloseable {
                 if (to != null) {
                     to.send(WireCodec.encode(out.message()));
                 } else {
-                    webSeeds.said(out.peer(), out.message());
+                    webSeeds.onMessage(out.peer(), out.message());
                 }
             }
             case TorrentOutput.Serve out ->
-                servings.computeIfAbsent(out.peer(), Serving::new).add(out.block());
+                uploadQueues.computeIfAbsent(out.peer(), UploadQueue::new).add(out.block());
             case TorrentOutput.Write out -> {
                 if (files != null) {
                     files.write(out.data());
@@ -346,18 +346,18 @@ public final class Torrent implements AutoCloseable {
             }
             case TorrentOutput.Drop out -> {
                 webSeeds.dropped(out.peer(), out.reason(), !finished);
-                servings.remove(out.peer());
+                uploadQueues.remove(out.peer());
                 PeerLink gone = links.remove(out.peer());
                 if (gone != null) {
                     numbers.remove(gone);
                     gone.abort();
                 }
             }
-            case TorrentOutput.Notify out -> told(out.event());
+            case TorrentOutput.Notify out -> onEvent(out.event());
         }
     }
 
-    private void told(TorrentEvent event) {
+    private void onEvent(TorrentEvent event) {
         switch (event) {
             case TorrentEvent.Described e -> describe(e.torrent());
             case TorrentEvent.Useless e -> fail(new PeerException(PeerException.Code.PROTOCOL, e.reason()));
@@ -374,7 +374,7 @@ public final class Torrent implements AutoCloseable {
                 if (files != null) {
                     // Trackers count completed downloads (BEP 3). They are notified first, because a caller that waits
                     // for completion may close at once.
-                    if (!wholeBefore && progress().have() == progress().pieces()) {
+                    if (!completeAtStart && progress().have() == progress().pieces()) {
                         completed.accept(this);
                     }
                     files.finish(complete::complete);
@@ -394,12 +394,12 @@ public final class Torrent implements AutoCloseable {
     /**
      * The queue of blocks for one peer. A separate task reads them, so that a slow disk does not block the event loop.
      */
-    private final class Serving {
+    private final class UploadQueue {
         private final int peer;
         private final ArrayDeque<WireMessage.Block> blocks = new ArrayDeque<>();
         private boolean working;
 
-        Serving(int peer) {
+        UploadQueue(int peer) {
             this.peer = peer;
         }
 
@@ -417,7 +417,7 @@ public final class Torrent implements AutoCloseable {
                 // sent together.
                 to.link().loop().execute(() -> world.spawn("serves a peer", this::work));
             } else {
-                servings.remove(peer);
+                uploadQueues.remove(peer);
             }
         }
 
@@ -453,7 +453,7 @@ public final class Torrent implements AutoCloseable {
         private List<WireMessage.Block> take() {
             List<WireMessage.Block> taken = new ArrayList<>();
             synchronized (blocks) {
-                while (!blocks.isEmpty() && (taken.isEmpty() || goesOn(taken, blocks.element()))) {
+                while (!blocks.isEmpty() && (taken.isEmpty() || isContiguous(taken, blocks.element()))) {
                     taken.add(blocks.remove());
                 }
                 working = !taken.isEmpty();
@@ -461,7 +461,7 @@ public final class Torrent implements AutoCloseable {
             return taken;
         }
 
-        private static boolean goesOn(List<WireMessage.Block> taken, WireMessage.Block next) {
+        private static boolean isContiguous(List<WireMessage.Block> taken, WireMessage.Block next) {
             WireMessage.Block last = taken.getLast();
             return taken.size() < BlockReader.BLOCKS_MAX
                     && next.piece() == last.piece()

@@ -42,7 +42,7 @@ public final class TorrentClient implements AutoCloseable {
     private final Endpoint listening;
     private final SplittableRandom random;
     private final Bytes peerId;
-    private final Trackers trackers;
+    private final TrackerClient trackers;
     private final Map<Bytes, Torrent> torrents = new ConcurrentHashMap<>();
     private final DatagramPort port;
 
@@ -55,7 +55,7 @@ public final class TorrentClient implements AutoCloseable {
         from = own(listen);
         links = world.links();
         try {
-            listening = links.listen(listen, link -> PeerLink.accepted(link, new Visitor()))
+            listening = links.listen(listen, link -> PeerLink.accepted(link, new InboundHandshake()))
                     .addresses()
                     .getFirst()
                     .endpoint()
@@ -67,9 +67,9 @@ public final class TorrentClient implements AutoCloseable {
                     config.dht(),
                     config.privateAddresses(),
                     links.home(),
-                    link -> PeerLink.accepted(link, new Visitor()),
+                    link -> PeerLink.accepted(link, new InboundHandshake()),
                     this::found);
-            trackers = new Trackers(world, links, from, random.nextInt(), config.privateAddresses());
+            trackers = new TrackerClient(world, links, from, random.nextInt(), config.privateAddresses());
         } catch (PeerException e) {
             links.close();
             throw e;
@@ -154,7 +154,7 @@ public final class TorrentClient implements AutoCloseable {
             made.close();
             return before;
         }
-        trackers.follow(made, infoHash, peerId, config.port(), named);
+        trackers.register(made, infoHash, peerId, config.port(), named);
         if (config.dht()) {
             // Only the metadata shows whether a torrent is private and must stay out of the DHT.
             made.described().onValue(known -> {
@@ -189,7 +189,7 @@ public final class TorrentClient implements AutoCloseable {
         return new WireHandshake(infoHash, peerId, true, true, config.dht());
     }
 
-    private final Torrent.Dials dials = new Torrent.Dials() {
+    private final Torrent.ClientServices dials = new Torrent.ClientServices() {
         @Override
         public void dial(Torrent torrent, Endpoint at) {
             TorrentClient.this.dial(torrent, at);
@@ -202,7 +202,7 @@ public final class TorrentClient implements AutoCloseable {
 
         @Override
         public byte[] fetch(String address, long begin, int bytes) {
-            return links.fetch(trackers.question(UrlText.toUri(address), bytes).part(begin, bytes));
+            return links.fetch(trackers.request(UrlText.toUri(address), bytes).part(begin, bytes));
         }
     };
 
@@ -216,7 +216,7 @@ public final class TorrentClient implements AutoCloseable {
     /** Adds bootstrap nodes for the DHT. It has no effect unless the configuration enables the DHT. */
     public void meet(List<Endpoint> nodes) {
         if (config.dht()) {
-            port.meet(nodes);
+            port.addNodes(nodes);
         }
     }
 
@@ -224,7 +224,7 @@ public final class TorrentClient implements AutoCloseable {
      * Makes the DHT node read-only: it still queries, but does not respond and is not added to routing tables (BEP 43).
      */
     public void onlyReadDht() {
-        port.onlyRead();
+        port.setReadOnly();
     }
 
     /** Returns the number of DHT nodes that responded to the last lookup. */
@@ -245,13 +245,13 @@ public final class TorrentClient implements AutoCloseable {
         new DialRace(
                         port,
                         at,
-                        link -> dialed(link, torrent, at, infoHash, Way.BY_DATAGRAMS),
+                        link -> dialed(link, torrent, at, infoHash, DialMethod.BY_DATAGRAMS),
                         () -> torrent.notReached(at))
-                .start(links, from, link -> dialed(link, torrent, at, infoHash, Way.PLAIN));
+                .start(links, from, link -> dialed(link, torrent, at, infoHash, DialMethod.PLAIN));
     }
 
     /** The ways to connect to a peer. They are tried in order while the peer does not respond. */
-    private enum Way {
+    private enum DialMethod {
         PLAIN,
         /** TCP with MSE, which some clients require. */
         DISGUISED,
@@ -259,23 +259,23 @@ public final class TorrentClient implements AutoCloseable {
         BY_DATAGRAMS
     }
 
-    private void dial(Torrent torrent, Endpoint at, Bytes infoHash, Way way) {
-        if (way == Way.BY_DATAGRAMS) {
-            port.dial(at, link -> dialed(link, torrent, at, infoHash, way), (code, reason) -> torrent.notReached(at));
+    private void dial(Torrent torrent, Endpoint at, Bytes infoHash, DialMethod method) {
+        if (method == DialMethod.BY_DATAGRAMS) {
+            port.dial(at, link -> dialed(link, torrent, at, infoHash, method), (code, reason) -> torrent.notReached(at));
         } else {
             TimedDial.begin(
                     links,
                     from,
                     at,
-                    link -> dialed(link, torrent, at, infoHash, way),
-                    (code, reason) -> dial(torrent, at, infoHash, Way.BY_DATAGRAMS));
+                    link -> dialed(link, torrent, at, infoHash, method),
+                    (code, reason) -> dial(torrent, at, infoHash, DialMethod.BY_DATAGRAMS));
         }
     }
 
-    private LinkHandler dialed(Link link, Torrent torrent, Endpoint at, Bytes infoHash, Way way) {
+    private LinkHandler dialed(Link link, Torrent torrent, Endpoint at, Bytes infoHash, DialMethod method) {
         PeerLink.Owner owner = new PeerLink.Owner() {
             @Override
-            public @Nullable WireHandshake greeted(PeerLink from, WireHandshake theirs) {
+            public @Nullable WireHandshake onHandshake(PeerLink from, WireHandshake theirs) {
                 return null;
             }
 
@@ -291,22 +291,22 @@ public final class TorrentClient implements AutoCloseable {
 
             @Override
             public void failed(PeerLink gone) {
-                if (way == Way.BY_DATAGRAMS || gone.hasHeard()) {
+                if (method == DialMethod.BY_DATAGRAMS || gone.hasReceived()) {
                     torrent.notReached(at);
                 } else {
-                    dial(torrent, at, infoHash, Way.values()[way.ordinal() + 1]);
+                    dial(torrent, at, infoHash, DialMethod.values()[method.ordinal() + 1]);
                 }
             }
         };
-        return PeerLink.dialed(link, owner, handshake(infoHash), way != Way.PLAIN);
+        return PeerLink.dialed(link, owner, handshake(infoHash), method != DialMethod.PLAIN);
     }
 
     /** The owner of an inbound connection during its handshake. */
-    private final class Visitor implements PeerLink.Owner {
+    private final class InboundHandshake implements PeerLink.Owner {
         private @Nullable Torrent wanted;
 
         @Override
-        public @Nullable WireHandshake greeted(PeerLink link, WireHandshake theirs) {
+        public @Nullable WireHandshake onHandshake(PeerLink link, WireHandshake theirs) {
             wanted = torrents.get(theirs.infoHash());
             return wanted == null || wanted.isClosed() ? null : handshake(theirs.infoHash());
         }

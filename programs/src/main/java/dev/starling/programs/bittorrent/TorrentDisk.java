@@ -31,7 +31,7 @@ final class TorrentDisk implements AutoCloseable {
     private static final int TOGETHER_BYTES = WireCodec.LONG_BLOCK_BYTES;
 
     /** Receives results on the disk task's thread. */
-    interface Watch {
+    interface Listener {
         void checked(int piece, boolean right);
 
         /** Reports that the files cannot be written or read. */
@@ -41,10 +41,10 @@ final class TorrentDisk implements AutoCloseable {
     private final World world;
     private final Metainfo torrent;
     private final Store.Part files;
-    private final TorrentRow row;
+    private final StorageOffsets offsets;
     private final BlockReader reader;
-    private final BlockArrays arrays;
-    private final Watch watch;
+    private final BlockBufferPool arrays;
+    private final Listener listener;
     /** The queued operations, in order. */
     private final ArrayDeque<Runnable> jobs = new ArrayDeque<>();
 
@@ -53,7 +53,7 @@ final class TorrentDisk implements AutoCloseable {
     private final List<PeerLink> heldBack = new ArrayList<>();
 
     /** The running hashes of the pieces whose blocks have arrived in order so far. */
-    private final Map<Integer, Chain> chains = new HashMap<>();
+    private final Map<Integer, RunningHash> chains = new HashMap<>();
 
     /** The contiguous blocks that have not been written yet. It is allocated for the first block. */
     private @Nullable ByteBuffer gathered;
@@ -61,26 +61,26 @@ final class TorrentDisk implements AutoCloseable {
     private long gatheredAt;
     private int gatheredBytes;
 
-    private static final class Chain {
+    private static final class RunningHash {
         final PieceHash hash;
         int next;
 
-        Chain(PieceHash hash) {
+        RunningHash(PieceHash hash) {
             this.hash = hash;
         }
     }
 
-    TorrentDisk(World world, Metainfo torrent, Store.Part files, BlockArrays arrays, Watch watch) {
+    TorrentDisk(World world, Metainfo torrent, Store.Part files, BlockBufferPool arrays, Listener listener) {
         this.world = world;
         this.torrent = torrent;
         this.files = files;
-        this.watch = watch;
+        this.listener = listener;
         this.arrays = arrays;
-        row = new TorrentRow(torrent);
-        reader = new BlockReader(torrent, files, row);
+        offsets = new StorageOffsets(torrent);
+        reader = new BlockReader(torrent, files, offsets);
     }
 
-    private void later(Runnable job, int bytes) {
+    private void enqueue(Runnable job, int bytes) {
         synchronized (jobs) {
             jobs.add(job);
             waitingBytes += bytes;
@@ -105,7 +105,7 @@ final class TorrentDisk implements AutoCloseable {
             try {
                 job.run();
             } catch (PeerException e) {
-                watch.broken(e);
+                listener.broken(e);
             }
         }
     }
@@ -141,13 +141,13 @@ final class TorrentDisk implements AutoCloseable {
     }
 
     void write(WireMessage.Data data) {
-        later(
+        enqueue(
                 () -> {
                     try {
                         hash(data);
                         gather(data);
                     } finally {
-                        arrays.giveBack(data.bytes());
+                        arrays.release(data.bytes());
                         done(data.length());
                     }
                 },
@@ -174,12 +174,12 @@ final class TorrentDisk implements AutoCloseable {
         gatheredAt += bytes;
         gatheredBytes = 0;
         if (blocks != null) {
-            row.of(position, bytes, (at, offset, length) -> files.write(at, blocks.slice(offset, length)));
+            offsets.forEachSlice(position, bytes, (at, offset, length) -> files.write(at, blocks.slice(offset, length)));
         }
     }
 
     private void hash(WireMessage.Data data) {
-        Chain chain = data.begin() == 0 ? new Chain(torrent.hashOf(data.piece())) : chains.get(data.piece());
+        RunningHash chain = data.begin() == 0 ? new RunningHash(torrent.hashOf(data.piece())) : chains.get(data.piece());
         if (chain != null && chain.next == data.begin()) {
             chain.hash.update(data.bytes(), data.offset(), data.length());
             chain.next += data.length();
@@ -189,22 +189,22 @@ final class TorrentDisk implements AutoCloseable {
 
     /** Verifies a piece after the queued writes. */
     void check(int piece) {
-        later(
+        enqueue(
                 () -> {
                     writeGathered();
-                    Chain chain = chains.remove(piece);
+                    RunningHash chain = chains.remove(piece);
                     boolean right = (chain != null && chain.next == torrent.bytesOf(piece))
                             ? torrent.isPiece(piece, chain.hash.end().shared())
-                            : isRight(piece, new byte[READ_BYTES]);
+                            : verify(piece, new byte[READ_BYTES]);
                     if (right) {
                         files.has(piece);
                     }
-                    watch.checked(piece, right);
+                    listener.checked(piece, right);
                 },
                 0);
     }
 
-    private boolean isRight(int piece, byte[] buffer) {
+    private boolean verify(int piece, byte[] buffer) {
         PieceHash hash = torrent.hashOf(piece);
         int bytes = torrent.bytesOf(piece);
         for (int at = 0; at < bytes; at += buffer.length) {
@@ -226,7 +226,7 @@ final class TorrentDisk implements AutoCloseable {
         BitSet right = new BitSet();
         byte[] buffer = new byte[READ_BYTES];
         for (int piece = there.nextSetBit(0); piece >= 0; piece = there.nextSetBit(piece + 1)) {
-            if (isRight(piece, buffer)) {
+            if (verify(piece, buffer)) {
                 right.set(piece);
             }
             progress.accept(piece);
@@ -235,8 +235,8 @@ final class TorrentDisk implements AutoCloseable {
     }
 
     private void read(long position, byte[] into, int offset, int length) {
-        TorrentRow.clear(into, offset, length);
-        row.of(position, length, (at, from, count) -> files.read(at, into, offset + from, count));
+        StorageOffsets.clear(into, offset, length);
+        offsets.forEachSlice(position, length, (at, from, count) -> files.read(at, into, offset + from, count));
     }
 
     /** Returns the reader for uploads. */
@@ -246,12 +246,12 @@ final class TorrentDisk implements AutoCloseable {
 
     /** Gives the files their final names after the queued writes. */
     void finish(Consumer<String> where) {
-        later(arrays::clear, 0);
-        later(() -> where.accept(files.finish()), 0);
+        enqueue(arrays::clear, 0);
+        enqueue(() -> where.accept(files.finish()), 0);
     }
 
     @Override
     public void close() {
-        later(files::close, 0);
+        enqueue(files::close, 0);
     }
 }

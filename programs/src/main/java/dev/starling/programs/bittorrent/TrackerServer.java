@@ -33,16 +33,16 @@ public final class TrackerServer implements AutoCloseable {
     private static final int SWARMS_MAX = 100_000;
     private static final int PEERS_MAX = 5_000;
     private static final int DATAGRAM_BYTES_MAX = 2_048;
-    private static final int QUESTION_BYTES_MAX = 8 << 10;
-    private static final int ASKING_MAX = 100_000;
+    private static final int REQUEST_BYTES_MAX = 8 << 10;
+    private static final int CLIENTS_MAX = 100_000;
     /** The rate limit for one address, which many clients may share. */
-    private static final int QUESTIONS_PER_SECOND = 20;
+    private static final int REQUESTS_PER_SECOND = 20;
 
-    private static final int QUESTIONS_AT_ONCE = 500;
+    private static final int REQUEST_BURST = 500;
 
     private final World world;
     private final TrackerTable table = new TrackerTable(SWARMS_MAX, PEERS_MAX);
-    private final RateTable<IpAddress> rates = RateTable.perSecond(QUESTIONS_PER_SECOND, QUESTIONS_AT_ONCE, ASKING_MAX);
+    private final RateTable<IpAddress> rates = RateTable.perSecond(REQUESTS_PER_SECOND, REQUEST_BURST, CLIENTS_MAX);
     private final SplittableRandom random;
     private final LinkDriver links;
     private final DatagramDriver datagrams;
@@ -58,7 +58,7 @@ public final class TrackerServer implements AutoCloseable {
         links = world.links();
         datagrams = world.datagrams();
         try {
-            at = links.listen(Multiaddr.of(listen, "tcp"), link -> ByteLink.begin(link, new Asked()))
+            at = links.listen(Multiaddr.of(listen, "tcp"), link -> ByteLink.begin(link, new HttpRequestHandler()))
                     .addresses()
                     .getFirst()
                     .endpoint()
@@ -109,20 +109,20 @@ public final class TrackerServer implements AutoCloseable {
     }
 
     /** Responds to a scrape. The counts come from "stopped" announces, which add no peer. */
-    private byte[] sizes(List<Bytes> swarms, Endpoint from) {
-        Map<Bytes, Announce.Response> told = new LinkedHashMap<>();
+    private byte[] scrape(List<Bytes> swarms, Endpoint from) {
+        Map<Bytes, Announce.Response> counts = new LinkedHashMap<>();
         for (Bytes swarm : swarms) {
-            Bytes nobody = Bytes.wrap(new byte[swarm.length()]);
-            told.put(swarm, announce(new Announce(swarm, nobody, 0, 0, 0, 0, Announce.Event.STOPPED, 0), from));
+            Bytes noPeerId = Bytes.wrap(new byte[swarm.length()]);
+            counts.put(swarm, announce(new Announce(swarm, noPeerId, 0, 0, 0, 0, Announce.Event.STOPPED, 0), from));
         }
-        return HttpTracker.encodeScrape(told);
+        return HttpTracker.encodeScrape(counts);
     }
 
     /** Serves one HTTP request. The tracker also runs in the simulator, so it uses the sans-IO parser. */
-    private final class Asked implements ByteLink.Handler {
+    private final class HttpRequestHandler implements ByteLink.Handler {
         private static final Duration WITHIN = Duration.ofSeconds(15);
 
-        private final HeadReader reader = new HeadReader(QUESTION_BYTES_MAX, StandardCharsets.ISO_8859_1);
+        private final HeadReader reader = new HeadReader(REQUEST_BYTES_MAX, StandardCharsets.ISO_8859_1);
         private boolean responded;
 
         @Override
@@ -150,7 +150,7 @@ public final class TrackerServer implements AutoCloseable {
             try {
                 String query = line[1].substring(question + 1);
                 answer = path.endsWith("/scrape")
-                        ? sizes(HttpTracker.parseScrape(query), from)
+                        ? scrape(HttpTracker.parseScrape(query), from)
                         : HttpTracker.encode(announce(HttpTracker.parseRequest(query), from));
             } catch (IllegalArgumentException e) {
                 answer = HttpTracker.refusal(String.valueOf(e.getMessage()));

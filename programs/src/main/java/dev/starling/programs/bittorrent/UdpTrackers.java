@@ -80,7 +80,7 @@ final class UdpTrackers implements AutoCloseable {
                 new UdpTrackerMachine(key),
                 List.of(new Endpoint(local, 0)),
                 DATAGRAM_BYTES_MAX,
-                this::told,
+                this::onResult,
                 broken -> {}));
         run.begin();
         return run;
@@ -167,8 +167,8 @@ final class UdpTrackers implements AutoCloseable {
                         () -> new PeerException(PeerException.Code.NOT_FOUND, "the name " + name + " was not found"));
     }
 
-    private void told(UdpTrackerMachine.Result told) {
-        switch (told) {
+    private void onResult(UdpTrackerMachine.Result result) {
+        switch (result) {
             case UdpTrackerMachine.Result.Answered(long token, Announce.Response answer) ->
                 Optional.ofNullable(requests.get(token))
                         .ifPresent(request -> request.answer().complete(answer));

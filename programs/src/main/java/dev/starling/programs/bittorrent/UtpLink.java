@@ -57,32 +57,32 @@ final class UtpLink implements Link {
     @Override
     public void flush() {
         if (written.size() > 0) {
-            say(new UtpCommand.Write(number, written.toByteArray()));
+            command(new UtpCommand.Write(number, written.toByteArray()));
             written.reset();
         }
     }
 
-    private void say(UtpCommand wish) {
-        if (!port.say(wish)) {
+    private void command(UtpCommand command) {
+        if (!port.command(command)) {
             // A dropped command would leave a gap in the stream, so it is aborted.
-            port.say(new UtpCommand.Abort(number));
+            port.command(new UtpCommand.Abort(number));
         }
     }
 
     @Override
     public void finish() {
         flush();
-        say(new UtpCommand.Finish(number));
+        command(new UtpCommand.Finish(number));
     }
 
     @Override
     public void abort() {
-        port.say(new UtpCommand.Abort(number));
+        port.command(new UtpCommand.Abort(number));
     }
 
     @Override
     public void reading(boolean wanted) {
-        say(new UtpCommand.Reading(number, wanted));
+        command(new UtpCommand.Reading(number, wanted));
     }
 
     // ---- events of the stream

@@ -154,7 +154,7 @@ final class WebSeeds implements AutoCloseable {
     }
 
     /** Passes on a message if the peer is a web seed. */
-    void said(int number, WireMessage message) {
+    void onMessage(int number, WireMessage message) {
         Server server = active.get(number);
         if (server != null) {
             server.run().submit(new WebSeed.Input.Said(message));

@@ -28,10 +28,10 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Predicate;
 
 /** Announces a client's torrents to their HTTP and UDP trackers. */
-final class Trackers implements AutoCloseable {
+final class TrackerClient implements AutoCloseable {
     private static final int WANTED = 100;
     private static final int ANSWER_BYTES_MAX = 1 << 20;
-    private static final Duration FAREWELL = Duration.ofSeconds(2);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration UDP_TIMEOUT = Duration.ofMinutes(2);
 
     private final World world;
@@ -42,12 +42,12 @@ final class Trackers implements AutoCloseable {
     private final Predicate<IpAddress> allowed;
 
     private final UdpTrackers udp;
-    private final Map<Torrent, Followed> followed = new ConcurrentHashMap<>();
+    private final Map<Torrent, AnnounceState> followed = new ConcurrentHashMap<>();
     /** The "completed" and "stopped" announces in flight, which closing waits for because they are not repeated. */
-    private final Set<Pending<Boolean>> lastWords = new CopyOnWriteArraySet<>();
+    private final Set<Pending<Boolean>> finalAnnounces = new CopyOnWriteArraySet<>();
 
     /** The announce state of one torrent. Both maps are keyed by the tracker's URL. */
-    private record Followed(
+    private record AnnounceState(
             Bytes infoHash,
             Bytes peerId,
             int port,
@@ -60,7 +60,7 @@ final class Trackers implements AutoCloseable {
      *
      * @param from the listening address; trackers register the source address of an announce
      */
-    Trackers(World world, LinkDriver links, IpAddress from, int key, boolean privateAddresses) {
+    TrackerClient(World world, LinkDriver links, IpAddress from, int key, boolean privateAddresses) {
         this.world = world;
         this.links = links;
         this.from = from;
@@ -70,7 +70,7 @@ final class Trackers implements AutoCloseable {
     }
 
     /** Registers a torrent and its trackers. */
-    void follow(Torrent torrent, Bytes infoHash, Bytes peerId, int port, List<List<String>> trackers) {
+    void register(Torrent torrent, Bytes infoHash, Bytes peerId, int port, List<List<String>> trackers) {
         if (trackers.isEmpty()) {
             torrent.announced();
             return;
@@ -84,20 +84,20 @@ final class Trackers implements AutoCloseable {
                 ask -> send(torrent, ask));
         followed.put(
                 torrent,
-                new Followed(infoHash, peerId, port, run, new ConcurrentSkipListMap<>(), new ConcurrentHashMap<>()));
+                new AnnounceState(infoHash, peerId, port, run, new ConcurrentSkipListMap<>(), new ConcurrentHashMap<>()));
         run.start("trackers");
     }
 
     /** Starts to announce a torrent. */
     void begin(Torrent torrent) {
-        Followed one = followed.get(torrent);
+        AnnounceState one = followed.get(torrent);
         if (one != null) {
             one.run().submit(new Announcer.Input.Start());
         }
     }
 
     void completed(Torrent torrent) {
-        Followed one = followed.get(torrent);
+        AnnounceState one = followed.get(torrent);
         if (one != null) {
             one.run().submit(new Announcer.Input.Completed());
         }
@@ -114,7 +114,7 @@ final class Trackers implements AutoCloseable {
 
     /** Returns the latest status of each tracker that a torrent has been announced to. */
     List<TorrentSource> sources(Torrent torrent) {
-        Followed one = followed.get(torrent);
+        AnnounceState one = followed.get(torrent);
         return one == null ? List.of() : List.copyOf(one.statuses().values());
     }
 
@@ -125,20 +125,20 @@ final class Trackers implements AutoCloseable {
     private void send(Torrent torrent, Announcer.AnnounceRequest ask) {
         Pending<Boolean> done = world.pending();
         if (ask.event() == Announce.Event.COMPLETED || ask.event() == Announce.Event.STOPPED) {
-            lastWords.add(done);
+            finalAnnounces.add(done);
         }
         world.spawn("asks a tracker", () -> {
             try {
                 ask(torrent, ask);
             } finally {
-                lastWords.remove(done);
+                finalAnnounces.remove(done);
                 done.complete(true);
             }
         });
     }
 
     private void ask(Torrent torrent, Announcer.AnnounceRequest ask) {
-        Followed one = followed.get(torrent);
+        AnnounceState one = followed.get(torrent);
         if (one == null) {
             return;
         }
@@ -170,23 +170,23 @@ final class Trackers implements AutoCloseable {
         torrent.announced();
     }
 
-    private Announce.Response ask(Followed one, String tracker, Announce announce) {
+    private Announce.Response ask(AnnounceState one, String tracker, Announce announce) {
         URI address = UrlText.toUri(tracker);
         String scheme = address.getScheme().toLowerCase(Locale.ROOT);
         return switch (scheme) {
             case "http", "https" -> byHttp(one, address.toString(), announce);
             case "udp" ->
-                udp.announce(address, announce, announce.event() == Announce.Event.STOPPED ? FAREWELL : UDP_TIMEOUT);
+                udp.announce(address, announce, announce.event() == Announce.Event.STOPPED ? STOP_TIMEOUT : UDP_TIMEOUT);
             default -> throw new IllegalArgumentException("only http://, https:// and udp:// trackers are supported");
         };
     }
 
-    private Announce.Response byHttp(Followed one, String tracker, Announce announce) {
+    private Announce.Response byHttp(AnnounceState one, String tracker, Announce announce) {
         String url =
                 HttpTracker.announceUrl(tracker, announce, key, one.trackerIds().getOrDefault(tracker, Bytes.EMPTY));
         byte[] body;
         try {
-            body = links.fetch(question(URI.create(url), ANSWER_BYTES_MAX));
+            body = links.fetch(request(URI.create(url), ANSWER_BYTES_MAX));
         } catch (PeerException e) {
             Optional<String> reason = e.getCause() instanceof HttpStatusException status
                     ? HttpTracker.failureReason(status.body())
@@ -199,7 +199,7 @@ final class Trackers implements AutoCloseable {
     }
 
     /** Returns a request, with the address filter, for a URL from a torrent. */
-    WebQuestion question(URI address, int bytesMax) {
+    WebQuestion request(URI address, int bytesMax) {
         return new WebQuestion(address, allowed, bytesMax, from.isAny() ? Optional.empty() : Optional.of(from));
     }
 
@@ -212,8 +212,8 @@ final class Trackers implements AutoCloseable {
         return !(ip.isPrivate() || ip.isLoopback() || ip.isAny() || ip.isMulticastOrReserved());
     }
 
-    private void awaitLastWords(Duration until) {
-        for (Pending<Boolean> one : List.copyOf(lastWords)) {
+    private void awaitFinalAnnounces(Duration until) {
+        for (Pending<Boolean> one : List.copyOf(finalAnnounces)) {
             Duration left = until.minus(world.elapsed());
             if (left.isPositive()) {
                 one.await(left);
@@ -226,9 +226,9 @@ final class Trackers implements AutoCloseable {
     public void close() {
         Duration began = world.elapsed();
         // A "completed" that arrived after "stopped" would register this peer again.
-        awaitLastWords(began.plus(Duration.ofNanos(FAREWELL.toNanos() / 2)));
+        awaitFinalAnnounces(began.plus(Duration.ofNanos(STOP_TIMEOUT.toNanos() / 2)));
         followed.values().forEach(one -> one.run().submit(new Announcer.Input.Stop()));
-        awaitLastWords(began.plus(FAREWELL));
+        awaitFinalAnnounces(began.plus(STOP_TIMEOUT));
         followed.values().forEach(one -> one.run().close());
         udp.close();
     }

@@ -5,9 +5,9 @@ import java.util.Arrays;
 import java.util.TreeMap;
 
 /** Maps positions in a torrent to positions in its stored content, which omits the padding files. */
-final class TorrentRow {
+final class StorageOffsets {
     /** Receives one stored part of a range. */
-    interface Each {
+    interface SliceConsumer {
         void part(long position, int offset, int length);
     }
 
@@ -21,7 +21,7 @@ final class TorrentRow {
     /** The padding files by end position. An empty sentinel comes last. */
     private final TreeMap<Long, Padding> paddings = new TreeMap<>();
 
-    TorrentRow(Metainfo torrent) {
+    StorageOffsets(Metainfo torrent) {
         long at = 0;
         long before = 0;
         for (Metainfo.File file : torrent.files()) {
@@ -35,7 +35,7 @@ final class TorrentRow {
     }
 
     /** Calls the consumer for each stored part of a range. Its {@code offset} is relative to {@code position}. */
-    void of(long position, int length, Each each) {
+    void forEachSlice(long position, int length, SliceConsumer each) {
         long end = position + length;
         for (long at = position; at < end; ) {
             Padding next = paddings.higherEntry(at).getValue();

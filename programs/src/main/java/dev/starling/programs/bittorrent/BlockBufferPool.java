@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A pool of the arrays that carry blocks from connections to the disk. Reuse avoids zeroing and cache misses.
  * Thread-safe.
  */
-final class BlockArrays {
+final class BlockBufferPool {
     /** The bytes of a piece message's body before its block. */
     private static final int HEAD_BYTES = WireCodec.DATA_HEAD_BYTES - Integer.BYTES;
 
@@ -22,7 +22,7 @@ final class BlockArrays {
      *
      * @param keptBytes the limit on idle bytes for each array length
      */
-    BlockArrays(long keptBytes) {
+    BlockBufferPool(long keptBytes) {
         this.keptBytes = keptBytes;
     }
 
@@ -40,7 +40,7 @@ final class BlockArrays {
     }
 
     /** Returns an array to the pool. */
-    synchronized void giveBack(byte[] array) {
+    synchronized void release(byte[] array) {
         ArrayDeque<byte[]> spare = spare(array.length);
         if (spare != null && (long) spare.size() * array.length < keptBytes) {
             spare.addLast(array);
