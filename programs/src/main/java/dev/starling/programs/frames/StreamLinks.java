@@ -48,7 +48,7 @@ public final class StreamLinks implements AutoCloseable {
     private final World world;
     private final Peer peer;
     private final String protocol;
-    private final PeerBook book;
+    private final PeerNumbers book;
     private final Duration idle;
     private final Receiver receiver;
     private final Map<Integer, Outgoing> outgoing = new TreeMap<>();
@@ -63,7 +63,7 @@ public final class StreamLinks implements AutoCloseable {
      *
      * @param idle the time after which an unused outbound stream is closed
      */
-    public StreamLinks(World world, Peer peer, String protocol, PeerBook book, Duration idle, Receiver receiver) {
+    public StreamLinks(World world, Peer peer, String protocol, PeerNumbers book, Duration idle, Receiver receiver) {
         this.world = world;
         this.peer = peer;
         this.protocol = protocol;
@@ -237,7 +237,7 @@ public final class StreamLinks implements AutoCloseable {
         private Stream open() {
             Multiaddr address = book.address(to);
             Connection connection = peer.connect(List.of(address), CONNECT);
-            byte[] hello = withLength(book.address(PeerBook.SELF).bytes().toArray());
+            byte[] hello = withLength(book.address(PeerNumbers.SELF).bytes().toArray());
             try {
                 Stream stream = connection.open(protocol);
                 stream.write(hello);

@@ -7,14 +7,14 @@ import dev.starling.encoding.ProtoWriter;
 import dev.starling.epidemic.Item;
 import dev.starling.epidemic.gossip.GossipMessage;
 import dev.starling.membership.hyparview.HyParViewMessage;
-import dev.starling.programs.frames.PeerBook;
+import dev.starling.programs.frames.PeerNumbers;
 import dev.starling.tree.plumtree.PlumtreeMessage;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Encodes frames as protobuf messages with a single field, whose number is the frame type (docs/protocol/spread.md).
- * Peers are multiaddrs on the wire and {@link PeerBook} numbers in the machines.
+ * Peers are multiaddrs on the wire and {@link PeerNumbers} numbers in the machines.
  */
 final class SpreadCodec {
     private static final int PAYLOAD_BYTES_MAX = 32 << 10;
@@ -37,9 +37,9 @@ final class SpreadCodec {
     private static final int GRAFT = 26;
     private static final int PRUNE = 27;
 
-    private final PeerBook book;
+    private final PeerNumbers book;
 
-    SpreadCodec(PeerBook book) {
+    SpreadCodec(PeerNumbers book) {
         this.book = book;
     }
 

@@ -21,7 +21,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
 import dev.starling.programs.MachineRunner;
 import dev.starling.programs.TrafficCounter;
-import dev.starling.programs.frames.PeerBook;
+import dev.starling.programs.frames.PeerNumbers;
 import dev.starling.programs.frames.StreamLinks;
 import dev.starling.tree.plumtree.PlumtreeConfig;
 import dev.starling.tree.plumtree.PlumtreeMachine;
@@ -76,7 +76,7 @@ public final class SpreadPeer implements AutoCloseable {
     public final Peer peer;
     private final World world;
     private final TrafficCounter traffic;
-    private final PeerBook book;
+    private final PeerNumbers book;
     private final SpreadCodec codec;
     private final StreamLinks links;
     private final MachineRunner<
@@ -122,12 +122,12 @@ public final class SpreadPeer implements AutoCloseable {
         period = period(settings.peers());
         peer = world.peer(options ->
                 options.srp(false).label("peer-" + number).listen("/ip4/" + settings.listenHost() + "/tcp/0"));
-        book = new PeerBook(peer.addresses().getFirst());
+        book = new PeerNumbers(peer.addresses().getFirst());
         codec = new SpreadCodec(book);
         HyParViewMachine members = new HyParViewMachine(
                 HyParViewConfig.DEFAULT.times(
                         period.toNanos(), HyParViewConfig.DEFAULT.answerNs(), HyParViewConfig.DEFAULT.refreshNs()),
-                PeerBook.SELF);
+                PeerNumbers.SELF);
         run = new MachineRunner<>(
                 world,
                 settings.way() == Way.PLUMTREE
@@ -184,7 +184,7 @@ public final class SpreadPeer implements AutoCloseable {
 
     /** Returns the peer's address with its peer id. */
     public Multiaddr address() {
-        return book.address(PeerBook.SELF);
+        return book.address(PeerNumbers.SELF);
     }
 
     /** Joins the overlay through a member. The first peer passes its own address. */

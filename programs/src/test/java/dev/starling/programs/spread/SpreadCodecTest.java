@@ -10,7 +10,7 @@ import dev.starling.epidemic.Item;
 import dev.starling.epidemic.gossip.GossipMessage;
 import dev.starling.identity.Identity;
 import dev.starling.membership.hyparview.HyParViewMessage;
-import dev.starling.programs.frames.PeerBook;
+import dev.starling.programs.frames.PeerNumbers;
 import dev.starling.tree.plumtree.PlumtreeMessage;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -21,7 +21,7 @@ class SpreadCodecTest {
 
     private final SplittableRandom random = new SplittableRandom(1);
     private final Multiaddr self = address(1);
-    private final PeerBook book = new PeerBook(self);
+    private final PeerNumbers book = new PeerNumbers(self);
     private final SpreadCodec codec = new SpreadCodec(book);
 
     private Multiaddr address(int port) {
@@ -62,7 +62,7 @@ class SpreadCodecTest {
     @Test
     void numbers_are_each_peers_own_and_addresses_are_everybodys() {
         Multiaddr wanted = address(9);
-        PeerBook theirs = new PeerBook(address(4));
+        PeerNumbers theirs = new PeerNumbers(address(4));
         theirs.number(address(5));
         theirs.number(wanted);
         byte[] frame = new SpreadCodec(theirs).encode(new SpreadFrame.Overlay(new HyParViewMessage.ForwardJoin(2, 3)));

@@ -11,7 +11,7 @@ import java.util.Map;
  * Maps the peer numbers that state machines use to the addresses on the wire. Number 0 is the local peer, and numbers
  * are never reused. Thread-safe.
  */
-public final class PeerBook {
+public final class PeerNumbers {
     public static final int SELF = 0;
     private static final int ENTRIES_MAX = 65_536;
 
@@ -23,7 +23,7 @@ public final class PeerBook {
      *
      * @param self the local address, which like all addresses here includes the peer id
      */
-    public PeerBook(Multiaddr self) {
+    public PeerNumbers(Multiaddr self) {
         number(self);
     }
 
