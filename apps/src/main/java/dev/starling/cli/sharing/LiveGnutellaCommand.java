@@ -11,8 +11,8 @@ import dev.starling.core.Endpoint;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
-import dev.starling.programs.gnutella.GnutellaMember;
-import dev.starling.programs.gnutella.GnutellaMember.Position;
+import dev.starling.programs.gnutella.GnutellaClient;
+import dev.starling.programs.gnutella.GnutellaClient.Position;
 import dev.starling.programs.transfer.Downloads;
 import dev.starling.programs.transfer.FoundFile;
 import dev.starling.programs.transfer.SharedFiles;
@@ -111,12 +111,12 @@ public final class LiveGnutellaCommand extends CliCommand {
     }
 
     /** Adapts a Gnutella node to the session, and prints its events. */
-    private final class GnutellaNetwork implements SharingNetwork, GnutellaMember.Watch, AutoCloseable {
+    private final class GnutellaNetwork implements SharingNetwork, GnutellaClient.Listener, AutoCloseable {
         private final ResultPrinter results;
         private final SearchResults findings;
         private final List<Endpoint> first;
         private final List<Endpoint> unreachable = new ArrayList<>();
-        private volatile @Nullable GnutellaMember member;
+        private volatile @Nullable GnutellaClient member;
 
         GnutellaNetwork(ResultPrinter results, SearchResults findings, List<Endpoint> first) {
             this.results = results;
@@ -125,7 +125,7 @@ public final class LiveGnutellaCommand extends CliCommand {
         }
 
         void open(World world, Position own, Multiaddr wanted, Optional<SharedFiles> shared) {
-            GnutellaMember made;
+            GnutellaClient made;
             try {
                 made = member(world, own, wanted, shared);
             } catch (PeerException taken) {
@@ -148,17 +148,17 @@ public final class LiveGnutellaCommand extends CliCommand {
             made.join();
         }
 
-        private GnutellaMember member(World world, Position own, Multiaddr at, Optional<SharedFiles> shared) {
-            return new GnutellaMember(
+        private GnutellaClient member(World world, Position own, Multiaddr at, Optional<SharedFiles> shared) {
+            return new GnutellaClient(
                     world,
-                    new GnutellaMember.Plan(own, at, first, options.firewalled, options.nearby),
+                    new GnutellaClient.Settings(own, at, first, options.firewalled, options.nearby),
                     shared,
                     new SplittableRandom(new SecureRandom().nextLong()),
                     this);
         }
 
-        private GnutellaMember up() {
-            GnutellaMember made = member;
+        private GnutellaClient up() {
+            GnutellaClient made = member;
             if (made == null) {
                 throw new IllegalStateException("the node has not been started");
             }
@@ -191,7 +191,7 @@ public final class LiveGnutellaCommand extends CliCommand {
         }
 
         @Override
-        public void met(GnutellaMember.Neighbour neighbour) {
+        public void met(GnutellaClient.Neighbour neighbour) {
             if (results.json()) {
                 results.print(
                         () -> JsonLine.event("neighbour")
@@ -205,7 +205,7 @@ public final class LiveGnutellaCommand extends CliCommand {
         }
 
         @Override
-        public void lost(GnutellaMember.Neighbour neighbour) {
+        public void lost(GnutellaClient.Neighbour neighbour) {
             results.note("disconnected: " + neighbour.address());
         }
 
@@ -222,14 +222,14 @@ public final class LiveGnutellaCommand extends CliCommand {
 
         @Override
         public void close() {
-            GnutellaMember made = member;
+            GnutellaClient made = member;
             if (made != null) {
                 made.close();
             }
         }
     }
 
-    private static String text(GnutellaMember.Neighbour neighbour) {
+    private static String text(GnutellaClient.Neighbour neighbour) {
         return neighbour.address() + ", " + neighbour.position()
                 + (neighbour.program().isEmpty() ? "" : ", " + TerminalText.inline(neighbour.program()));
     }

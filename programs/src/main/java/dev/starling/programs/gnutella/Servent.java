@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Servent implements AutoCloseable {
     /** Receives the servent's events. */
-    public interface Watch {
+    public interface Listener {
         void hit(Servent servent, GnutellaMessage.QueryHit hit);
 
         /** Reports a new neighbour, which the next search will reach. */
@@ -82,14 +82,14 @@ public final class Servent implements AutoCloseable {
      * @param firewalled whether to advertise that it accepts no inbound connections
      * @param pause the backoff after a failed dial
      */
-    public record Manners(Multiaddr listen, boolean modern, boolean nearby, boolean firewalled, Duration pause) {
+    public record Settings(Multiaddr listen, boolean modern, boolean nearby, boolean firewalled, Duration pause) {
         private boolean isEverywhere() {
             return listen.endpoint().map(at -> at.ip().isAny()).orElse(false);
         }
 
         /** Returns the settings of a protocol 0.4 servent on a trusted network. */
-        static Manners plain(String listenHost) {
-            return new Manners(Multiaddr.parse("/ip4/" + listenHost + "/tcp/0"), false, true, false, Duration.ZERO);
+        static Settings plain(String listenHost) {
+            return new Settings(Multiaddr.parse("/ip4/" + listenHost + "/tcp/0"), false, true, false, Duration.ZERO);
         }
     }
 
@@ -124,14 +124,14 @@ public final class Servent implements AutoCloseable {
     public final LinkDriver links;
     private final Degree degree;
     private final Endpoint address;
-    private final Manners manners;
-    private final Calls calls;
+    private final Settings settings;
+    private final PushConnections pushes;
     /** The advertised address. With a wildcard listener, it is learned from neighbours. */
-    private volatile Endpoint told;
+    private volatile Endpoint advertised;
 
     private final OwnFiles files;
     private final TrafficCounter traffic;
-    private final Watch watch;
+    private final Listener listener;
     private final HostCache hosts;
     private final LinkLoop.Timer again;
     private final MachineRunner<
@@ -174,8 +174,8 @@ public final class Servent implements AutoCloseable {
             SplittableRandom random,
             TrafficCounter traffic,
             Supplier<List<Endpoint>> bootstrap,
-            Watch watch) {
-        this(world, number, role, Manners.plain(listenHost), library, files, random, traffic, bootstrap, watch);
+            Listener listener) {
+        this(world, number, role, Settings.plain(listenHost), library, files, random, traffic, bootstrap, listener);
     }
 
     /** Starts a servent with the given settings. */
@@ -183,32 +183,32 @@ public final class Servent implements AutoCloseable {
             World world,
             int number,
             Role role,
-            Manners manners,
+            Settings settings,
             Library library,
             OwnFiles files,
             SplittableRandom random,
             TrafficCounter traffic,
             Supplier<List<Endpoint>> bootstrap,
-            Watch watch) {
-        this.manners = manners;
+            Listener listener) {
+        this.settings = settings;
         this.number = number;
         this.role = role;
         this.traffic = traffic;
-        this.watch = watch;
-        degree = manners.modern && role == Role.ULTRAPEER ? Degree.MODERN : Degree.of(role);
+        this.listener = listener;
+        degree = settings.modern && role == Role.ULTRAPEER ? Degree.MODERN : Degree.of(role);
         this.files = files;
         links = world.links();
         again = links.home().timer(this::seek);
         address = links.listen(
-                        manners.listen, link -> ByteLink.begin(link, ServentLink.taken(new Own(Optional.empty()))))
+                        settings.listen, link -> ByteLink.begin(link, ServentLink.inbound(new ConnectionOwner(Optional.empty()))))
                 .addresses()
                 .getFirst()
                 .endpoint()
                 .orElseThrow();
-        told = address;
+        advertised = address;
         hosts = new HostCache(address, bootstrap);
         Guid self = Guid.random(random);
-        calls = new Calls(links, self, files, this::mayConnect);
+        pushes = new PushConnections(links, self, files, this::mayConnect);
         GnutellaMachine machine = new GnutellaMachine(config(role), self, new Self(), library);
         run = new MachineRunner<>(world, counted(machine), new OverlayInput.Tick<>(), random, this::perform);
         run.start("servent " + number);
@@ -256,26 +256,26 @@ public final class Servent implements AutoCloseable {
 
     /** Returns the advertised address. */
     public Endpoint told() {
-        return told;
+        return advertised;
     }
 
     /** Returns a connector for downloading a file from a query hit. */
-    public Way way(GnutellaMessage.QueryHit hit, long index) {
-        return calls.way(
+    public Way connector(GnutellaMessage.QueryHit hit, long index) {
+        return pushes.connector(
                 hit,
                 wanted -> run.submit(new OverlayInput.Command<>(
-                        new GnutellaCommand.AskPush(Guid.random(new SplittableRandom()), hit.servent(), wanted, told))),
+                        new GnutellaCommand.AskPush(Guid.random(new SplittableRandom()), hit.servent(), wanted, advertised))),
                 index);
     }
 
     /** Tests whether an address from an untrusted source may be dialed. */
     private boolean mayConnect(Endpoint other) {
         IpAddress ip = other.ip().leadsTo();
-        if (ip.isAny() || ip.isMulticastOrReserved() || other.port() == 0 || other.equals(told)) {
+        if (ip.isAny() || ip.isMulticastOrReserved() || other.port() == 0 || other.equals(advertised)) {
             return false;
         }
         // A neighbour on the local network relays addresses from the whole internet, so only its own is trusted.
-        return manners.nearby || !(ip.isPrivate() || ip.isLoopback()) || (other.port() >= PORT_MIN && isNeighbour(ip));
+        return settings.nearby || !(ip.isPrivate() || ip.isLoopback()) || (other.port() >= PORT_MIN && isNeighbour(ip));
     }
 
     private synchronized boolean isNeighbour(IpAddress ip) {
@@ -286,17 +286,17 @@ public final class Servent implements AutoCloseable {
     private final class Self implements GnutellaMachine.Self {
         @Override
         public Endpoint address() {
-            return told;
+            return advertised;
         }
 
         @Override
         public boolean firewalled() {
-            return manners.firewalled;
+            return settings.firewalled;
         }
 
         @Override
         public boolean asksInTurn() {
-            return manners.modern;
+            return settings.modern;
         }
     }
 
@@ -348,7 +348,7 @@ public final class Servent implements AutoCloseable {
             TimedDial.begin(
                     links,
                     other,
-                    link -> ByteLink.begin(link, ServentLink.made(new Own(Optional.of(other)), link.remoteAddress())),
+                    link -> ByteLink.begin(link, ServentLink.outbound(new ConnectionOwner(Optional.of(other)), link.remoteAddress())),
                     (code, reason) -> over(other, reason));
         }
     }
@@ -359,22 +359,22 @@ public final class Servent implements AutoCloseable {
             dialing--;
             hosts.left(other);
         }
-        watch.refused(other, why);
+        listener.refused(other, why);
         links.home().execute(() -> {
-            if (manners.pause.isZero()) {
+            if (settings.pause.isZero()) {
                 seek();
             } else {
-                again.at(links.home().nowNs() + manners.pause.toNanos());
+                again.at(links.home().nowNs() + settings.pause.toNanos());
             }
         });
     }
 
     /** The servent as the owner of one connection. */
-    private final class Own implements ServentLink.Owner {
+    private final class ConnectionOwner implements ServentLink.Owner {
         private final Optional<Endpoint> dialed;
         private String refusal = "it closed the connection";
 
-        Own(Optional<Endpoint> dialed) {
+        ConnectionOwner(Optional<Endpoint> dialed) {
             this.dialed = dialed;
         }
 
@@ -388,7 +388,7 @@ public final class Servent implements AutoCloseable {
                 // demoted.
                 return new Standing(
                         role,
-                        told,
+                        advertised,
                         Math.max(leaves, degree.leavesMax() / 2),
                         degree.leavesMax(),
                         neighbours.size() - leaves,
@@ -399,7 +399,7 @@ public final class Servent implements AutoCloseable {
 
         @Override
         public HandshakeMachine.Manners manners(Optional<IpAddress> remote) {
-            return manners.modern ? new HandshakeMachine.Manners(true, true, remote) : HandshakeMachine.Manners.PLAIN;
+            return settings.modern ? new HandshakeMachine.Manners(true, true, remote) : HandshakeMachine.Manners.PLAIN;
         }
 
         @Override
@@ -412,17 +412,17 @@ public final class Servent implements AutoCloseable {
 
         @Override
         public ByteLink.@Nullable Handler called(String words) {
-            return calls.called(words);
+            return pushes.onGiv(words);
         }
 
         /** Learns the advertised address of a wildcard listener, but only from servents that it has dialed. */
         private void learn(ByteLink link, Agreed agreed) {
-            if (dialed.isPresent() && manners.isEverywhere()) {
+            if (dialed.isPresent() && settings.isEverywhere()) {
                 Optional<IpAddress> seen = agreed.head()
                         .value("Remote-IP")
                         .flatMap(Servent::ip)
                         .or(() -> link.link().localAddress().endpoint().map(Endpoint::ip));
-                seen.ifPresent(ip -> told = new Endpoint(ip, address.port()));
+                seen.ifPresent(ip -> advertised = new Endpoint(ip, address.port()));
             }
         }
 
@@ -454,7 +454,7 @@ public final class Servent implements AutoCloseable {
             synchronized (Servent.this) {
                 met.add(made);
             }
-            watch.met(contact);
+            listener.met(contact);
             return made;
         }
 
@@ -473,7 +473,7 @@ public final class Servent implements AutoCloseable {
                     dialed.ifPresent(hosts::left);
                 }
                 if (gone != null && !closed) {
-                    watch.lost(gone.contact());
+                    listener.lost(gone.contact());
                 }
                 run.submit(new OverlayInput.LinkDown<>(from.get()));
                 links.home().execute(Servent.this::seek);
@@ -505,7 +505,7 @@ public final class Servent implements AutoCloseable {
                     }
                 }
             }
-            case OverlayOutput.Notify<GnutellaMessage, GnutellaEvent> told -> told(told.event());
+            case OverlayOutput.Notify<GnutellaMessage, GnutellaEvent> advertised -> told(advertised.event());
         }
     }
 
@@ -515,7 +515,7 @@ public final class Servent implements AutoCloseable {
 
     private void told(GnutellaEvent event) {
         switch (event) {
-            case GnutellaEvent.Hit e -> watch.hit(this, e.hit());
+            case GnutellaEvent.Hit e -> listener.hit(this, e.hit());
             case GnutellaEvent.PeerFound e -> {
                 if (mayConnect(e.address())) {
                     synchronized (this) {
@@ -530,7 +530,7 @@ public final class Servent implements AutoCloseable {
                 }
             }
             case GnutellaEvent.Asked e -> {}
-            case GnutellaEvent.PushAsked e -> calls.asked(e.index(), e.address());
+            case GnutellaEvent.PushAsked e -> pushes.onPush(e.index(), e.address());
         }
     }
 

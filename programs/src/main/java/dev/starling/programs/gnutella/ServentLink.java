@@ -59,16 +59,16 @@ final class ServentLink {
     private ServentLink() {}
 
     /** Returns the handler for an inbound connection, whose first bytes select a handshake or a file transfer. */
-    static ByteLink.Handler taken(Owner owner) {
-        return new FirstBytes(owner);
+    static ByteLink.Handler inbound(Owner owner) {
+        return new ProtocolDetector(owner);
     }
 
     /** Returns the handler for an outbound connection. */
-    static ByteLink.Handler made(Owner owner, Multiaddr remote) {
+    static ByteLink.Handler outbound(Owner owner, Multiaddr remote) {
         return new Handshake(owner, true, remote);
     }
 
-    private record FirstBytes(Owner owner) implements ByteLink.Handler {
+    private record ProtocolDetector(Owner owner) implements ByteLink.Handler {
         private static final int ENOUGH = 4;
 
         @Override
@@ -87,7 +87,7 @@ final class ServentLink {
             link.become(
                     switch (word) {
                         case "GET ", "HEAD" -> owner.upload();
-                        case "GIV " -> new Called(owner);
+                        case "GIV " -> new GivReader(owner);
                         default -> new Handshake(owner, false, link.link().remoteAddress());
                     });
         }
@@ -99,7 +99,7 @@ final class ServentLink {
     }
 
     /** Reads {@code GIV INDEX:SERVENT/NAME} and an empty line. The downloader's requests follow. */
-    private record Called(Owner owner) implements ByteLink.Handler {
+    private record GivReader(Owner owner) implements ByteLink.Handler {
         private static final int WORDS_MAX = 1_024;
 
         @Override

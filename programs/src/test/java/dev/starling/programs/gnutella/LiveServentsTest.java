@@ -50,7 +50,7 @@ class LiveServentsTest {
                 world,
                 0,
                 role,
-                new Servent.Manners(
+                new Servent.Settings(
                         Multiaddr.parse("/ip4/0.0.0.0/tcp/0"), true, true, firewalled, Duration.ofSeconds(1)),
                 files == null ? Library.EMPTY : files,
                 files == null ? OwnFiles.NONE : files,
@@ -86,7 +86,7 @@ class LiveServentsTest {
                 world,
                 new FileFetch.Plan(wanted, MemoryShare.PIECE_BYTES, sha1, Downloads::gnutella),
                 into,
-                List.of(new FileFetch.Source(hit.address(), wanted, seeker.way(hit, result.index()))));
+                List.of(new FileFetch.Source(hit.address(), wanted, seeker.connector(hit, result.index()))));
     }
 
     @Test
@@ -113,13 +113,13 @@ class LiveServentsTest {
                 world,
                 0,
                 Role.LEAF,
-                new Servent.Manners(Multiaddr.parse("/ip4/0.0.0.0/tcp/0"), true, true, false, Duration.ofSeconds(1)),
+                new Servent.Settings(Multiaddr.parse("/ip4/0.0.0.0/tcp/0"), true, true, false, Duration.ofSeconds(1)),
                 Library.EMPTY,
                 OwnFiles.NONE,
                 new SplittableRandom(7),
                 new TrafficCounter(),
                 () -> List.of(ultrapeer.address()),
-                new Servent.Watch() {
+                new Servent.Listener() {
                     @Override
                     public void hit(Servent who, QueryHit hit) {
                         hits.add(hit);
@@ -202,7 +202,7 @@ class LiveServentsTest {
         Servent seeker = leaf(null, false);
         QueryHit hit = found(seeker);
         List<String> reached = Collections.synchronizedList(new ArrayList<>());
-        seeker.way(hit, 0xffff_ffffL).reach(new Way.Caller() {
+        seeker.connector(hit, 0xffff_ffffL).reach(new Way.Caller() {
             @Override
             public ByteLink.Handler talk(boolean called) {
                 reached.add("called " + called);

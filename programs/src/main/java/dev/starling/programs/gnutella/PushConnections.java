@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
  * Gnutella push connections, which a firewalled uploader opens to the downloader. This class both requests and opens
  * them.
  */
-final class Calls {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+final class PushConnections {
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     /** The limit on concurrent push dials, because untrusted peers choose the addresses. */
     private static final int AT_ONCE = 8;
 
-    private static final Pattern WORDS = Pattern.compile("GIV \\d{1,10}:([0-9a-fA-F]{32})/.*", Pattern.DOTALL);
+    private static final Pattern GIV_LINE = Pattern.compile("GIV \\d{1,10}:([0-9a-fA-F]{32})/.*", Pattern.DOTALL);
 
     private final LinkDriver links;
     private final Guid self;
@@ -45,7 +45,7 @@ final class Calls {
      *
      * @param permitted the filter for addresses that untrusted peers supply
      */
-    Calls(LinkDriver links, Guid self, OwnFiles files, Predicate<Endpoint> permitted) {
+    PushConnections(LinkDriver links, Guid self, OwnFiles files, Predicate<Endpoint> permitted) {
         this.links = links;
         this.self = self;
         this.files = files;
@@ -58,7 +58,7 @@ final class Calls {
      *
      * @param ask sends the Push message
      */
-    Way way(QueryHit hit, LongConsumer ask, long index) {
+    Way connector(QueryHit hit, LongConsumer ask, long index) {
         return caller -> {
             if (hit.firewalled() || !permitted.test(hit.address())) {
                 await(hit, caller, ask, index);
@@ -91,14 +91,14 @@ final class Calls {
                                     : ""));
                 }
             });
-            timer.at(links.home().nowNs() + PATIENCE.toNanos());
+            timer.at(links.home().nowNs() + TIMEOUT.toNanos());
         });
         ask.accept(index);
     }
 
     /** Handles the GIV line of an inbound connection. Returns null if no push was requested from that servent. */
-    ByteLink.@Nullable Handler called(String words) {
-        Matcher who = WORDS.matcher(words);
+    ByteLink.@Nullable Handler onGiv(String givLine) {
+        Matcher who = GIV_LINE.matcher(givLine);
         Way.Caller caller = who.matches() ? waiting.remove(who.group(1).toLowerCase(Locale.ROOT)) : null;
         return caller == null ? null : caller.talk(true);
     }
@@ -107,7 +107,7 @@ final class Calls {
      * Handles a Push request by dialing the requester. The index may be arbitrary, because the HTTP request that
      * follows names the file.
      */
-    void asked(long index, Endpoint address) {
+    void onPush(long index, Endpoint address) {
         if (files.offered().isEmpty() || !permitted.test(address)) {
             return;
         }
@@ -120,9 +120,9 @@ final class Calls {
                 address,
                 link -> {
                     calling.decrementAndGet();
-                    String words = "GIV " + index + ":" + self.toString().toUpperCase(Locale.ROOT) + "/file\n\n";
+                    String givLine = "GIV " + index + ":" + self.toString().toUpperCase(Locale.ROOT) + "/file\n\n";
                     ByteLink made = ByteLink.begin(link, UploadTalk.gnutella(files));
-                    made.send(words.getBytes(StandardCharsets.UTF_8));
+                    made.send(givLine.getBytes(StandardCharsets.UTF_8));
                     return made;
                 },
                 (code, reason) -> calling.decrementAndGet());

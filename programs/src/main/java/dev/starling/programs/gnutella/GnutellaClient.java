@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** A Gnutella client that shares a folder, searches the network and reports the files that it can download. */
-public final class GnutellaMember implements AutoCloseable {
+public final class GnutellaClient implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(2);
 
     /** The client's role in the network. */
@@ -61,7 +61,7 @@ public final class GnutellaMember implements AutoCloseable {
     }
 
     /** Receives the client's events, on any thread. */
-    public interface Watch {
+    public interface Listener {
         /** Reports a result of the latest search. */
         void found(FoundFile file);
 
@@ -81,29 +81,29 @@ public final class GnutellaMember implements AutoCloseable {
      * @param firewalled whether the client accepts no inbound connections
      * @param nearby whether to dial private addresses that other servents supply
      */
-    public record Plan(Position position, Multiaddr listen, List<Endpoint> first, boolean firewalled, boolean nearby) {}
+    public record Settings(Position position, Multiaddr listen, List<Endpoint> first, boolean firewalled, boolean nearby) {}
 
-    private final Watch watch;
+    private final Listener listener;
     private final SplittableRandom random;
     private final Servent servent;
-    private volatile Guid asked = new Guid(0, 0);
+    private volatile Guid currentQuery = new Guid(0, 0);
 
     /** Starts listening. {@link #join} connects to the network. */
-    public GnutellaMember(World world, Plan plan, Optional<SharedFiles> shared, SplittableRandom random, Watch watch) {
-        this.watch = watch;
+    public GnutellaClient(World world, Settings settings, Optional<SharedFiles> shared, SplittableRandom random, Listener listener) {
+        this.listener = listener;
         this.random = random;
 
         servent = new Servent(
                 world,
                 0,
-                plan.position.role,
-                new Servent.Manners(plan.listen, true, plan.nearby, plan.firewalled, PAUSE),
+                settings.position.role,
+                new Servent.Settings(settings.listen, true, settings.nearby, settings.firewalled, PAUSE),
                 shared.<Library>map(files -> files).orElse(Library.EMPTY),
                 shared.<OwnFiles>map(files -> files).orElse(OwnFiles.NONE),
                 random.split(),
                 new TrafficCounter(),
-                () -> plan.first,
-                new Told());
+                () -> settings.first,
+                new ServentEvents());
     }
 
     /** Connects to neighbours, now and whenever there are too few. */
@@ -122,41 +122,41 @@ public final class GnutellaMember implements AutoCloseable {
     /** Starts a search. Results of earlier searches are no longer reported. */
     public synchronized void search(String words) {
         Guid guid = Guid.random(random);
-        asked = guid;
+        currentQuery = guid;
         servent.search(guid, words);
     }
 
-    private final class Told implements Servent.Watch {
+    private final class ServentEvents implements Servent.Listener {
         @Override
         public void hit(Servent who, QueryHit hit) {
-            if (!hit.guid().equals(asked)) {
+            if (!hit.guid().equals(currentQuery)) {
                 return;
             }
             for (Result result : hit.results()) {
                 Downloads.Wanted wanted =
                         new Downloads.Wanted(result.index(), result.name().text(), result.size());
-                watch.found(new FoundFile(
+                listener.found(new FoundFile(
                         wanted.name(),
                         wanted.bytes(),
                         hit.address().toString(),
                         result.sha1(),
-                        new FileFetch.Source(hit.address(), wanted, who.way(hit, result.index()))));
+                        new FileFetch.Source(hit.address(), wanted, who.connector(hit, result.index()))));
             }
         }
 
         @Override
         public void met(Servent.Contact neighbour) {
-            watch.met(Neighbour.of(neighbour));
+            listener.met(Neighbour.of(neighbour));
         }
 
         @Override
         public void lost(Servent.Contact neighbour) {
-            watch.lost(Neighbour.of(neighbour));
+            listener.lost(Neighbour.of(neighbour));
         }
 
         @Override
         public void refused(Endpoint other, String why) {
-            watch.refused(other, why);
+            listener.refused(other, why);
         }
     }
 
