@@ -47,10 +47,10 @@ public final class Job implements AutoCloseable {
     /** A flag that no network prefix has, which gives a worker a network of its own. */
     private static final long ALONE = 1L << 62;
 
-    private static final long UNKEPT_MAX = 128 << 20;
-    private static final Duration SOON = Duration.ofMillis(100);
-    private static final Duration FAREWELL = Duration.ofMillis(300);
-    private static final Duration LOOKED = Duration.ofSeconds(5);
+    private static final long UNSTORED_BYTES_MAX = 128 << 20;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration FLUSH_DELAY = Duration.ofMillis(300);
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(5);
 
     /** The key of a received result that the machine has not processed yet. */
     private record Arriving(int worker, int unit) {}
@@ -67,19 +67,19 @@ public final class Job implements AutoCloseable {
     private final JobOptions options;
     private final JobMachine machine;
     private final JobView view;
-    private final LoopRun<OverlayInput<WorkMessage, WorkCommand>, OverlayOutput<WorkMessage, WorkEvent>> run;
-    private final Bench bench;
+    private final LoopRunner<OverlayInput<WorkMessage, WorkCommand>, OverlayOutput<WorkMessage, WorkEvent>> run;
+    private final UnitExecutor executor;
     private final MessageQueue<Step> steps;
     private final Pending<Boolean> finished;
 
-    private final Map<Integer, Talk> talks = new ConcurrentHashMap<>();
+    private final Map<Integer, WorkStream> streams = new ConcurrentHashMap<>();
     private final Map<Arriving, Outcome> arriving = new ConcurrentHashMap<>();
     private final Map<Integer, String> problems = new ConcurrentHashMap<>();
     private final Map<Integer, Long> places = new ConcurrentHashMap<>();
     private final Set<Integer> welcomed = ConcurrentHashMap.newKeySet();
 
     /** The size of the results that have not been stored yet. */
-    private final AtomicLong unkept = new AtomicLong();
+    private final AtomicLong unstoredBytes = new AtomicLong();
 
     /** The reason for giving up a unit that has no specific problem. */
     private volatile String commonProblem = "no worker could complete it";
@@ -113,10 +113,10 @@ public final class Job implements AutoCloseable {
         begin = new WorkFrame.Begin(options.name(), digest(program), units.count(), options.limits(), units.edition());
         finished = host.pending();
         steps = new MessageQueue<>(host);
-        machine = new JobMachine(options.rules(), units.count(), new Known());
+        machine = new JobMachine(options.rules(), units.count(), new WorkerDirectory());
         view = new JobView(machine, units.count(), this::nameOf);
-        run = new LoopRun<>(host.home(), machine, new OverlayInput.Tick<>(), this::perform);
-        bench = new Bench(host, programs);
+        run = new LoopRunner<>(host.home(), machine, new OverlayInput.Tick<>(), this::perform);
+        executor = new UnitExecutor(host, programs);
         numberOf(OWN);
     }
 
@@ -129,7 +129,7 @@ public final class Job implements AutoCloseable {
     }
 
     /** Describes the workers to the machine. */
-    private final class Known implements Workers {
+    private final class WorkerDirectory implements Workers {
         @Override
         public boolean isOwn(int worker) {
             return worker == OWN_NUMBER;
@@ -154,7 +154,7 @@ public final class Job implements AutoCloseable {
         synchronized (lock) {
             done++;
         }
-        run.give(new OverlayInput.Command<>(new WorkCommand.Recall(unit, SettledUnit.answer(answer), who)));
+        run.submit(new OverlayInput.Command<>(new WorkCommand.Recall(unit, SettledUnit.answer(answer), who)));
     }
 
     /**
@@ -169,7 +169,7 @@ public final class Job implements AutoCloseable {
         }
         int worker = numberOf(before.worker());
         Optional.ofNullable(before.place()).ifPresent(place -> places.put(worker, place));
-        run.give(new OverlayInput.Command<>(new WorkCommand.Unsettled(unit, worker, before.answer())));
+        run.submit(new OverlayInput.Command<>(new WorkCommand.Unsettled(unit, worker, before.answer())));
     }
 
     /**
@@ -177,17 +177,17 @@ public final class Job implements AutoCloseable {
      * restored.
      */
     public void distrust(String worker) {
-        run.give(new OverlayInput.Command<>(new WorkCommand.Distrust(numberOf(worker))));
+        run.submit(new OverlayInput.Command<>(new WorkCommand.Distrust(numberOf(worker))));
     }
 
     /** Starts the job on this machine and for volunteers. It must be called once, and does not block. */
     public void begin() {
         begun = true;
-        host.apart("results", this::keep);
+        host.apart("results", this::runCallbacks);
         if (units.count() == 0) {
             steps.put(this::finish);
         }
-        bench.join(bench.number(), new Employer() {
+        executor.join(executor.number(), new JobSource() {
             @Override
             public byte[] program() {
                 return program;
@@ -214,16 +214,16 @@ public final class Job implements AutoCloseable {
             }
 
             @Override
-            public boolean isHere() {
+            public boolean isConnected() {
                 return true;
             }
 
             @Override
-            public void say(WorkMessage message, @Nullable Outcome outcome) {
+            public void send(WorkMessage message, @Nullable Outcome outcome) {
                 came(OWN_NUMBER, message, outcome);
             }
         });
-        bench.cores(options.cores());
+        executor.cores(options.cores());
     }
 
     private byte[] input(int unit) throws IOException {
@@ -239,7 +239,7 @@ public final class Job implements AutoCloseable {
         if (message instanceof WorkMessage.Result result && outcome != null) {
             arriving.put(new Arriving(worker, result.unit()), outcome);
         }
-        run.give(new OverlayInput.Received<>(worker, message));
+        run.submit(new OverlayInput.Received<>(worker, message));
     }
 
     private int numberOf(String name) {
@@ -267,37 +267,37 @@ public final class Job implements AutoCloseable {
         PeerId who = stream.connection().remote();
         int number = numberOf(who.toString());
         place(stream).ifPresent(place -> places.put(number, place));
-        Talk talk = new Talk(host, stream);
-        Talk before = talks.put(number, talk);
+        WorkStream frames = new WorkStream(host, stream);
+        WorkStream before = streams.put(number, frames);
         if (before != null) {
             before.reset();
         }
         if (released) {
-            dismiss(talk);
+            dismiss(frames);
         }
-        talk.say(begin);
+        frames.send(begin);
         boolean given = false;
         try {
-            for (WorkFrame frame = talk.read(); frame != null; frame = talk.read()) {
-                if (frame instanceof WorkFrame.Want) {
+            for (WorkFrame frame = frames.read(); frame != null; frame = frames.read()) {
+                if (frame instanceof WorkFrame.ProgramRequest) {
                     if (given) {
                         throw new IllegalArgumentException("the program is wanted twice");
                     }
                     given = true;
-                    talk.say(new WorkFrame.Program(Bytes.wrap(program)));
+                    frames.send(new WorkFrame.Program(Bytes.wrap(program)));
                 } else {
-                    heard(number, frame);
+                    onFrame(number, frame);
                 }
             }
-        } catch (IllegalArgumentException nonsense) {
+        } catch (IllegalArgumentException malformed) {
             host.count("work-nonsense");
-            talk.reset();
+            frames.reset();
         } catch (PeerException gone) {
-            talk.reset();
+            frames.reset();
         } finally {
-            talk.close();
-            if (talks.remove(number, talk)) {
-                run.give(new OverlayInput.LinkDown<>(number));
+            frames.close();
+            if (streams.remove(number, frames)) {
+                run.submit(new OverlayInput.LinkDown<>(number));
                 helper(number, 0);
             }
         }
@@ -314,19 +314,19 @@ public final class Job implements AutoCloseable {
                 .map(prefix -> (prefix.high() * 31 + prefix.low()) & ALONE - 1);
     }
 
-    private void heard(int number, WorkFrame frame) {
+    private void onFrame(int number, WorkFrame frame) {
         switch (frame) {
-            case WorkFrame.Came result -> {
+            case WorkFrame.Result result -> {
                 if (result.unit() >= units.count()) {
                     throw new IllegalArgumentException("there is no unit " + result.unit());
                 }
-                while (unkept.get() > UNKEPT_MAX && !isOver()) {
+                while (unstoredBytes.get() > UNSTORED_BYTES_MAX && !isOver()) {
                     // The disk may be slower than the volunteers.
-                    host.pending().await(SOON);
+                    host.pending().await(POLL_INTERVAL);
                 }
-                came(number, new WorkMessage.Result(result.unit(), Bench.answer(result.outcome())), result.outcome());
+                came(number, new WorkMessage.Result(result.unit(), UnitExecutor.answer(result.outcome())), result.outcome());
             }
-            case WorkFrame.Said said -> {
+            case WorkFrame.Control said -> {
                 if (said.message() instanceof WorkMessage.Here here && here.room() > 0 && welcomed.add(number)) {
                     steps.put(() -> units.helps(nameOf(number)));
                 }
@@ -335,11 +335,11 @@ public final class Job implements AutoCloseable {
                 }
             }
             // The caller has already handled it.
-            case WorkFrame.Want f -> {}
+            case WorkFrame.ProgramRequest f -> {}
             // Only a submitter sends these.
             case WorkFrame.Begin f -> {}
             case WorkFrame.Program f -> {}
-            case WorkFrame.Lend f -> {}
+            case WorkFrame.Lease f -> {}
         }
     }
 
@@ -347,33 +347,33 @@ public final class Job implements AutoCloseable {
 
     private void perform(OverlayOutput<WorkMessage, WorkEvent> output) {
         switch (output) {
-            case OverlayOutput.Send<WorkMessage, WorkEvent> send -> say(send.to(), send.message());
-            case OverlayOutput.Notify<WorkMessage, WorkEvent> told -> told(told.event());
+            case OverlayOutput.Send<WorkMessage, WorkEvent> send -> send(send.to(), send.message());
+            case OverlayOutput.Notify<WorkMessage, WorkEvent> notification -> onEvent(notification.event());
         }
     }
 
-    private void say(int worker, WorkMessage message) {
+    private void send(int worker, WorkMessage message) {
         if (message instanceof WorkMessage.Thanks thanks) {
             Outcome outcome = arriving.remove(new Arriving(worker, thanks.unit()));
             // An unrequested result is acknowledged but not counted.
             boolean counted = machine.computations() > computations;
             if (outcome != null && counted && machine.stage(thanks.unit()) == JobMachine.Stage.ANSWERED) {
-                note(worker, thanks.unit(), Bench.answer(outcome));
+                note(worker, thanks.unit(), UnitExecutor.answer(outcome));
             }
             helper(worker, thanks.credit());
         }
         if (worker == OWN_NUMBER) {
-            bench.heard(0, message);
+            executor.received(0, message);
             return;
         }
-        Talk talk = talks.get(worker);
-        if (talk == null) {
+        WorkStream frames = streams.get(worker);
+        if (frames == null) {
             return;
         }
         if (message instanceof WorkMessage.Lease lease) {
-            talk.sayLater(() -> lend(worker, lease.unit()));
+            frames.sendLazily(() -> leaseFrame(worker, lease.unit()));
         } else {
-            talk.say(new WorkFrame.Said(message));
+            frames.send(new WorkFrame.Control(message));
         }
     }
 
@@ -382,19 +382,19 @@ public final class Job implements AutoCloseable {
         steps.put(() -> units.unsettled(unit, note));
     }
 
-    private @Nullable WorkFrame lend(int worker, int unit) {
+    private @Nullable WorkFrame leaseFrame(int worker, int unit) {
         try {
             byte[] input = input(unit);
             if (input.length <= WorkCodec.CONTENT_MAX) {
                 note(worker, unit, null);
-                return new WorkFrame.Lend(unit, Bytes.wrap(input));
+                return new WorkFrame.Lease(unit, Bytes.wrap(input));
             }
             problems.put(
                     unit, "its input has " + input.length + " bytes, and others get up to " + WorkCodec.CONTENT_MAX);
         } catch (IOException unreadable) {
             // The reason has been recorded, and this machine tries the unit too.
         }
-        run.give(new OverlayInput.Received<>(worker, new WorkMessage.Return(unit, Why.NO_RESULT)));
+        run.submit(new OverlayInput.Received<>(worker, new WorkMessage.Return(unit, Why.NO_RESULT)));
         return null;
     }
 
@@ -406,7 +406,7 @@ public final class Job implements AutoCloseable {
                     worker,
                     new JobStatus.Helper(
                             names.get(worker),
-                            worker == OWN_NUMBER || talks.containsKey(worker),
+                            worker == OWN_NUMBER || streams.containsKey(worker),
                             Math.max(credit, before == null ? 0 : before.credit()),
                             trusted,
                             before != null && before.caught()));
@@ -416,7 +416,7 @@ public final class Job implements AutoCloseable {
         }
     }
 
-    private void told(WorkEvent event) {
+    private void onEvent(WorkEvent event) {
         switch (event) {
             case WorkEvent.Settled e -> settled(e);
             case WorkEvent.Reopened e -> {
@@ -442,7 +442,7 @@ public final class Job implements AutoCloseable {
                             e.worker(),
                             new JobStatus.Helper(
                                     name,
-                                    talks.containsKey(e.worker()),
+                                    streams.containsKey(e.worker()),
                                     before == null ? 0 : before.credit(),
                                     false,
                                     true));
@@ -460,15 +460,15 @@ public final class Job implements AutoCloseable {
     private void settled(WorkEvent.Settled event) {
         for (int worker : event.workers()) {
             Outcome outcome = arriving.get(new Arriving(worker, event.unit()));
-            if (outcome != null && Bench.answer(outcome).equals(event.answer())) {
+            if (outcome != null && UnitExecutor.answer(outcome).equals(event.answer())) {
                 count(1, 0, 0);
                 event.workers().stream().filter(other -> other != worker).forEach(other -> credit(other, event.unit()));
                 List<String> who = event.workers().stream().map(this::nameOf).toList();
                 int bytes = outcome.output().length;
-                unkept.addAndGet(bytes);
+                unstoredBytes.addAndGet(bytes);
                 steps.put(() -> {
                     units.settled(new SettledUnit(event.unit(), outcome, who));
-                    unkept.addAndGet(-bytes);
+                    unstoredBytes.addAndGet(-bytes);
                 });
                 return;
             }
@@ -479,9 +479,9 @@ public final class Job implements AutoCloseable {
     /** Credits the first responder, now that another worker has confirmed its result. */
     private void credit(int worker, int unit) {
         helper(worker, machine.credit(worker));
-        Talk talk = talks.get(worker);
-        if (talk != null) {
-            talk.say(new WorkFrame.Said(new WorkMessage.Thanks(unit, machine.credit(worker))));
+        WorkStream frames = streams.get(worker);
+        if (frames != null) {
+            frames.send(new WorkFrame.Control(new WorkMessage.Thanks(unit, machine.credit(worker))));
         }
     }
 
@@ -495,7 +495,7 @@ public final class Job implements AutoCloseable {
 
     // ---- callbacks for the application
 
-    private void keep() {
+    private void runCallbacks() {
         try {
             for (Step step = steps.nextOrNull(); step != null; step = steps.nextOrNull()) {
                 step.run();
@@ -516,8 +516,8 @@ public final class Job implements AutoCloseable {
 
     private void finish() {
         // The waiting caller may close the peer at once, while the last acknowledgements are in flight.
-        if (!talks.isEmpty()) {
-            host.pending().await(FAREWELL);
+        if (!streams.isEmpty()) {
+            host.pending().await(FLUSH_DELAY);
         }
         finished.complete(true);
         steps.close();
@@ -526,8 +526,8 @@ public final class Job implements AutoCloseable {
     /** Kills the processes and releases the volunteers for other jobs. */
     private void release() {
         released = true;
-        bench.close();
-        talks.values().forEach(this::dismiss);
+        executor.close();
+        streams.values().forEach(this::dismiss);
         steps.close();
     }
 
@@ -535,11 +535,11 @@ public final class Job implements AutoCloseable {
      * Ends a volunteer's stream. A volunteer forgets a job whose stream closes cleanly, and keeps its results after a
      * reset.
      */
-    private void dismiss(Talk talk) {
+    private void dismiss(WorkStream frames) {
         if (suspended) {
-            talk.reset();
+            frames.reset();
         } else {
-            talk.close();
+            frames.close();
         }
     }
 
@@ -581,11 +581,11 @@ public final class Job implements AutoCloseable {
     private <T> Optional<T> onLoop(Supplier<T> look) {
         Pending<T> seen = host.pending();
         host.home().execute(() -> seen.complete(look.get()));
-        return seen.await(LOOKED);
+        return seen.await(SNAPSHOT_TIMEOUT);
     }
 
     int helpersHere() {
-        return talks.size();
+        return streams.size();
     }
 
     boolean hasBegun() {

@@ -16,7 +16,7 @@ final class JobView {
     private static final int HELD_MAX = 2_000;
     private static final int INCIDENTS_MAX = 100;
     /** The order of precedence among the stages of units that share a cell. */
-    private static final List<Stage> SEEN =
+    private static final List<Stage> PRECEDENCE =
             List.of(Stage.DISPUTED, Stage.LENT, Stage.ANSWERED, Stage.WAITING, Stage.GIVEN_UP, Stage.DONE);
 
     private final JobMachine machine;
@@ -46,11 +46,11 @@ final class JobView {
         int each = Math.max(1, Math.ceilDiv(units, places));
         List<Stage> stages = new ArrayList<>(Math.ceilDiv(units, each));
         for (int first = 0; first < units; first += each) {
-            int seen = SEEN.size() - 1;
+            int seen = PRECEDENCE.size() - 1;
             for (int unit = first; unit < Math.min(units, first + each); unit++) {
-                seen = Math.min(seen, SEEN.indexOf(machine.stage(unit)));
+                seen = Math.min(seen, PRECEDENCE.indexOf(machine.stage(unit)));
             }
-            stages.add(SEEN.get(seen));
+            stages.add(PRECEDENCE.get(seen));
         }
         List<JobPicture.Held> held = machine.loans(HELD_MAX).stream()
                 .map(loan -> new JobPicture.Held(

@@ -24,10 +24,10 @@ public final class Jobs implements AutoCloseable {
     /** The topic on which submitters announce their jobs. */
     static final String TOPIC = "starling-jobs";
 
-    private static final Duration CALL_EVERY = Duration.ofSeconds(30);
+    private static final Duration ANNOUNCE_INTERVAL = Duration.ofSeconds(30);
 
     /** Attaches the instance to its host, so that it is found again. */
-    private record Mark(Jobs jobs) implements HostProtocol {}
+    private record Registration(Jobs jobs) implements HostProtocol {}
 
     private final ProtocolHost host;
     private final Programs programs;
@@ -53,14 +53,14 @@ public final class Jobs implements AutoCloseable {
      */
     public static Jobs on(Peer peer, Programs programs) {
         ProtocolHost host = ProtocolHost.of(peer);
-        Optional<Mark> present = host.joined(Mark.class);
+        Optional<Registration> present = host.joined(Registration.class);
         if (present.isPresent()) {
             return present.get().jobs();
         }
         Jobs made = new Jobs(peer, host, programs);
         made.memberships.add(peer.handle(PROTOCOL, made::serve));
-        made.memberships.add(host.add(new Mark(made)));
-        host.apart("calls for helpers", made::call);
+        made.memberships.add(host.add(new Registration(made)));
+        host.apart("calls for helpers", made::announce);
         return made;
     }
 
@@ -95,14 +95,14 @@ public final class Jobs implements AutoCloseable {
     }
 
     /** Announces the jobs periodically, for volunteers that are not connected to this peer. */
-    private void call() {
+    private void announce() {
         try {
             while (!closed) {
                 running.removeIf(Job::isOver);
                 if (!running.isEmpty()) {
                     topic.publish("work");
                 }
-                host.pending().await(CALL_EVERY);
+                host.pending().await(ANNOUNCE_INTERVAL);
             }
         } catch (PeerException over) {
             // The peer is closed.

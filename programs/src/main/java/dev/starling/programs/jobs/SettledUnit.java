@@ -19,7 +19,7 @@ public record SettledUnit(int unit, Outcome outcome, List<String> workers) {
 
     /** Returns the result's digest and fuel in the form that {@link Job#recall} takes. */
     public String answer() {
-        Answer answer = Bench.answer(outcome);
+        Answer answer = UnitExecutor.answer(outcome);
         return answer.digest().hex() + ":" + answer.fuel();
     }
 

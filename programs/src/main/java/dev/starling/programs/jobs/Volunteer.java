@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class Volunteer implements AutoCloseable {
-    private static final Duration PAUSE = Duration.ofSeconds(2);
-    private static final Duration PAUSE_MAX = Duration.ofMinutes(5);
+    private static final Duration BACKOFF_MIN = Duration.ofSeconds(2);
+    private static final Duration BACKOFF_MAX = Duration.ofMinutes(5);
     private static final int JOBS_MAX = 1000;
     /** The limit on one job's queued input bytes. */
     private static final long INPUTS_MAX = 64L << 20;
@@ -43,9 +43,9 @@ public final class Volunteer implements AutoCloseable {
     private final ProtocolHost host;
     private final Programs programs;
     private final VolunteerOptions options;
-    private final Consumer<? super Employment> news;
-    private final Bench bench;
-    private final Set<PeerId> asking = ConcurrentHashMap.newKeySet();
+    private final Consumer<? super Employment> listener;
+    private final UnitExecutor executor;
+    private final Set<PeerId> serving = ConcurrentHashMap.newKeySet();
     private final Topic topic;
     private @Nullable Subscription membership;
     private @Nullable Subscription calls;
@@ -54,43 +54,43 @@ public final class Volunteer implements AutoCloseable {
     /** The jobs by submitter and program. Guarded by itself. */
     private final Map<String, RemoteJob> jobs = new TreeMap<>();
 
-    private Volunteer(Peer peer, Programs programs, VolunteerOptions options, Consumer<? super Employment> news) {
+    private Volunteer(Peer peer, Programs programs, VolunteerOptions options, Consumer<? super Employment> listener) {
         this.peer = peer;
         this.programs = programs;
         this.options = options;
-        this.news = news;
+        this.listener = listener;
         host = ProtocolHost.of(peer);
-        bench = new Bench(host, programs);
+        executor = new UnitExecutor(host, programs);
         topic = Gossip.on(peer).topic(Jobs.TOPIC);
     }
 
     /**
      * Starts to compute for other peers, without blocking.
      *
-     * @param news receives each change of a job, one at a time; it must not block
+     * @param listener receives each change of a job, one at a time; it must not block
      */
-    public static Volunteer on(Peer peer, VolunteerOptions options, Consumer<? super Employment> news) {
-        return on(peer, Programs.IN_PROCESSES, options, news);
+    public static Volunteer on(Peer peer, VolunteerOptions options, Consumer<? super Employment> listener) {
+        return on(peer, Programs.IN_PROCESSES, options, listener);
     }
 
     /** Starts to compute, with another runtime for programs. */
     public static Volunteer on(
-            Peer peer, Programs programs, VolunteerOptions options, Consumer<? super Employment> news) {
-        Volunteer made = new Volunteer(peer, programs, options, news);
-        made.bench.cores(options.cores());
-        made.calls = made.topic.subscribe(made::called);
-        made.membership = made.host.add(made.new Ears());
+            Peer peer, Programs programs, VolunteerOptions options, Consumer<? super Employment> listener) {
+        Volunteer made = new Volunteer(peer, programs, options, listener);
+        made.executor.cores(options.cores());
+        made.calls = made.topic.subscribe(made::onAnnouncement);
+        made.membership = made.host.add(made.new SubmitterDetector());
         return made;
     }
 
     /** Sets the number of concurrent units. With 0, all units are returned to their submitters at once. */
     public void cores(int count) {
-        bench.cores(count);
+        executor.cores(count);
     }
 
     /** Returns the number of running units. */
     public int running() {
-        return bench.running();
+        return executor.running();
     }
 
     /** Returns the jobs that this volunteer knows. */
@@ -101,7 +101,7 @@ public final class Volunteer implements AutoCloseable {
     }
 
     /** Detects connected peers that offer jobs. */
-    private final class Ears implements HostProtocol {
+    private final class SubmitterDetector implements HostProtocol {
         @Override
         public void connected(PeerId other) {
             for (HostConnection connection : host.connections()) {
@@ -112,15 +112,15 @@ public final class Volunteer implements AutoCloseable {
         }
 
         @Override
-        public void identified(HostConnection connection, Identified said) {
-            if (said.message().protocols().contains(Jobs.PROTOCOL) && asking.add(connection.remote())) {
-                host.apart("volunteers", () -> ask(connection.remote()));
+        public void identified(HostConnection connection, Identified identify) {
+            if (identify.message().protocols().contains(Jobs.PROTOCOL) && serving.add(connection.remote())) {
+                host.apart("volunteers", () -> serveSubmitter(connection.remote()));
             }
         }
     }
 
-    private void called(TopicMessage message) {
-        message.from().filter(from -> !asking.contains(from)).ifPresent(from -> {
+    private void onAnnouncement(TopicMessage message) {
+        message.from().filter(from -> !serving.contains(from)).ifPresent(from -> {
             try {
                 // Opening a stream connects the peer, and identify then does the rest.
                 peer.open(from, Jobs.PROTOCOL).close();
@@ -131,12 +131,12 @@ public final class Volunteer implements AutoCloseable {
     }
 
     /** Serves a submitter's jobs while it stays connected, with backoff. */
-    private void ask(PeerId submitter) {
-        Duration pause = PAUSE;
+    private void serveSubmitter(PeerId submitter) {
+        Duration pause = BACKOFF_MIN;
         try {
             while (!closed) {
                 try {
-                    pause = serve(submitter, peer.open(submitter, Jobs.PROTOCOL)) ? PAUSE : longer(pause);
+                    pause = serve(submitter, peer.open(submitter, Jobs.PROTOCOL)) ? BACKOFF_MIN : longer(pause);
                 } catch (PeerException gone) {
                     if (host.connections().stream()
                             .noneMatch(connection -> connection.remote().equals(submitter))) {
@@ -150,34 +150,34 @@ public final class Volunteer implements AutoCloseable {
         } catch (PeerException over) {
             // This peer is closed.
         } finally {
-            asking.remove(submitter);
+            serving.remove(submitter);
         }
     }
 
     private static Duration longer(Duration pause) {
         Duration twice = pause.multipliedBy(2);
-        return twice.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : twice;
+        return twice.compareTo(BACKOFF_MAX) > 0 ? BACKOFF_MAX : twice;
     }
 
     /** Serves one stream, and returns whether it had a job that ran to its end. */
     private boolean serve(PeerId submitter, Stream stream) {
-        Talk talk = new Talk(host, stream);
+        WorkStream frames = new WorkStream(host, stream);
         try {
-            if (!(talk.read() instanceof WorkFrame.Begin begin)) {
+            if (!(frames.read() instanceof WorkFrame.Begin begin)) {
                 return false;
             }
-            RemoteJob job = job(submitter, begin, talk);
-            return job != null && job.hear(talk);
-        } catch (IllegalArgumentException nonsense) {
+            RemoteJob job = job(submitter, begin, frames);
+            return job != null && job.readFrames(frames);
+        } catch (IllegalArgumentException malformed) {
             host.count("work-nonsense");
-            talk.reset();
+            frames.reset();
             return false;
         } finally {
-            talk.close();
+            frames.close();
         }
     }
 
-    private @Nullable RemoteJob job(PeerId submitter, WorkFrame.Begin begin, Talk talk) {
+    private @Nullable RemoteJob job(PeerId submitter, WorkFrame.Begin begin, WorkStream frames) {
         // Other limits or inputs make it another job, because the results would differ.
         String key = submitter + " " + begin.program().hex() + " " + begin.limits() + " " + begin.edition() + " "
                 + begin.name();
@@ -197,8 +197,8 @@ public final class Volunteer implements AutoCloseable {
             job.refused = objection(begin.limits());
         }
         if (job.refused.isEmpty()) {
-            talk.say(new WorkFrame.Want());
-            if (!(talk.read() instanceof WorkFrame.Program program) || !job.takes(program.bytes())) {
+            frames.send(new WorkFrame.ProgramRequest());
+            if (!(frames.read() instanceof WorkFrame.Program program) || !job.takes(program.bytes())) {
                 throw new IllegalArgumentException("another program than was announced");
             }
         }
@@ -206,7 +206,7 @@ public final class Volunteer implements AutoCloseable {
             synchronized (jobs) {
                 jobs.put(key, job);
             }
-            news.accept(job.employment());
+            listener.accept(job.employment());
         }
         return job.refused.isEmpty() ? job : null;
     }
@@ -224,11 +224,11 @@ public final class Volunteer implements AutoCloseable {
     }
 
     /** Another peer's job. */
-    private final class RemoteJob implements Employer {
+    private final class RemoteJob implements JobSource {
         private final PeerId submitter;
         private final WorkFrame.Begin begin;
         private final Limits limits;
-        private final int number = bench.number();
+        private final int number = executor.number();
         private final Map<Integer, byte[]> inputs = new ConcurrentHashMap<>();
         /** The size of the queued inputs. */
         private final AtomicLong waiting = new AtomicLong();
@@ -239,7 +239,7 @@ public final class Volunteer implements AutoCloseable {
 
         private volatile String refused = "";
         private volatile boolean here;
-        private volatile @Nullable Talk talk;
+        private volatile @Nullable WorkStream frames;
         private final AtomicLong done = new AtomicLong();
         private volatile long credit;
 
@@ -268,49 +268,49 @@ public final class Volunteer implements AutoCloseable {
         }
 
         /** Handles the job's frames. Returns true when the job is over, and throws if the stream fails. */
-        boolean hear(Talk now) {
-            talk = now;
+        boolean readFrames(WorkStream now) {
+            frames = now;
             here = true;
             sending.clear();
-            bench.join(number, this);
+            executor.join(number, this);
             try {
                 for (WorkFrame frame = now.read(); frame != null; frame = now.read()) {
-                    heard(frame);
+                    onFrame(frame);
                 }
-                bench.leave(number);
+                executor.leave(number);
                 return true;
             } finally {
                 here = false;
                 program = new byte[0];
-                bench.away(number);
-                news.accept(employment());
+                executor.away(number);
+                listener.accept(employment());
             }
         }
 
-        private void heard(WorkFrame frame) {
+        private void onFrame(WorkFrame frame) {
             switch (frame) {
-                case WorkFrame.Lend lend -> lent(lend.unit(), lend.input().toArray());
-                case WorkFrame.Said said -> {
+                case WorkFrame.Lease lend -> onLease(lend.unit(), lend.input().toArray());
+                case WorkFrame.Control said -> {
                     if (said.message() instanceof WorkMessage.Thanks thanks) {
                         credit = Math.max(credit, thanks.credit());
                     }
-                    bench.heard(number, said.message());
+                    executor.received(number, said.message());
                 }
                 // These frames come from a volunteer or belong to the start of the stream.
                 case WorkFrame.Begin f -> {}
                 case WorkFrame.Program f -> {}
-                case WorkFrame.Want f -> {}
-                case WorkFrame.Came f -> {}
+                case WorkFrame.ProgramRequest f -> {}
+                case WorkFrame.Result f -> {}
             }
         }
 
-        private void lent(int unit, byte[] input) {
+        private void onLease(int unit, byte[] input) {
             if (waiting.get() > 0 && waiting.get() + input.length > INPUTS_MAX) {
-                say(new WorkMessage.Return(unit, WorkMessage.Why.BUSY), null);
+                send(new WorkMessage.Return(unit, WorkMessage.Why.BUSY), null);
                 return;
             }
             waiting.addAndGet(input.length);
-            bench.heard(number, new WorkMessage.Lease(unit), () -> {
+            executor.received(number, new WorkMessage.Lease(unit), () -> {
                 byte[] before = inputs.put(unit, input);
                 waiting.addAndGet(before == null ? 0 : -before.length);
             });
@@ -327,18 +327,18 @@ public final class Volunteer implements AutoCloseable {
             taken(unit);
             if (isTaken) {
                 done.incrementAndGet();
-                news.accept(employment());
+                listener.accept(employment());
             }
         }
 
         @Override
         public void refused(String why) {
             refused = why;
-            host.home().execute(() -> news.accept(employment()));
+            host.home().execute(() -> listener.accept(employment()));
         }
 
         @Override
-        public boolean isHere() {
+        public boolean isConnected() {
             return here;
         }
 
@@ -362,16 +362,16 @@ public final class Volunteer implements AutoCloseable {
         }
 
         @Override
-        public void say(WorkMessage message, @Nullable Outcome outcome) {
-            Talk now = talk;
+        public void send(WorkMessage message, @Nullable Outcome outcome) {
+            WorkStream now = frames;
             if (now == null) {
                 return;
             }
             if (!(message instanceof WorkMessage.Result result) || outcome == null) {
-                now.say(new WorkFrame.Said(message));
+                now.send(new WorkFrame.Control(message));
             } else if (sending.add(result.unit())) {
                 // A result is repeated until it is acknowledged, but not while an earlier copy is still queued.
-                now.say(new WorkFrame.Came(result.unit(), outcome), () -> sending.remove(result.unit()));
+                now.send(new WorkFrame.Result(result.unit(), outcome), () -> sending.remove(result.unit()));
             }
         }
     }
@@ -380,7 +380,7 @@ public final class Volunteer implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        bench.cores(0);
+        executor.cores(0);
         Subscription member = membership;
         if (member != null) {
             member.close();
@@ -390,6 +390,6 @@ public final class Volunteer implements AutoCloseable {
             hearing.close();
         }
         topic.close();
-        bench.close();
+        executor.close();
     }
 }

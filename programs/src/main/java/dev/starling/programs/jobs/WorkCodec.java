@@ -47,10 +47,10 @@ final class WorkCodec {
                                 .number(5, f.limits().memoryBytes())
                                 .number(6, f.limits().outputBytes())
                                 .text(7, f.edition()));
-            case WorkFrame.Want f -> frame(WANT, out);
+            case WorkFrame.ProgramRequest f -> frame(WANT, out);
             case WorkFrame.Program f -> frame(PROGRAM, out.bytes(1, f.bytes()));
-            case WorkFrame.Lend f -> frame(LEASE, out.number(1, f.unit()).bytes(2, f.input()));
-            case WorkFrame.Came f ->
+            case WorkFrame.Lease f -> frame(LEASE, out.number(1, f.unit()).bytes(2, f.input()));
+            case WorkFrame.Result f ->
                 frame(
                         RESULT,
                         out.number(1, f.unit())
@@ -59,13 +59,13 @@ final class WorkCodec {
                                 .number(4, f.outcome().fuel())
                                 .bytes(5, f.outcome().output())
                                 .text(6, shortened(f.outcome().said())));
-            case WorkFrame.Said f -> encode(f.message(), out);
+            case WorkFrame.Control f -> encode(f.message(), out);
         };
     }
 
-    private static String shortened(String said) {
+    private static String shortened(String stderr) {
         // A failing program gives its reason at the end.
-        return said.length() <= TEXT_MAX / 4 ? said : said.substring(said.length() - TEXT_MAX / 4);
+        return stderr.length() <= TEXT_MAX / 4 ? stderr : stderr.substring(stderr.length() - TEXT_MAX / 4);
     }
 
     private static byte[] encode(WorkMessage message, ProtoWriter out) {
@@ -101,15 +101,15 @@ final class WorkCodec {
         Content c = new Content(in.message(), in.field());
         return switch (in.field()) {
             case BEGIN -> c.begin();
-            case WANT -> new WorkFrame.Want();
+            case WANT -> new WorkFrame.ProgramRequest();
             case PROGRAM -> new WorkFrame.Program(c.first);
-            case LEASE -> new WorkFrame.Lend(c.small(0), c.second);
+            case LEASE -> new WorkFrame.Lease(c.small(0), c.second);
             case RESULT -> c.came();
-            case HERE -> new WorkFrame.Said(new WorkMessage.Here(c.small(0), c.held));
+            case HERE -> new WorkFrame.Control(new WorkMessage.Here(c.small(0), c.held));
             case RETURN ->
-                new WorkFrame.Said(new WorkMessage.Return(c.small(0), one(WorkMessage.Why.values(), c.small(1))));
-            case DROP -> new WorkFrame.Said(new WorkMessage.Drop(c.small(0)));
-            case THANKS -> new WorkFrame.Said(new WorkMessage.Thanks(c.small(0), c.numbers[1]));
+                new WorkFrame.Control(new WorkMessage.Return(c.small(0), one(WorkMessage.Why.values(), c.small(1))));
+            case DROP -> new WorkFrame.Control(new WorkMessage.Drop(c.small(0)));
+            case THANKS -> new WorkFrame.Control(new WorkMessage.Thanks(c.small(0), c.numbers[1]));
             default -> throw new IllegalArgumentException("a frame of type " + in.field());
         };
     }
@@ -179,7 +179,7 @@ final class WorkCodec {
         }
 
         WorkFrame came() {
-            return new WorkFrame.Came(
+            return new WorkFrame.Result(
                     small(0),
                     new Outcome(
                             one(Outcome.Kind.values(), small(1)), (int) numbers[2], numbers[3], fifth.toArray(), text));

@@ -16,16 +16,16 @@ sealed interface WorkFrame {
     record Begin(String name, Bytes program, int units, Limits limits, String edition) implements WorkFrame {}
 
     /** The volunteer's request for the program. */
-    record Want() implements WorkFrame {}
+    record ProgramRequest() implements WorkFrame {}
 
     record Program(Bytes bytes) implements WorkFrame {}
 
     /** A lease with its input. */
-    record Lend(int unit, Bytes input) implements WorkFrame {}
+    record Lease(int unit, Bytes input) implements WorkFrame {}
 
     /** A unit's result. */
-    record Came(int unit, Outcome outcome) implements WorkFrame {}
+    record Result(int unit, Outcome outcome) implements WorkFrame {}
 
     /** A message without payload: Here, Return, Drop or Thanks. */
-    record Said(WorkMessage message) implements WorkFrame {}
+    record Control(WorkMessage message) implements WorkFrame {}
 }

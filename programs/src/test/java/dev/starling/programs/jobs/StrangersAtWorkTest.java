@@ -137,16 +137,16 @@ class StrangersAtWorkTest {
         try (Jobs jobs = Jobs.on(boss, new Echo())) {
             Job job = jobs.submit(PROGRAM, numbers, new JobOptions("echo", Limits.DEFAULT, WorkRules.DEFAULT, 1));
             Stream greedy = toJob(boss);
-            say(greedy, new WorkFrame.Want());
+            say(greedy, new WorkFrame.ProgramRequest());
             assertThat(read(greedy)).isEqualTo(new WorkFrame.Program(Bytes.of(PROGRAM)));
-            say(greedy, new WorkFrame.Want());
+            say(greedy, new WorkFrame.ProgramRequest());
             assertThatThrownBy(() -> read(greedy)).isInstanceOf(PeerException.class);
             Stream inventive = toJob(boss);
-            say(inventive, new WorkFrame.Came(1000, outcome("much")));
+            say(inventive, new WorkFrame.Result(1000, outcome("much")));
             assertThatThrownBy(() -> read(inventive)).isInstanceOf(PeerException.class);
             Stream unasked = toJob(boss);
-            say(unasked, new WorkFrame.Came(999, outcome("lie")));
-            assertThat(read(unasked)).isEqualTo(new WorkFrame.Said(new WorkMessage.Thanks(999, 0)));
+            say(unasked, new WorkFrame.Result(999, outcome("lie")));
+            assertThat(read(unasked)).isEqualTo(new WorkFrame.Control(new WorkMessage.Thanks(999, 0)));
             assertThat(job.status().workers()).noneMatch(JobStatus.Helper::caught);
             assertThat(numbers.results).doesNotContainValue("lie");
         }
@@ -184,13 +184,13 @@ class StrangersAtWorkTest {
         int large = 4 << 20;
         boss.handle(Jobs.PROTOCOL, stream -> {
             say(stream, new WorkFrame.Begin("echo", Job.digest(PROGRAM), 100, Limits.DEFAULT, ""));
-            assertThat(read(stream)).isInstanceOf(WorkFrame.Want.class);
+            assertThat(read(stream)).isInstanceOf(WorkFrame.ProgramRequest.class);
             say(stream, new WorkFrame.Program(Bytes.of(PROGRAM)));
             for (int unit = 0; unit < 30; unit++) {
-                say(stream, new WorkFrame.Lend(unit, Bytes.wrap(new byte[large])));
+                say(stream, new WorkFrame.Lease(unit, Bytes.wrap(new byte[large])));
             }
             while (true) {
-                if (read(stream) instanceof WorkFrame.Said said) {
+                if (read(stream) instanceof WorkFrame.Control said) {
                     heard.add(said.message());
                 }
             }

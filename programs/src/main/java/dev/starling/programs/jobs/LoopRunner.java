@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
 /** Runs a state machine on a host's event loop. Any thread may submit inputs. */
-final class LoopRun<I, O> {
+final class LoopRunner<I, O> {
     private final LinkLoop loop;
     private final Machine<I, O> machine;
     private final Consumer<? super O> performed;
@@ -21,7 +21,7 @@ final class LoopRun<I, O> {
      *
      * @param performed receives the outputs after each input, on the loop; it must not block
      */
-    LoopRun(LinkLoop loop, Machine<I, O> machine, I tick, Consumer<? super O> performed) {
+    LoopRunner(LinkLoop loop, Machine<I, O> machine, I tick, Consumer<? super O> performed) {
         this.loop = loop;
         this.machine = machine;
         this.performed = performed;
@@ -29,12 +29,12 @@ final class LoopRun<I, O> {
         timer = loop.timer(() -> handle(tick));
     }
 
-    void give(I input) {
+    void submit(I input) {
         loop.execute(() -> handle(input));
     }
 
     /** Submits an input, and runs an action on the loop just before it is handled. */
-    void give(Runnable before, I input) {
+    void submit(Runnable before, I input) {
         loop.execute(() -> {
             before.run();
             handle(input);

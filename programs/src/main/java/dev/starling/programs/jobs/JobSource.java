@@ -7,7 +7,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** A job from the viewpoint of the machine that computes its units. */
-interface Employer {
+interface JobSource {
     byte[] program();
 
     Limits limits();
@@ -29,12 +29,12 @@ interface Employer {
     default void refused(String why) {}
 
     /** Tests whether the submitter is connected. */
-    boolean isHere();
+    boolean isConnected();
 
     /**
      * Sends a message to the submitter without blocking.
      *
      * @param outcome the outcome of a result message, otherwise null
      */
-    void say(WorkMessage message, @Nullable Outcome outcome);
+    void send(WorkMessage message, @Nullable Outcome outcome);
 }

@@ -12,48 +12,48 @@ import org.jspecify.annotations.Nullable;
  * Reads and writes the frames of one stream, each with a big-endian u32 length prefix. Writes are queued for a separate
  * thread, and the caller reads.
  */
-final class Talk implements AutoCloseable {
+final class WorkStream implements AutoCloseable {
     /** The capacity of the write queue. A peer that lets it overflow is disconnected. */
     private static final int WAITING_MAX = 50_000;
 
     /** A queued frame, which is built when its turn comes. A null frame is skipped. */
-    private record Letter(Supplier<@Nullable WorkFrame> frame, Runnable written) {}
+    private record QueuedFrame(Supplier<@Nullable WorkFrame> frame, Runnable written) {}
 
     private final Stream stream;
-    private final MessageQueue<Letter> waiting;
+    private final MessageQueue<QueuedFrame> waiting;
 
     /** Starts the writer thread. */
-    Talk(ProtocolHost host, Stream stream) {
+    WorkStream(ProtocolHost host, Stream stream) {
         this.stream = stream;
         waiting = new MessageQueue<>(host);
         host.apart("work with " + stream.connection().remote(), this::write);
     }
 
-    void say(WorkFrame frame) {
-        say(frame, () -> {});
+    void send(WorkFrame frame) {
+        send(frame, () -> {});
     }
 
     /** Queues a frame, and runs a callback when it has been written. */
-    void say(WorkFrame frame, Runnable written) {
-        put(new Letter(() -> frame, written));
+    void send(WorkFrame frame, Runnable written) {
+        put(new QueuedFrame(() -> frame, written));
     }
 
     /**
      * Queues a frame that is built when its turn comes, so that inputs do not wait in memory. A null frame is skipped.
      */
-    void sayLater(Supplier<@Nullable WorkFrame> frame) {
-        put(new Letter(frame, () -> {}));
+    void sendLazily(Supplier<@Nullable WorkFrame> frame) {
+        put(new QueuedFrame(frame, () -> {}));
     }
 
-    private void put(Letter letter) {
-        if (waiting.put(letter) > WAITING_MAX) {
+    private void put(QueuedFrame queued) {
+        if (waiting.put(queued) > WAITING_MAX) {
             reset();
         }
     }
 
     private void write() {
         try (stream) {
-            for (Letter next = waiting.nextOrNull(); next != null; next = waiting.nextOrNull()) {
+            for (QueuedFrame next = waiting.nextOrNull(); next != null; next = waiting.nextOrNull()) {
                 WorkFrame made = next.frame.get();
                 if (made != null) {
                     byte[] frame = WorkCodec.encode(made);

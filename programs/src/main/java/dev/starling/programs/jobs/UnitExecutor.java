@@ -27,15 +27,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Schedules the units of all jobs onto this machine's cores. Thread-safe. */
-final class Bench implements AutoCloseable {
+final class UnitExecutor implements AutoCloseable {
     /** One unit of one job. */
-    private record Task(int employer, int unit) {}
+    private record Task(int job, int unit) {}
 
     /** A worker process that holds a job's program. */
-    private record Place(int employer, Running running) {}
+    private record Slot(int job, Running running) {}
 
     /** One execution of a unit, which may be stopped before it has a process. */
-    private static final class Turn {
+    private static final class Execution {
         private @Nullable Running running;
         private boolean stopped;
 
@@ -60,38 +60,38 @@ final class Bench implements AutoCloseable {
     }
 
     /** The limit on result bytes that await their submitters. Beyond it, computing pauses. */
-    private static final long KEPT_MAX = 256L << 20;
+    private static final long RESULT_BYTES_MAX = 256L << 20;
 
-    private static final Duration SOON = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     /** The number of polls for which a result waits for room. */
-    private static final int LOOKS = 600;
+    private static final int POLLS_MAX = 600;
 
     private final ProtocolHost host;
     private final Programs programs;
-    private final LoopRun<OverlayInput<WorkMessage, WorkCommand>, OverlayOutput<WorkMessage, WorkEvent>> run;
+    private final LoopRunner<OverlayInput<WorkMessage, WorkCommand>, OverlayOutput<WorkMessage, WorkEvent>> run;
     private final AtomicInteger numbers = new AtomicInteger();
-    private final Map<Integer, Employer> employers = new ConcurrentHashMap<>();
-    private final Map<Task, Turn> busy = new ConcurrentHashMap<>();
+    private final Map<Integer, JobSource> jobs = new ConcurrentHashMap<>();
+    private final Map<Task, Execution> busy = new ConcurrentHashMap<>();
     private final Map<Task, Outcome> done = new ConcurrentHashMap<>();
     /** Guarded by itself. */
-    private final List<Place> idle = new ArrayList<>();
+    private final List<Slot> idle = new ArrayList<>();
 
     private volatile int cores;
     private volatile boolean closed;
 
-    Bench(ProtocolHost host, Programs programs) {
+    UnitExecutor(ProtocolHost host, Programs programs) {
         this.host = host;
         this.programs = programs;
-        run = new LoopRun<>(host.home(), new WorkerMachine(), new OverlayInput.Tick<>(), this::perform);
+        run = new LoopRunner<>(host.home(), new WorkerMachine(), new OverlayInput.Tick<>(), this::perform);
     }
 
     /** Sets the number of concurrent units. With 0, all units are returned to their submitters. */
     void cores(int count) {
         cores = count;
-        run.give(new OverlayInput.Command<>(new WorkCommand.Cores(count)));
+        run.submit(new OverlayInput.Command<>(new WorkCommand.Cores(count)));
         if (count == 0) {
             // A user who needs the cores also needs the memory.
-            closeIdle(place -> true);
+            closeIdle(slot -> true);
         }
     }
 
@@ -101,42 +101,42 @@ final class Bench implements AutoCloseable {
     }
 
     /** Registers a job that has connected or reconnected. */
-    void join(int number, Employer employer) {
-        employers.put(number, employer);
-        run.give(new OverlayInput.LinkUp<>(number));
+    void join(int number, JobSource job) {
+        jobs.put(number, job);
+        run.submit(new OverlayInput.LinkUp<>(number));
     }
 
     /** Records that a job has disconnected. Its running units continue. */
     void away(int number) {
-        run.give(new OverlayInput.LinkDown<>(number));
-        closeIdle(place -> place.employer() == number);
+        run.submit(new OverlayInput.LinkDown<>(number));
+        closeIdle(slot -> slot.job() == number);
     }
 
     /** Removes a job that is over, with all its state. */
     void leave(int number) {
-        run.give(new OverlayInput.Command<>(new WorkCommand.Over(number)));
+        run.submit(new OverlayInput.Command<>(new WorkCommand.Over(number)));
         host.home().execute(() -> {
-            employers.remove(number);
-            closeIdle(place -> place.employer() == number);
+            jobs.remove(number);
+            closeIdle(slot -> slot.job() == number);
         });
     }
 
-    private void closeIdle(Predicate<Place> which) {
-        List<Place> closing;
+    private void closeIdle(Predicate<Slot> which) {
+        List<Slot> closing;
         synchronized (idle) {
             closing = idle.stream().filter(which).toList();
             idle.removeAll(closing);
         }
-        closing.forEach(place -> place.running().close());
+        closing.forEach(slot -> slot.running().close());
     }
 
-    void heard(int number, WorkMessage message) {
-        run.give(new OverlayInput.Received<>(number, message));
+    void received(int number, WorkMessage message) {
+        run.submit(new OverlayInput.Received<>(number, message));
     }
 
     /** Passes on a message, and runs an action on the loop just before it is handled. */
-    void heard(int number, WorkMessage message, Runnable before) {
-        run.give(before, new OverlayInput.Received<>(number, message));
+    void received(int number, WorkMessage message, Runnable before) {
+        run.submit(before, new OverlayInput.Received<>(number, message));
     }
 
     int running() {
@@ -148,26 +148,26 @@ final class Bench implements AutoCloseable {
     private void perform(OverlayOutput<WorkMessage, WorkEvent> output) {
         switch (output) {
             case OverlayOutput.Send<WorkMessage, WorkEvent> send -> {
-                Employer employer = employers.get(send.to());
-                if (employer != null) {
-                    employer.say(
+                JobSource job = jobs.get(send.to());
+                if (job != null) {
+                    job.send(
                             send.message(),
                             send.message() instanceof WorkMessage.Result result
                                     ? done.get(new Task(send.to(), result.unit()))
                                     : null);
                 }
             }
-            case OverlayOutput.Notify<WorkMessage, WorkEvent> told -> told(told.event());
+            case OverlayOutput.Notify<WorkMessage, WorkEvent> notification -> onEvent(notification.event());
         }
     }
 
-    private void told(WorkEvent event) {
+    private void onEvent(WorkEvent event) {
         switch (event) {
             case WorkEvent.Begin e -> {
                 Task task = new Task(e.submitter(), e.unit());
-                Turn turn = new Turn();
-                busy.put(task, turn);
-                host.apart("computes", () -> compute(task, turn));
+                Execution execution = new Execution();
+                busy.put(task, execution);
+                host.apart("computes", () -> compute(task, execution));
             }
             case WorkEvent.Stop e -> over(new Task(e.submitter(), e.unit()), false);
             case WorkEvent.Credited e -> over(new Task(e.submitter(), e.unit()), true);
@@ -181,98 +181,98 @@ final class Bench implements AutoCloseable {
     }
 
     private void over(Task task, boolean taken) {
-        Turn turn = busy.remove(task);
-        if (turn != null) {
-            turn.stop();
+        Execution execution = busy.remove(task);
+        if (execution != null) {
+            execution.stop();
         }
         done.remove(task);
-        Employer employer = employers.get(task.employer());
-        if (employer != null) {
-            employer.over(task.unit(), taken);
+        JobSource job = jobs.get(task.job());
+        if (job != null) {
+            job.over(task.unit(), taken);
         }
     }
 
     // ---- on worker threads
 
-    private void compute(Task task, Turn turn) {
-        Employer employer = employers.get(task.employer());
-        if (employer == null || closed) {
-            busy.remove(task, turn);
+    private void compute(Task task, Execution execution) {
+        JobSource job = jobs.get(task.job());
+        if (job == null || closed) {
+            busy.remove(task, execution);
             return;
         }
         try {
-            byte[] input = employer.input(task.unit());
-            Running running = place(task.employer(), employer);
+            byte[] input = job.input(task.unit());
+            Running running = acquireProcess(task.job(), job);
             if (running == null) {
-                failed(task, turn, Why.BUSY);
+                failed(task, execution, Why.BUSY);
                 return;
             }
-            if (!turn.begins(running) || closed) {
-                leave(new Place(task.employer(), running));
+            if (!execution.begins(running) || closed) {
+                leave(new Slot(task.job(), running));
                 return;
             }
             Outcome outcome = running.run(input);
-            boolean wanted = turn.ends();
+            boolean wanted = execution.ends();
             // The process is released first, because reporting the result starts the next unit.
-            leave(new Place(task.employer(), wanted ? running : running.another()));
+            leave(new Slot(task.job(), wanted ? running : running.another()));
             if (wanted) {
-                tell(task, turn, employer, outcome);
+                report(task, execution, job, outcome);
             }
         } catch (ProgramRefused refused) {
-            failed(task, turn, Why.REFUSED);
+            failed(task, execution, Why.REFUSED);
         } catch (IOException unreadable) {
-            failed(task, turn, Why.NO_RESULT);
+            failed(task, execution, Why.NO_RESULT);
         }
     }
 
-    private void tell(Task task, Turn turn, Employer employer, Outcome outcome) {
+    private void report(Task task, Execution execution, JobSource job, Outcome outcome) {
         if (outcome.isOfThisMachine()) {
             if (outcome.kind() == Outcome.Kind.REFUSED) {
-                employer.refused(outcome.said());
+                job.refused(outcome.said());
             } else {
-                employer.failed(task.unit(), outcome.said());
+                job.failed(task.unit(), outcome.said());
             }
-            failed(task, turn, outcome.kind() == Outcome.Kind.REFUSED ? Why.REFUSED : Why.NO_RESULT);
-        } else if (!hasRoom(task, employer, outcome)) {
-            failed(task, turn, Why.BUSY);
-        } else if (busy.remove(task, turn)) {
+            failed(task, execution, outcome.kind() == Outcome.Kind.REFUSED ? Why.REFUSED : Why.NO_RESULT);
+        } else if (!hasRoom(task, job, outcome)) {
+            failed(task, execution, Why.BUSY);
+        } else if (busy.remove(task, execution)) {
             done.put(task, outcome);
-            run.give(new OverlayInput.Command<>(
-                    new WorkCommand.Computed(task.employer(), task.unit(), answer(outcome))));
+            run.submit(new OverlayInput.Command<>(
+                    new WorkCommand.Computed(task.job(), task.unit(), answer(outcome))));
         }
     }
 
     /** Waits until the result fits into memory, since results can be produced faster than the network takes them. */
-    private boolean hasRoom(Task task, Employer employer, Outcome outcome) {
-        for (int i = 0; i < LOOKS && !closed; i++) {
+    private boolean hasRoom(Task task, JobSource job, Outcome outcome) {
+        for (int i = 0; i < POLLS_MAX && !closed; i++) {
             long all = 0;
             long own = 0;
             for (Map.Entry<Task, Outcome> kept : done.entrySet()) {
                 int bytes = kept.getValue().output().length;
                 all += bytes;
-                own += kept.getKey().employer() == task.employer() ? bytes : 0;
+                own += kept.getKey().job() == task.job() ? bytes : 0;
             }
-            if (own == 0 || all + outcome.output().length <= KEPT_MAX) {
+            if (own == 0 || all + outcome.output().length <= RESULT_BYTES_MAX) {
                 return true;
             }
-            if (!employer.isHere()) {
+            if (!job.isConnected()) {
                 return false;
             }
-            host.pending().await(SOON);
+            host.pending().await(POLL_INTERVAL);
         }
         return false;
     }
 
-    private void failed(Task task, Turn turn, Why why) {
-        if (busy.remove(task, turn)) {
-            run.give(
+    private void failed(Task task, Execution execution, Why why) {
+        if (busy.remove(task, execution)) {
+            run.submit(
                     () -> {
-                        Employer employer = employers.get(task.employer());
-                        if (employer != null) {
-                            employer.over(task.unit(), false);
+                        JobSource job = jobs.get(task.job());
+                        if (job != null) {
+                            job.over(task.unit(), false);
                         }
                     },
-                    new OverlayInput.Command<>(new WorkCommand.Failed(task.employer(), task.unit(), why)));
+                    new OverlayInput.Command<>(new WorkCommand.Failed(task.job(), task.unit(), why)));
         }
     }
 
@@ -293,13 +293,13 @@ final class Bench implements AutoCloseable {
     }
 
     /** Returns a process for a job. Returns null if the program was discarded when its submitter disconnected. */
-    private @Nullable Running place(int number, Employer employer) {
-        Place other = null;
+    private @Nullable Running acquireProcess(int number, JobSource job) {
+        Slot other = null;
         synchronized (idle) {
-            for (Place place : idle) {
-                if (place.employer() == number) {
-                    idle.remove(place);
-                    return place.running();
+            for (Slot slot : idle) {
+                if (slot.job() == number) {
+                    idle.remove(slot);
+                    return slot.running();
                 }
             }
             if (!idle.isEmpty() && idle.size() + busy.size() > cores) {
@@ -309,19 +309,19 @@ final class Bench implements AutoCloseable {
         if (other != null) {
             other.running().close();
         }
-        byte[] program = employer.program();
-        return program.length == 0 ? null : programs.open(program, employer.limits());
+        byte[] program = job.program();
+        return program.length == 0 ? null : programs.open(program, job.limits());
     }
 
-    private void leave(Place place) {
+    private void leave(Slot slot) {
         synchronized (idle) {
-            Employer employer = employers.get(place.employer());
-            if (!closed && cores > 0 && employer != null && employer.isHere()) {
-                idle.add(place);
+            JobSource job = jobs.get(slot.job());
+            if (!closed && cores > 0 && job != null && job.isConnected()) {
+                idle.add(slot);
                 return;
             }
         }
-        place.running().close();
+        slot.running().close();
     }
 
     /** Kills all processes. */
@@ -329,7 +329,7 @@ final class Bench implements AutoCloseable {
     public void close() {
         closed = true;
         run.close();
-        busy.values().forEach(Turn::stop);
-        closeIdle(place -> true);
+        busy.values().forEach(Execution::stop);
+        closeIdle(slot -> true);
     }
 }
