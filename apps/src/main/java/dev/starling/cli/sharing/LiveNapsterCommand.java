@@ -12,8 +12,8 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
 import dev.starling.programs.TrafficCounter;
-import dev.starling.programs.napster.NapsterHub;
-import dev.starling.programs.napster.NapsterMember;
+import dev.starling.programs.napster.NapsterServerRunner;
+import dev.starling.programs.napster.NapsterSession;
 import dev.starling.programs.napster.NapsterPeer;
 import dev.starling.programs.transfer.Downloads;
 import dev.starling.programs.transfer.FoundFile;
@@ -106,7 +106,7 @@ public final class LiveNapsterCommand extends CliCommand {
 
     private int serve(World world, StopSignal stop, Console console) {
         Multiaddr at = SharingOptions.listen(this, listen == null ? SERVER : listen);
-        try (NapsterHub hub = new NapsterHub(world, at, random(), new TrafficCounter())) {
+        try (NapsterServerRunner hub = new NapsterServerRunner(world, at, random(), new TrafficCounter())) {
             String address = hub.address().toString();
             console.result(() -> JsonLine.event("listening").with("address", address), () -> "listening at " + address);
             stop.await();
@@ -126,7 +126,7 @@ public final class LiveNapsterCommand extends CliCommand {
         Optional<SharedFiles> shared = session.share(folder, SharedFiles::napster);
         NapsterNetwork live = new NapsterNetwork(session.results(), session.findings(), to, name);
         List<String> unshareable = new ArrayList<>();
-        try (NapsterMember member = new NapsterMember(
+        try (NapsterSession member = new NapsterSession(
                 world,
                 new NapsterPeer.Self(name, own, options.firewalled, options.nearby),
                 to,
@@ -143,12 +143,12 @@ public final class LiveNapsterCommand extends CliCommand {
     }
 
     /** Adapts a Napster client to the session, and prints its events. */
-    private static final class NapsterNetwork implements SharingNetwork, NapsterMember.Watch {
+    private static final class NapsterNetwork implements SharingNetwork, NapsterSession.Listener {
         private final ResultPrinter results;
         private final SearchResults findings;
         private final Endpoint server;
         private final String nick;
-        private volatile @Nullable NapsterMember member;
+        private volatile @Nullable NapsterSession member;
 
         NapsterNetwork(ResultPrinter results, SearchResults findings, Endpoint server, String nick) {
             this.results = results;
@@ -157,13 +157,13 @@ public final class LiveNapsterCommand extends CliCommand {
             this.nick = nick;
         }
 
-        void begin(NapsterMember made) {
+        void begin(NapsterSession made) {
             member = made;
             made.join();
         }
 
-        private NapsterMember up() {
-            NapsterMember made = member;
+        private NapsterSession up() {
+            NapsterSession made = member;
             if (made == null) {
                 throw new IllegalStateException("the client has not been started");
             }

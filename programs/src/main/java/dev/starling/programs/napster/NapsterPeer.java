@@ -31,7 +31,7 @@ public final class NapsterPeer implements AutoCloseable {
     private static final int CABLE = 8;
 
     /** Receives the client's events, on any thread. */
-    public interface Watch {
+    public interface Listener {
         /** Reports the results of a search, which may be empty. */
         void found(NapsterPeer peer, NapsterEvent.Found found);
 
@@ -42,7 +42,7 @@ public final class NapsterPeer implements AutoCloseable {
         default void loggedIn(NapsterPeer peer) {}
 
         /** Reports each message from the server before it is handled. */
-        default void heard(NapsterPeer peer, NapsterMessage message) {}
+        default void onMessage(NapsterPeer peer, NapsterMessage message) {}
 
         /** Reports that the server is unreachable or has disconnected. */
         default void alone(NapsterPeer peer, String why) {}
@@ -67,9 +67,9 @@ public final class NapsterPeer implements AutoCloseable {
     private final Self self;
     private final List<NapsterMessage.Tune> tunes;
     private final int port;
-    private final NapsterCalls calls;
+    private final NapsterTransfers transfers;
     private final TrafficCounter traffic;
-    private final Watch watch;
+    private final Listener listener;
     private final AtomicReference<@Nullable ByteLink> up = new AtomicReference<>();
     private final AtomicBoolean loggedIn = new AtomicBoolean();
     private final MachineRunner<OverlayInput<NapsterMessage, NapsterCommand>, OverlayOutput<NapsterMessage, NapsterEvent>>
@@ -90,7 +90,7 @@ public final class NapsterPeer implements AutoCloseable {
             OwnFiles files,
             SplittableRandom random,
             TrafficCounter traffic,
-            Watch watch) {
+            Listener listener) {
         this(
                 world,
                 number,
@@ -100,7 +100,7 @@ public final class NapsterPeer implements AutoCloseable {
                 files,
                 random,
                 traffic,
-                watch);
+                listener);
     }
 
     /** Creates a client with a given identity. */
@@ -113,16 +113,16 @@ public final class NapsterPeer implements AutoCloseable {
             OwnFiles files,
             SplittableRandom random,
             TrafficCounter traffic,
-            Watch watch) {
+            Listener listener) {
         this.self = self;
         this.number = number;
         this.server = server;
         this.traffic = traffic;
-        this.watch = watch;
+        this.listener = listener;
         this.tunes = List.copyOf(tunes);
         links = world.links();
-        calls = new NapsterCalls(links, self, server, files, this::say);
-        port = links.listen(self.listen, link -> ByteLink.begin(link, calls.taken()))
+        transfers = new NapsterTransfers(links, self, server, files, this::send);
+        port = links.listen(self.listen, link -> ByteLink.begin(link, transfers.inbound()))
                 .addresses()
                 .getFirst()
                 .endpoint()
@@ -141,8 +141,8 @@ public final class NapsterPeer implements AutoCloseable {
     }
 
     /** Returns a connector for downloading a file from its owner. */
-    public Way way(String nick, String file, long bytes) {
-        return calls.way(nick, file, bytes, () -> fetch(nick, file));
+    public Way connector(String nick, String file, long bytes) {
+        return transfers.connector(nick, file, bytes, () -> fetch(nick, file));
     }
 
     public boolean isLoggedIn() {
@@ -157,7 +157,7 @@ public final class NapsterPeer implements AutoCloseable {
                 link -> {
                     ByteLink made = ByteLink.begin(
                             link,
-                            new NapsterTalk(this::received, () -> serverGone("the server closed the connection")));
+                            new NapsterLinkHandler(this::received, () -> serverGone("the server closed the connection")));
                     up.set(made);
                     run.submit(new OverlayInput.LinkUp<>(SERVER));
                     run.submit(new OverlayInput.Command<>(new NapsterCommand.Enter(
@@ -176,8 +176,8 @@ public final class NapsterPeer implements AutoCloseable {
     }
 
     private void received(NapsterMessage message) {
-        watch.heard(this, message);
-        if (!(message instanceof NapsterMessage.Other other && calls.asked(other))) {
+        listener.onMessage(this, message);
+        if (!(message instanceof NapsterMessage.Other other && transfers.onPushRequest(other))) {
             run.submit(new OverlayInput.Received<>(SERVER, message));
         }
     }
@@ -186,7 +186,7 @@ public final class NapsterPeer implements AutoCloseable {
         loggedIn.set(false);
         up.set(null);
         run.submit(new OverlayInput.LinkDown<>(SERVER));
-        watch.alone(this, why);
+        listener.alone(this, why);
     }
 
     /**
@@ -205,12 +205,12 @@ public final class NapsterPeer implements AutoCloseable {
 
     private void perform(OverlayOutput<NapsterMessage, NapsterEvent> output) {
         switch (output) {
-            case OverlayOutput.Send<NapsterMessage, NapsterEvent> send -> say(send.message());
-            case OverlayOutput.Notify<NapsterMessage, NapsterEvent> told -> told(told.event());
+            case OverlayOutput.Send<NapsterMessage, NapsterEvent> send -> send(send.message());
+            case OverlayOutput.Notify<NapsterMessage, NapsterEvent> notification -> onEvent(notification.event());
         }
     }
 
-    void say(NapsterMessage message) {
+    void send(NapsterMessage message) {
         ByteLink to = up.get();
         if (to != null) {
             NapsterCodec.answer(message).ifPresent(bytes -> {
@@ -220,23 +220,23 @@ public final class NapsterPeer implements AutoCloseable {
         }
     }
 
-    private void told(NapsterEvent event) {
+    private void onEvent(NapsterEvent event) {
         switch (event) {
             case NapsterEvent.LoggedIn e -> {
                 // The files are announced at once, so that later messages follow them.
-                tunes.forEach(tune -> say(new NapsterMessage.Share(tune)));
+                tunes.forEach(tune -> send(new NapsterMessage.Share(tune)));
                 loggedIn.set(true);
-                watch.loggedIn(this);
+                listener.loggedIn(this);
             }
-            case NapsterEvent.Found e -> watch.found(this, e);
+            case NapsterEvent.Found e -> listener.found(this, e);
             case NapsterEvent.Accepted e -> {
-                if (!calls.accepted(e.where())) {
-                    watch.accepted(this, e.where());
+                if (!transfers.accepted(e.where())) {
+                    listener.accepted(this, e.where());
                 }
             }
             case NapsterEvent.Failed e -> {
-                calls.failed(e.what(), e.reason());
-                watch.failed(this, e.what(), e.reason());
+                transfers.failed(e.what(), e.reason());
+                listener.failed(this, e.what(), e.reason());
             }
             // The downloader connects and is then served.
             case NapsterEvent.Wanted e -> {}

@@ -5,7 +5,7 @@ import dev.starling.napster.NapsterEvent;
 import dev.starling.napster.NapsterMessage;
 import dev.starling.peer.World;
 import dev.starling.programs.TrafficCounter;
-import dev.starling.programs.napster.NapsterHub;
+import dev.starling.programs.napster.NapsterServerRunner;
 import dev.starling.programs.napster.NapsterPeer;
 import dev.starling.programs.transfer.Downloads;
 import dev.starling.testbed.Topology;
@@ -32,7 +32,7 @@ final class NapsterNet implements OverlayNet {
     private final SplittableRandom random;
     private final FileStock stock;
     private final Searches searches;
-    private final NapsterHub server;
+    private final NapsterServerRunner server;
     private final TreeMap<Integer, NapsterPeer> clients = new TreeMap<>();
     private final Map<Integer, Path> paths = new ConcurrentHashMap<>();
     private boolean serverUp = true;
@@ -46,7 +46,7 @@ final class NapsterNet implements OverlayNet {
         random = new SplittableRandom(settings.seed());
         stock = new FileStock(settings.peers());
         searches = new Searches(stock, random.split());
-        server = new NapsterHub(world, settings.listenHost(), random.split(), traffic);
+        server = new NapsterServerRunner(world, settings.listenHost(), random.split(), traffic);
     }
 
     @Override
@@ -62,7 +62,7 @@ final class NapsterNet implements OverlayNet {
                 stock.shared(shared),
                 random.split(),
                 traffic,
-                new NapsterPeer.Watch() {
+                new NapsterPeer.Listener() {
                     @Override
                     public void found(NapsterPeer peer, NapsterEvent.Found found) {
                         NapsterNet.this.found(peer, found);

@@ -30,12 +30,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files from one client to another, whoever has to make the connection. */
 @Timeout(60)
-class NapsterCallsTest {
+class NapsterTransfersTest {
     private static final int BYTES = 200_000;
     private static final String NAME = "moonlight sonata.mp3";
 
     private final SimulatedWorld world = SimulatedWorld.seeded(1);
-    private final NapsterHub hub = new NapsterHub(world, "0.0.0.0", new SplittableRandom(1), new TrafficCounter());
+    private final NapsterServerRunner hub = new NapsterServerRunner(world, "0.0.0.0", new SplittableRandom(1), new TrafficCounter());
     private final MemoryShare original = MemoryShare.filled(NAME, BYTES);
     private final SharedFiles shared = new SharedFiles(world, original, given -> {});
     private final List<NapsterMessage.Result> results = new ArrayList<>();
@@ -50,7 +50,7 @@ class NapsterCallsTest {
                 shared,
                 new SplittableRandom(2),
                 new TrafficCounter(),
-                new NapsterPeer.Watch() {
+                new NapsterPeer.Listener() {
                     @Override
                     public void found(NapsterPeer who, NapsterEvent.Found found) {
                         results.addAll(found.results());
@@ -69,7 +69,7 @@ class NapsterCallsTest {
                 world,
                 new FileFetch.Plan(wanted, MemoryShare.PIECE_BYTES, Optional.empty(), Downloads.napster(seeker.nick())),
                 into,
-                List.of(new FileFetch.Source(hub.address(), wanted, seeker.way(owner, NAME, BYTES))));
+                List.of(new FileFetch.Source(hub.address(), wanted, seeker.connector(owner, NAME, BYTES))));
     }
 
     @ParameterizedTest
@@ -103,7 +103,7 @@ class NapsterCallsTest {
                 .dial(
                         Multiaddr.of(hub.address(), "tcp"),
                         link -> {
-                            ByteLink made = ByteLink.begin(link, new NapsterTalk(message -> {}, () -> {}));
+                            ByteLink made = ByteLink.begin(link, new NapsterLinkHandler(message -> {}, () -> {}));
                             made.send(login);
                             made.send(ask.array());
                             return made;
@@ -142,14 +142,14 @@ class NapsterCallsTest {
         world.run(Duration.ofSeconds(2));
         world.bandwidth(2_000, 1 << 20);
         List<Integer> joined = new ArrayList<>();
-        NapsterMember anna = new NapsterMember(
+        NapsterSession anna = new NapsterSession(
                 world,
                 new NapsterPeer.Self("anna", Multiaddr.parse("/ip4/0.0.0.0/tcp/0"), false, true),
                 hub.address(),
                 Optional.of(shared),
                 unsaid -> {},
                 new SplittableRandom(3),
-                new NapsterMember.Watch() {
+                new NapsterSession.Listener() {
                     @Override
                     public void joined(int files) {
                         joined.add(files);

@@ -24,7 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Runs a Napster server in a world. */
-public final class NapsterHub implements AutoCloseable {
+public final class NapsterServerRunner implements AutoCloseable {
     private static final IpAddress NOWHERE = IpAddress.parse("0.0.0.0");
 
     /** The time within which a client must log in. */
@@ -38,12 +38,12 @@ public final class NapsterHub implements AutoCloseable {
     private final MachineRunner<OverlayInput<NapsterMessage, NapsterCommand>, OverlayOutput<NapsterMessage, NapsterEvent>>
             run;
 
-    public NapsterHub(World world, String listenHost, SplittableRandom random, TrafficCounter traffic) {
+    public NapsterServerRunner(World world, String listenHost, SplittableRandom random, TrafficCounter traffic) {
         this(world, Multiaddr.parse("/ip4/" + listenHost + "/tcp/0"), random, traffic);
     }
 
     /** Starts a server on a given address. */
-    public NapsterHub(World world, Multiaddr listen, SplittableRandom random, TrafficCounter traffic) {
+    public NapsterServerRunner(World world, Multiaddr listen, SplittableRandom random, TrafficCounter traffic) {
         this.traffic = traffic;
         NapsterServer server = new NapsterServer(NapsterConfig.DEFAULT, this::addressOf);
         run = new MachineRunner<>(world, server, new OverlayInput.Tick<>(), random, this::perform);
@@ -63,7 +63,7 @@ public final class NapsterHub implements AutoCloseable {
     private ByteLink taken(Link link) {
         int number = numbers.getAndIncrement();
         ByteLink made = ByteLink.begin(
-                link, new NapsterTalk(message -> run.submit(new OverlayInput.Received<>(number, message)), () -> {
+                link, new NapsterLinkHandler(message -> run.submit(new OverlayInput.Received<>(number, message)), () -> {
                     clients.remove(number);
                     run.submit(new OverlayInput.LinkDown<>(number));
                 }));

@@ -27,13 +27,13 @@ import java.util.regex.Pattern;
  * The transfer connections between Napster clients. A downloader dials the uploader; a firewalled uploader dials the
  * downloader instead.
  */
-final class NapsterCalls {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+final class NapsterTransfers {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** The SEND line. Its size field has no terminator, so the line is complete when the size equals the file's. */
-    private static final Pattern BRINGS = Pattern.compile("SEND ?([^\\s\"]{1,64}) \"([^\"]{1,512})\" (\\d{1,18})\\s*");
+    private static final Pattern SEND_LINE = Pattern.compile("SEND ?([^\\s\"]{1,64}) \"([^\"]{1,512})\" (\\d{1,18})\\s*");
 
-    private static final int BRINGS_MAX = 2_048;
+    private static final int SEND_LINE_BYTES_MAX = 2_048;
 
     private record Awaited(Way.Caller caller, long bytes) {}
 
@@ -41,17 +41,17 @@ final class NapsterCalls {
     private final NapsterPeer.Self self;
     private final Endpoint server;
     private final OwnFiles files;
-    private final Consumer<NapsterMessage> say;
+    private final Consumer<NapsterMessage> toServer;
     /** The pending downloads, by file and owner. */
     private final Map<String, Awaited> wanted = new ConcurrentHashMap<>();
 
-    NapsterCalls(
-            LinkDriver links, NapsterPeer.Self self, Endpoint server, OwnFiles files, Consumer<NapsterMessage> say) {
+    NapsterTransfers(
+            LinkDriver links, NapsterPeer.Self self, Endpoint server, OwnFiles files, Consumer<NapsterMessage> toServer) {
         this.links = links;
         this.self = self;
         this.server = server;
         this.files = files;
-        this.say = say;
+        this.toServer = toServer;
     }
 
     private static String key(String nick, String file) {
@@ -63,7 +63,7 @@ final class NapsterCalls {
      *
      * @param ask asks the server for the owner's address
      */
-    Way way(String nick, String file, long bytes, Runnable ask) {
+    Way connector(String nick, String file, long bytes, Runnable ask) {
         return caller -> {
             Awaited mine = new Awaited(caller, bytes);
             Awaited before = wanted.put(key(nick, file), mine);
@@ -76,7 +76,7 @@ final class NapsterCalls {
                         caller.unreachable(nick + " does not answer");
                     }
                 });
-                timer.at(links.home().nowNs() + PATIENCE.toNanos());
+                timer.at(links.home().nowNs() + TIMEOUT.toNanos());
             });
             ask.run();
         };
@@ -94,7 +94,7 @@ final class NapsterCalls {
                 return vain != null;
             }
             if (wanted.containsKey(key)) {
-                say.accept(NapsterCodec.askCall(where.nick(), where.file()));
+                toServer.accept(NapsterCodec.askCall(where.nick(), where.file()));
                 return true;
             }
             return false;
@@ -130,13 +130,13 @@ final class NapsterCalls {
     }
 
     /** Handles the server's request to push a file. Returns false for any other message. */
-    boolean asked(NapsterMessage.Other message) {
+    boolean onPushRequest(NapsterMessage.Other message) {
         return NapsterCodec.callAsked(message)
                 .map(where -> {
                     Endpoint other = new Endpoint(where.ip(), where.port());
                     files.offered().forEach((number, file) -> {
                         if (file.name().equals(where.file()) && other.port() != 0 && mayConnect(other)) {
-                            bring(other, number, file);
+                            push(other, number, file);
                         }
                     });
                     return true;
@@ -144,7 +144,7 @@ final class NapsterCalls {
                 .orElse(false);
     }
 
-    private void bring(Endpoint other, long number, Offered file) {
+    private void push(Endpoint other, long number, Offered file) {
         TimedDial.begin(
                 links,
                 other,
@@ -165,7 +165,7 @@ final class NapsterCalls {
     }
 
     /** Returns the handler for an inbound connection, which requests or delivers a file. */
-    ByteLink.Handler taken() {
+    ByteLink.Handler inbound() {
         return new Greeting();
     }
 
@@ -174,7 +174,7 @@ final class NapsterCalls {
 
         @Override
         public void begin(ByteLink link) {
-            link.abortAfter(PATIENCE);
+            link.abortAfter(TIMEOUT);
             link.send(new byte[] {'1'});
         }
 
@@ -190,10 +190,10 @@ final class NapsterCalls {
                 link.become(UploadTalk.napster(files, NapsterUpload.greeted(files.offered())));
                 return;
             }
-            if (words.length() > BRINGS_MAX) {
-                throw new IllegalArgumentException("more than " + BRINGS_MAX + " bytes behind SEND");
+            if (words.length() > SEND_LINE_BYTES_MAX) {
+                throw new IllegalArgumentException("more than " + SEND_LINE_BYTES_MAX + " bytes behind SEND");
             }
-            Matcher brings = BRINGS.matcher(words);
+            Matcher brings = SEND_LINE.matcher(words);
             String key = brings.matches() ? key(brings.group(1), brings.group(2)) : "";
             Awaited mine = wanted.get(key);
             if (mine != null && mine.bytes == Long.parseLong(brings.group(3)) && wanted.remove(key, mine)) {

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A user's session with a Napster server. It shares a folder, searches, and reconnects when the server returns. */
-public final class NapsterMember implements AutoCloseable {
+public final class NapsterSession implements AutoCloseable {
     private static final Duration AGAIN = Duration.ofSeconds(5);
 
     /**
@@ -31,10 +31,10 @@ public final class NapsterMember implements AutoCloseable {
      */
     private static final int LINK = 600;
 
-    private static final int LINK_TOLD = 601;
+    private static final int LINK_RESPONSE = 601;
 
     /** Receives the session's events, on any thread. */
-    public interface Watch {
+    public interface Listener {
         void found(FoundFile file);
 
         /** Reports that the latest search is complete. */
@@ -54,11 +54,11 @@ public final class NapsterMember implements AutoCloseable {
     }
 
     private final World world;
-    private final Watch watch;
+    private final Listener listener;
     private final int files;
     private final NapsterPeer peer;
     private volatile boolean over;
-    private volatile boolean told;
+    private volatile boolean outageReported;
     private volatile boolean joined;
     /** The share messages that the server is still processing. */
     private final AtomicReference<@Nullable Offers> offers = new AtomicReference<>();
@@ -74,19 +74,19 @@ public final class NapsterMember implements AutoCloseable {
     /**
      * Creates a session without logging in.
      *
-     * @param unsaid receives a message for each file that Napster cannot name
+     * @param skipped receives a message for each file that Napster cannot name
      */
-    public NapsterMember(
+    public NapsterSession(
             World world,
             NapsterPeer.Self self,
             Endpoint server,
             Optional<SharedFiles> shared,
-            Consumer<String> unsaid,
+            Consumer<String> skipped,
             SplittableRandom random,
-            Watch watch) {
+            Listener listener) {
         this.world = world;
-        this.watch = watch;
-        List<NapsterMessage.Tune> tunes = shared.map(all -> all.tunes(unsaid)).orElse(List.of());
+        this.listener = listener;
+        List<NapsterMessage.Tune> tunes = shared.map(all -> all.tunes(skipped)).orElse(List.of());
         files = tunes.size();
         peer = new NapsterPeer(
                 world,
@@ -97,7 +97,7 @@ public final class NapsterMember implements AutoCloseable {
                 shared.<OwnFiles>map(all -> all).orElse(OwnFiles.NONE),
                 random,
                 new TrafficCounter(),
-                new Told());
+                new PeerEvents());
     }
 
     public void join() {
@@ -117,13 +117,13 @@ public final class NapsterMember implements AutoCloseable {
         return Downloads.napster(peer.nick());
     }
 
-    private final class Told implements NapsterPeer.Watch {
+    private final class PeerEvents implements NapsterPeer.Listener {
         @Override
         public void found(NapsterPeer who, NapsterEvent.Found found) {
             for (NapsterMessage.Result result : found.results()) {
                 String path = result.tune().file();
                 long bytes = result.tune().size();
-                watch.found(new FoundFile(
+                listener.found(new FoundFile(
                         NapsterCodec.readable(
                                 path.substring(Math.max(path.lastIndexOf('/'), path.lastIndexOf('\\')) + 1)),
                         bytes,
@@ -132,9 +132,9 @@ public final class NapsterMember implements AutoCloseable {
                         new FileFetch.Source(
                                 new Endpoint(result.ip(), 0),
                                 new Downloads.Wanted(0, path, bytes),
-                                who.way(result.nick(), path, bytes))));
+                                who.connector(result.nick(), path, bytes))));
             }
-            watch.searched();
+            listener.searched();
         }
 
         @Override
@@ -144,7 +144,7 @@ public final class NapsterMember implements AutoCloseable {
 
         @Override
         public void loggedIn(NapsterPeer who) {
-            told = false;
+            outageReported = false;
             joined = true;
             Offers these = new Offers();
             offers.set(these);
@@ -152,7 +152,7 @@ public final class NapsterMember implements AutoCloseable {
                 taken(these, true);
                 return;
             }
-            who.say(new NapsterMessage.Other(LINK, who.nick()));
+            who.send(new NapsterMessage.Other(LINK, who.nick()));
             world.spawn("waits for the server", () -> {
                 world.sleep(NapsterClient.TIMEOUT);
                 taken(these, false);
@@ -160,12 +160,12 @@ public final class NapsterMember implements AutoCloseable {
         }
 
         @Override
-        public void heard(NapsterPeer who, NapsterMessage message) {
+        public void onMessage(NapsterPeer who, NapsterMessage message) {
             Offers these = offers.get();
             if (these != null && message instanceof NapsterMessage.Refused refusal) {
                 these.refused.incrementAndGet();
                 these.why = NapsterCodec.readable(refusal.text());
-            } else if (these != null && message instanceof NapsterMessage.Other other && other.type() == LINK_TOLD) {
+            } else if (these != null && message instanceof NapsterMessage.Other other && other.type() == LINK_RESPONSE) {
                 taken(these, true);
             }
         }
@@ -176,13 +176,13 @@ public final class NapsterMember implements AutoCloseable {
             }
             int refused = answered ? Math.min(files, these.refused.get()) : 0;
             if (!answered) {
-                watch.notTaken("the server has not said within " + NapsterClient.TIMEOUT.toSeconds()
+                listener.notTaken("the server has not said within " + NapsterClient.TIMEOUT.toSeconds()
                         + " s whether it has taken the files");
             } else if (refused > 0) {
-                watch.notTaken("the server has refused " + refused + " of " + files + " files: " + these.why);
+                listener.notTaken("the server has refused " + refused + " of " + files + " files: " + these.why);
             }
             taken = true;
-            watch.joined(files - refused);
+            listener.joined(files - refused);
         }
 
         @Override
@@ -192,9 +192,9 @@ public final class NapsterMember implements AutoCloseable {
             if (over) {
                 return;
             }
-            if (!told) {
-                told = true;
-                watch.alone(why);
+            if (!outageReported) {
+                outageReported = true;
+                listener.alone(why);
             }
             world.spawn("joins again", () -> {
                 world.sleep(AGAIN);
@@ -211,9 +211,9 @@ public final class NapsterMember implements AutoCloseable {
                 who.leave();
             } else if (what.equals("login")) {
                 over = true;
-                watch.refused(why);
+                listener.refused(why);
             } else {
-                watch.searched();
+                listener.searched();
             }
         }
     }

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  *
  * @param gone called when the link has closed
  */
-record NapsterTalk(Consumer<? super NapsterMessage> received, Runnable gone) implements ByteLink.Handler {
+record NapsterLinkHandler(Consumer<? super NapsterMessage> received, Runnable gone) implements ByteLink.Handler {
     @Override
     public void received(ByteLink link, ByteBuffer data) {
         for (NapsterMessage next = NapsterCodec.read(data); next != null; next = NapsterCodec.read(data)) {
