@@ -23,19 +23,19 @@ import java.util.function.Function;
  */
 final class SpreadMachine<M, E extends EpidemicEvent>
         implements Machine<
-                OverlayInput<SpreadFrame, SpreadMachine.Order>, OverlayOutput<SpreadFrame, SpreadMachine.Told>> {
+                OverlayInput<SpreadFrame, SpreadMachine.Command>, OverlayOutput<SpreadFrame, SpreadMachine.Event>> {
     /** A command for the machine. */
-    sealed interface Order {
-        record Member(MembershipCommand command) implements Order {}
+    sealed interface Command {
+        record Member(MembershipCommand command) implements Command {}
 
-        record Spread(Publish publish) implements Order {}
+        record Spread(Publish publish) implements Command {}
     }
 
     /** An event from the machine. */
-    sealed interface Told {
-        record Linked(MembershipEvent change) implements Told {}
+    sealed interface Event {
+        record Linked(MembershipEvent change) implements Event {}
 
-        record Came(Delivered delivered) implements Told {}
+        record Delivery(Delivered delivered) implements Event {}
     }
 
     /**
@@ -44,15 +44,15 @@ final class SpreadMachine<M, E extends EpidemicEvent>
      * @param framed wraps a message in a frame
      * @param unframed unwraps a frame, or returns empty if it belongs to another protocol
      */
-    record Spreading<M, E extends EpidemicEvent>(
+    record BroadcastProtocol<M, E extends EpidemicEvent>(
             Machine<OverlayInput<M, Publish>, OverlayOutput<M, E>> machine,
             Function<M, SpreadFrame> framed,
             Function<SpreadFrame, Optional<M>> unframed) {}
 
     private final HyParViewMachine members;
-    private final Spreading<M, E> spreading;
+    private final BroadcastProtocol<M, E> spreading;
 
-    SpreadMachine(HyParViewMachine members, Spreading<M, E> spreading) {
+    SpreadMachine(HyParViewMachine members, BroadcastProtocol<M, E> spreading) {
         this.members = members;
         this.spreading = spreading;
     }
@@ -63,9 +63,9 @@ final class SpreadMachine<M, E extends EpidemicEvent>
     }
 
     @Override
-    public void handle(OverlayInput<SpreadFrame, Order> input, Env<? super OverlayOutput<SpreadFrame, Told>> env) {
+    public void handle(OverlayInput<SpreadFrame, Command> input, Env<? super OverlayOutput<SpreadFrame, Event>> env) {
         switch (input) {
-            case OverlayInput.Received<SpreadFrame, Order> in -> {
+            case OverlayInput.Received<SpreadFrame, Command> in -> {
                 if (in.message() instanceof SpreadFrame.Overlay frame) {
                     members(new OverlayInput.Received<>(in.from(), frame.message()), env);
                 } else {
@@ -75,21 +75,21 @@ final class SpreadMachine<M, E extends EpidemicEvent>
                             .ifPresent(message -> spread(new OverlayInput.Received<>(in.from(), message), env));
                 }
             }
-            case OverlayInput.Command<SpreadFrame, Order> in -> {
+            case OverlayInput.Command<SpreadFrame, Command> in -> {
                 switch (in.command()) {
-                    case Order.Member order -> members(new OverlayInput.Command<>(order.command()), env);
-                    case Order.Spread order -> spread(new OverlayInput.Command<>(order.publish()), env);
+                    case Command.Member order -> members(new OverlayInput.Command<>(order.command()), env);
+                    case Command.Spread order -> spread(new OverlayInput.Command<>(order.publish()), env);
                 }
             }
-            case OverlayInput.Tick<SpreadFrame, Order> in -> tick(env);
+            case OverlayInput.Tick<SpreadFrame, Command> in -> tick(env);
             // Links come from HyParView's handshake, not from streams.
-            case OverlayInput.LinkUp<SpreadFrame, Order> in -> {}
-            case OverlayInput.LinkDown<SpreadFrame, Order> in -> members(new OverlayInput.LinkDown<>(in.peer()), env);
+            case OverlayInput.LinkUp<SpreadFrame, Command> in -> {}
+            case OverlayInput.LinkDown<SpreadFrame, Command> in -> members(new OverlayInput.LinkDown<>(in.peer()), env);
         }
     }
 
     /** Ticks only the machine whose deadline has passed, because gossip runs a round on every tick. */
-    private void tick(Env<? super OverlayOutput<SpreadFrame, Told>> env) {
+    private void tick(Env<? super OverlayOutput<SpreadFrame, Event>> env) {
         if (members.deadlineNs() <= env.nowNs()) {
             members(new OverlayInput.Tick<>(), env);
         }
@@ -100,19 +100,19 @@ final class SpreadMachine<M, E extends EpidemicEvent>
 
     private void members(
             OverlayInput<HyParViewMessage, MembershipCommand> input,
-            Env<? super OverlayOutput<SpreadFrame, Told>> env) {
+            Env<? super OverlayOutput<SpreadFrame, Event>> env) {
         Env<OverlayOutput<HyParViewMessage, MembershipEvent>> own = env.as(out -> {
             switch (out) {
                 case OverlayOutput.Send<HyParViewMessage, MembershipEvent> send ->
                     env.out(new OverlayOutput.Send<>(send.to(), new SpreadFrame.Overlay(send.message())));
-                case OverlayOutput.Notify<HyParViewMessage, MembershipEvent> told -> changed(told.event(), env);
+                case OverlayOutput.Notify<HyParViewMessage, MembershipEvent> notification -> changed(notification.event(), env);
             }
         });
         members.handle(input, own);
     }
 
-    private void changed(MembershipEvent event, Env<? super OverlayOutput<SpreadFrame, Told>> env) {
-        env.out(new OverlayOutput.Notify<>(new Told.Linked(event)));
+    private void changed(MembershipEvent event, Env<? super OverlayOutput<SpreadFrame, Event>> env) {
+        env.out(new OverlayOutput.Notify<>(new Event.Linked(event)));
         switch (event) {
             case MembershipEvent.Up up -> spread(new OverlayInput.LinkUp<>(up.peer()), env);
             case MembershipEvent.Down down -> spread(new OverlayInput.LinkDown<>(down.peer()), env);
@@ -120,21 +120,21 @@ final class SpreadMachine<M, E extends EpidemicEvent>
         }
     }
 
-    private void spread(OverlayInput<M, Publish> input, Env<? super OverlayOutput<SpreadFrame, Told>> env) {
+    private void spread(OverlayInput<M, Publish> input, Env<? super OverlayOutput<SpreadFrame, Event>> env) {
         Env<OverlayOutput<M, E>> own = env.as(out -> {
             switch (out) {
                 case OverlayOutput.Send<M, E> send ->
                     env.out(new OverlayOutput.Send<>(
                             send.to(), spreading.framed().apply(send.message())));
-                case OverlayOutput.Notify<M, E> told -> came(told.event(), env);
+                case OverlayOutput.Notify<M, E> notification -> came(notification.event(), env);
             }
         });
         spreading.machine().handle(input, own);
     }
 
-    private static void came(EpidemicEvent event, Env<? super OverlayOutput<SpreadFrame, Told>> env) {
+    private static void came(EpidemicEvent event, Env<? super OverlayOutput<SpreadFrame, Event>> env) {
         switch (event) {
-            case Delivered delivered -> env.out(new OverlayOutput.Notify<>(new Told.Came(delivered)));
+            case Delivered delivered -> env.out(new OverlayOutput.Notify<>(new Event.Delivery(delivered)));
             case Retired retired -> {}
         }
     }

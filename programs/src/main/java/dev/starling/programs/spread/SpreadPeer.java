@@ -45,14 +45,14 @@ public final class SpreadPeer implements AutoCloseable {
     /** The total shuffle rate of all peers. Each shuffle may open a connection, which dominates the CPU time. */
     private static final int SHUFFLES_PER_SECOND = 20;
 
-    private static final int BRINGERS_MAX = 64;
+    private static final int FIRST_SENDERS_MAX = 64;
     private static final Duration PERIOD_MIN = Duration.ofSeconds(2);
     /** Ten rounds per second. An item is pushed for one second, and can be pulled while it is stored. */
     private static final GossipConfig GOSSIP = new GossipConfig(
             GossipConfig.Mode.PUSH_PULL, 1, 10, Duration.ofMillis(100).toNanos(), 32, 1024);
 
     /** The broadcast protocol. */
-    public enum Way {
+    public enum Protocol {
         /** Push–pull gossip. */
         GOSSIP,
         /** Plumtree, which prunes a flood to a spanning tree. */
@@ -70,17 +70,17 @@ public final class SpreadPeer implements AutoCloseable {
      * @param peers the expected number of peers, which determines the shuffle period
      * @param listenHost the address to bind
      */
-    public record Settings(Way way, int peers, String listenHost) {}
+    public record Settings(Protocol protocol, int peers, String listenHost) {}
 
     public final int number;
     public final Peer peer;
     private final World world;
     private final TrafficCounter traffic;
-    private final PeerNumbers book;
+    private final PeerNumbers numbers;
     private final SpreadCodec codec;
     private final StreamLinks links;
     private final MachineRunner<
-                    OverlayInput<SpreadFrame, SpreadMachine.Order>, OverlayOutput<SpreadFrame, SpreadMachine.Told>>
+                    OverlayInput<SpreadFrame, SpreadMachine.Command>, OverlayOutput<SpreadFrame, SpreadMachine.Event>>
             run;
     private final Set<Integer> neighbours = new ConcurrentSkipListSet<>();
     private final BiConsumer<? super SpreadPeer, ? super Delivered> delivered;
@@ -88,12 +88,12 @@ public final class SpreadPeer implements AutoCloseable {
     private final Duration period;
     private final AtomicBoolean alone = new AtomicBoolean();
     /** The neighbour that first delivered each recent item. */
-    private final Map<Long, Integer> bringers = new LinkedHashMap<>() {
+    private final Map<Long, Integer> firstSenders = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1;
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<Long, Integer> eldest) {
-            return size() > BRINGERS_MAX;
+            return size() > FIRST_SENDERS_MAX;
         }
     };
 
@@ -122,15 +122,15 @@ public final class SpreadPeer implements AutoCloseable {
         period = period(settings.peers());
         peer = world.peer(options ->
                 options.srp(false).label("peer-" + number).listen("/ip4/" + settings.listenHost() + "/tcp/0"));
-        book = new PeerNumbers(peer.addresses().getFirst());
-        codec = new SpreadCodec(book);
+        numbers = new PeerNumbers(peer.addresses().getFirst());
+        codec = new SpreadCodec(numbers);
         HyParViewMachine members = new HyParViewMachine(
                 HyParViewConfig.DEFAULT.times(
                         period.toNanos(), HyParViewConfig.DEFAULT.answerNs(), HyParViewConfig.DEFAULT.refreshNs()),
                 PeerNumbers.SELF);
         run = new MachineRunner<>(
                 world,
-                settings.way() == Way.PLUMTREE
+                settings.protocol() == Protocol.PLUMTREE
                         ? new SpreadMachine<>(members, tree())
                         : new SpreadMachine<>(members, gossip(members.view(), world.elapsed(), random)),
                 new OverlayInput.Tick<>(),
@@ -139,8 +139,8 @@ public final class SpreadPeer implements AutoCloseable {
         links = new StreamLinks(
                 world,
                 peer,
-                "/starling/" + settings.way() + "/1",
-                book,
+                "/starling/" + settings.protocol() + "/1",
+                numbers,
                 period.multipliedBy(5).dividedBy(2),
                 new StreamLinks.Receiver() {
                     @Override
@@ -165,18 +165,18 @@ public final class SpreadPeer implements AutoCloseable {
         return period.compareTo(PERIOD_MIN) < 0 ? PERIOD_MIN : period;
     }
 
-    private static SpreadMachine.Spreading<GossipMessage, EpidemicEvent> gossip(
+    private static SpreadMachine.BroadcastProtocol<GossipMessage, EpidemicEvent> gossip(
             View view, Duration now, SplittableRandom random) {
         // The rounds of different peers start at different times, as in a real network.
         long firstNs = now.toNanos() + 1 + random.nextLong(GOSSIP.periodNs());
-        return new SpreadMachine.Spreading<>(
+        return new SpreadMachine.BroadcastProtocol<>(
                 new GossipMachine(GOSSIP, view, firstNs),
                 SpreadFrame.Gossip::new,
                 frame -> frame instanceof SpreadFrame.Gossip gossip ? Optional.of(gossip.message()) : Optional.empty());
     }
 
-    private static SpreadMachine.Spreading<PlumtreeMessage, Delivered> tree() {
-        return new SpreadMachine.Spreading<>(
+    private static SpreadMachine.BroadcastProtocol<PlumtreeMessage, Delivered> tree() {
+        return new SpreadMachine.BroadcastProtocol<>(
                 new PlumtreeMachine(PlumtreeConfig.DEFAULT),
                 SpreadFrame.Tree::new,
                 frame -> frame instanceof SpreadFrame.Tree tree ? Optional.of(tree.message()) : Optional.empty());
@@ -184,23 +184,23 @@ public final class SpreadPeer implements AutoCloseable {
 
     /** Returns the peer's address with its peer id. */
     public Multiaddr address() {
-        return book.address(PeerNumbers.SELF);
+        return numbers.address(PeerNumbers.SELF);
     }
 
     /** Joins the overlay through a member. The first peer passes its own address. */
     public void join(Multiaddr contact) {
         run.submit(new OverlayInput.Command<>(
-                new SpreadMachine.Order.Member(new MembershipCommand.Join(book.number(contact)))));
+                new SpreadMachine.Command.Member(new MembershipCommand.Join(numbers.number(contact)))));
     }
 
     public void publish(Item item) {
-        run.submit(new OverlayInput.Command<>(new SpreadMachine.Order.Spread(new Publish(item))));
+        run.submit(new OverlayInput.Command<>(new SpreadMachine.Command.Spread(new Publish(item))));
     }
 
     /** Returns the peers in HyParView's active view. */
     public Set<PeerId> neighbours() {
         return neighbours.stream()
-                .map(book::address)
+                .map(numbers::address)
                 .flatMap(address -> address.peerId().stream())
                 .collect(Collectors.toCollection(TreeSet::new));
     }
@@ -209,8 +209,8 @@ public final class SpreadPeer implements AutoCloseable {
         item(frame).ifPresent(item -> {
             // The count is corrected if the item turns out to be new.
             traffic.addDuplicates(1);
-            synchronized (bringers) {
-                bringers.putIfAbsent(item.id(), from);
+            synchronized (firstSenders) {
+                firstSenders.putIfAbsent(item.id(), from);
             }
         });
         run.submit(new OverlayInput.Received<>(from, frame));
@@ -231,24 +231,24 @@ public final class SpreadPeer implements AutoCloseable {
     }
 
     /** Returns the neighbour that first delivered a recent item, or empty if it was published here. */
-    public Optional<PeerId> bringer(long item) {
-        synchronized (bringers) {
-            return Optional.ofNullable(bringers.get(item))
-                    .flatMap(from -> book.address(from).peerId());
+    public Optional<PeerId> firstSender(long item) {
+        synchronized (firstSenders) {
+            return Optional.ofNullable(firstSenders.get(item))
+                    .flatMap(from -> numbers.address(from).peerId());
         }
     }
 
-    private void perform(OverlayOutput<SpreadFrame, SpreadMachine.Told> output) {
+    private void perform(OverlayOutput<SpreadFrame, SpreadMachine.Event> output) {
         switch (output) {
-            case OverlayOutput.Send<SpreadFrame, SpreadMachine.Told> send -> {
+            case OverlayOutput.Send<SpreadFrame, SpreadMachine.Event> send -> {
                 byte[] frame = codec.encode(send.message());
                 traffic.sent(StreamLinks.sizeOf(frame));
                 links.send(send.to(), frame);
             }
-            case OverlayOutput.Notify<SpreadFrame, SpreadMachine.Told> told -> {
-                switch (told.event()) {
-                    case SpreadMachine.Told.Linked linked -> changed(linked.change());
-                    case SpreadMachine.Told.Came came -> {
+            case OverlayOutput.Notify<SpreadFrame, SpreadMachine.Event> notification -> {
+                switch (notification.event()) {
+                    case SpreadMachine.Event.Linked linked -> changed(linked.change());
+                    case SpreadMachine.Event.Delivery came -> {
                         if (came.delivered().hops() > 0) {
                             traffic.addDuplicates(-1);
                         }
@@ -264,20 +264,20 @@ public final class SpreadPeer implements AutoCloseable {
             case MembershipEvent.Up up -> neighbours.add(up.peer());
             case MembershipEvent.Down down -> {
                 neighbours.remove(down.peer());
-                beginAnewIfAlone();
+                rejoinIfAlone();
             }
             case MembershipEvent.Suspected suspected -> {}
         }
     }
 
-    private void beginAnewIfAlone() {
+    private void rejoinIfAlone() {
         if (!closed && neighbours.isEmpty() && !contacts.isEmpty() && alone.compareAndSet(false, true)) {
-            world.spawn("peer " + number + " is alone", this::beginAnew);
+            world.spawn("peer " + number + " is alone", this::rejoin);
         }
     }
 
     /** Rejoins through the contacts. HyParView would use its passive view, which is empty for a new peer. */
-    private void beginAnew() {
+    private void rejoin() {
         try {
             for (int i = 0; !closed; i++) {
                 world.sleep(period);
@@ -292,7 +292,7 @@ public final class SpreadPeer implements AutoCloseable {
         }
         alone.set(false);
         // The last neighbour may have left since the check.
-        beginAnewIfAlone();
+        rejoinIfAlone();
     }
 
     /** Stops at once, as if the process had been killed. Other peers notice only the failed streams. */

@@ -14,7 +14,7 @@ class SpreadPeerTest {
     /** Silence would tell as well, after six seconds; a socket that closes tells within a round trip. */
     @Test
     void a_neighbour_that_dies_is_missed_at_once() {
-        SpreadPeer.Settings settings = new SpreadPeer.Settings(SpreadPeer.Way.PLUMTREE, 3, "0.0.0.0");
+        SpreadPeer.Settings settings = new SpreadPeer.Settings(SpreadPeer.Protocol.PLUMTREE, 3, "0.0.0.0");
         try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
             List<SpreadPeer> peers = new ArrayList<>();
             for (int i = 0; i < 3; i++) {

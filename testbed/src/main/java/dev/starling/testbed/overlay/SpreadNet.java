@@ -39,7 +39,7 @@ final class SpreadNet implements OverlayNet {
 
     SpreadNet(World world, OverlaySettings settings, TrafficCounter traffic) {
         this.world = world;
-        SpreadPeer.Way way = settings.kind() == OverlayKind.PLUMTREE ? SpreadPeer.Way.PLUMTREE : SpreadPeer.Way.GOSSIP;
+        SpreadPeer.Protocol way = settings.kind() == OverlayKind.PLUMTREE ? SpreadPeer.Protocol.PLUMTREE : SpreadPeer.Protocol.GOSSIP;
         own = new SpreadPeer.Settings(way, settings.peers(), settings.listenHost());
         this.traffic = traffic;
         random = new SplittableRandom(settings.seed());
@@ -69,7 +69,7 @@ final class SpreadNet implements OverlayNet {
         if (round != null && peer.number != round.source()) {
             long nowNs = world.elapsed().toNanos();
             round.arrivals().note(peer.number, nowNs - round.path().beganNs, delivered.hops());
-            peer.bringer(delivered.item().id())
+            peer.firstSender(delivered.item().id())
                     .map(numbers::get)
                     .ifPresent(via -> round.path().step(nowNs, via, peer.number, delivered.hops(), 0));
         }
