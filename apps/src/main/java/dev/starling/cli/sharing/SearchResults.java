@@ -4,7 +4,7 @@ import dev.starling.cli.frame.ByteSize;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.TerminalText;
 import dev.starling.peer.World;
-import dev.starling.programs.transfer.FileFetch;
+import dev.starling.programs.transfer.FileDownload;
 import dev.starling.programs.transfer.FoundFile;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,8 +73,8 @@ final class SearchResults {
     }
 
     /** Returns all sources of the same file, this result's owner first. */
-    synchronized List<FileFetch.Source> sources(FoundFile wanted) {
-        List<FileFetch.Source> sources = new ArrayList<>();
+    synchronized List<FileDownload.Source> sources(FoundFile wanted) {
+        List<FileDownload.Source> sources = new ArrayList<>();
         sources.add(wanted.source());
         all.values().stream()
                 .filter(other -> !other.equals(wanted)

@@ -17,7 +17,7 @@ import dev.starling.cli.send.TransferProgressLine;
 import dev.starling.peer.PeerException;
 import dev.starling.peer.World;
 import dev.starling.programs.transfer.Downloads;
-import dev.starling.programs.transfer.FileFetch;
+import dev.starling.programs.transfer.FileDownload;
 import dev.starling.programs.transfer.FoundFile;
 import dev.starling.programs.transfer.SharedFiles;
 import dev.starling.text.Texts;
@@ -229,10 +229,10 @@ final class SharingSession {
         try {
             Listing listing = Listing.file(found.name(), found.bytes(), 0, 0);
             FileAccess.DownloadTarget to = place(found, listing);
-            Downloads.Wanted wanted = new Downloads.Wanted(0, found.name(), found.bytes());
-            try (FileFetch fetch = FileFetch.begin(
+            Downloads.RemoteFile wanted = new Downloads.RemoteFile(0, found.name(), found.bytes());
+            try (FileDownload fetch = FileDownload.begin(
                             world,
-                            new FileFetch.Plan(wanted, listing.pieceBytes(), found.sha1(), network.protocol()),
+                            new FileDownload.Plan(wanted, listing.pieceBytes(), found.sha1(), network.protocol()),
                             to.store().part(listing),
                             findings.sources(found));
                     TransferProgressLine _ = TransferProgressLine.begin(shell, console.json(), fetch::progress)) {

@@ -10,9 +10,9 @@ import dev.starling.gnutella.Library;
 import dev.starling.peer.World;
 import dev.starling.programs.TrafficCounter;
 import dev.starling.programs.transfer.Downloads;
-import dev.starling.programs.transfer.FileFetch;
+import dev.starling.programs.transfer.FileDownload;
 import dev.starling.programs.transfer.FoundFile;
-import dev.starling.programs.transfer.OwnFiles;
+import dev.starling.programs.transfer.ServedFiles;
 import dev.starling.programs.transfer.SharedFiles;
 import java.time.Duration;
 import java.util.List;
@@ -99,7 +99,7 @@ public final class GnutellaClient implements AutoCloseable {
                 settings.position.role,
                 new Servent.Settings(settings.listen, true, settings.nearby, settings.firewalled, PAUSE),
                 shared.<Library>map(files -> files).orElse(Library.EMPTY),
-                shared.<OwnFiles>map(files -> files).orElse(OwnFiles.NONE),
+                shared.<ServedFiles>map(files -> files).orElse(ServedFiles.NONE),
                 random.split(),
                 new TrafficCounter(),
                 () -> settings.first,
@@ -133,14 +133,14 @@ public final class GnutellaClient implements AutoCloseable {
                 return;
             }
             for (Result result : hit.results()) {
-                Downloads.Wanted wanted =
-                        new Downloads.Wanted(result.index(), result.name().text(), result.size());
+                Downloads.RemoteFile wanted =
+                        new Downloads.RemoteFile(result.index(), result.name().text(), result.size());
                 listener.found(new FoundFile(
                         wanted.name(),
                         wanted.bytes(),
                         hit.address().toString(),
                         result.sha1(),
-                        new FileFetch.Source(hit.address(), wanted, who.connector(hit, result.index()))));
+                        new FileDownload.Source(hit.address(), wanted, who.connector(hit, result.index()))));
             }
         }
 

@@ -7,9 +7,9 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.programs.ByteLink;
 import dev.starling.programs.TimedDial;
-import dev.starling.programs.transfer.OwnFiles;
-import dev.starling.programs.transfer.UploadTalk;
-import dev.starling.programs.transfer.Way;
+import dev.starling.programs.transfer.ServedFiles;
+import dev.starling.programs.transfer.UploadHandler;
+import dev.starling.programs.transfer.SourceConnector;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Locale;
@@ -35,9 +35,9 @@ final class PushConnections {
 
     private final LinkDriver links;
     private final Guid self;
-    private final OwnFiles files;
+    private final ServedFiles files;
     private final Predicate<Endpoint> permitted;
-    private final Map<String, Way.Caller> waiting = new ConcurrentHashMap<>();
+    private final Map<String, SourceConnector.Caller> waiting = new ConcurrentHashMap<>();
     private final AtomicInteger calling = new AtomicInteger();
 
     /**
@@ -45,7 +45,7 @@ final class PushConnections {
      *
      * @param permitted the filter for addresses that untrusted peers supply
      */
-    PushConnections(LinkDriver links, Guid self, OwnFiles files, Predicate<Endpoint> permitted) {
+    PushConnections(LinkDriver links, Guid self, ServedFiles files, Predicate<Endpoint> permitted) {
         this.links = links;
         this.self = self;
         this.files = files;
@@ -58,7 +58,7 @@ final class PushConnections {
      *
      * @param ask sends the Push message
      */
-    Way connector(QueryHit hit, LongConsumer ask, long index) {
+    SourceConnector connector(QueryHit hit, LongConsumer ask, long index) {
         return caller -> {
             if (hit.firewalled() || !permitted.test(hit.address())) {
                 await(hit, caller, ask, index);
@@ -67,14 +67,14 @@ final class PushConnections {
             TimedDial.begin(
                     links,
                     hit.address(),
-                    link -> ByteLink.begin(link, caller.talk(false)),
+                    link -> ByteLink.begin(link, caller.handler(false)),
                     (code, reason) -> await(hit, caller, ask, index));
         };
     }
 
-    private void await(QueryHit hit, Way.Caller caller, LongConsumer ask, long index) {
+    private void await(QueryHit hit, SourceConnector.Caller caller, LongConsumer ask, long index) {
         String servent = hit.servent().toString();
-        Way.Caller before = waiting.put(servent, caller);
+        SourceConnector.Caller before = waiting.put(servent, caller);
         if (before != null) {
             before.unreachable("another file of the same owner was asked for");
         }
@@ -99,8 +99,8 @@ final class PushConnections {
     /** Handles the GIV line of an inbound connection. Returns null if no push was requested from that servent. */
     ByteLink.@Nullable Handler onGiv(String givLine) {
         Matcher who = GIV_LINE.matcher(givLine);
-        Way.Caller caller = who.matches() ? waiting.remove(who.group(1).toLowerCase(Locale.ROOT)) : null;
-        return caller == null ? null : caller.talk(true);
+        SourceConnector.Caller caller = who.matches() ? waiting.remove(who.group(1).toLowerCase(Locale.ROOT)) : null;
+        return caller == null ? null : caller.handler(true);
     }
 
     /**
@@ -121,7 +121,7 @@ final class PushConnections {
                 link -> {
                     calling.decrementAndGet();
                     String givLine = "GIV " + index + ":" + self.toString().toUpperCase(Locale.ROOT) + "/file\n\n";
-                    ByteLink made = ByteLink.begin(link, UploadTalk.gnutella(files));
+                    ByteLink made = ByteLink.begin(link, UploadHandler.gnutella(files));
                     made.send(givLine.getBytes(StandardCharsets.UTF_8));
                     return made;
                 },

@@ -28,9 +28,9 @@ import dev.starling.programs.ByteLink;
 import dev.starling.programs.MachineRunner;
 import dev.starling.programs.TimedDial;
 import dev.starling.programs.TrafficCounter;
-import dev.starling.programs.transfer.OwnFiles;
-import dev.starling.programs.transfer.UploadTalk;
-import dev.starling.programs.transfer.Way;
+import dev.starling.programs.transfer.ServedFiles;
+import dev.starling.programs.transfer.UploadHandler;
+import dev.starling.programs.transfer.SourceConnector;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,7 +129,7 @@ public final class Servent implements AutoCloseable {
     /** The advertised address. With a wildcard listener, it is learned from neighbours. */
     private volatile Endpoint advertised;
 
-    private final OwnFiles files;
+    private final ServedFiles files;
     private final TrafficCounter traffic;
     private final Listener listener;
     private final HostCache hosts;
@@ -170,7 +170,7 @@ public final class Servent implements AutoCloseable {
             Role role,
             String listenHost,
             Library library,
-            OwnFiles files,
+            ServedFiles files,
             SplittableRandom random,
             TrafficCounter traffic,
             Supplier<List<Endpoint>> bootstrap,
@@ -185,7 +185,7 @@ public final class Servent implements AutoCloseable {
             Role role,
             Settings settings,
             Library library,
-            OwnFiles files,
+            ServedFiles files,
             SplittableRandom random,
             TrafficCounter traffic,
             Supplier<List<Endpoint>> bootstrap,
@@ -260,7 +260,7 @@ public final class Servent implements AutoCloseable {
     }
 
     /** Returns a connector for downloading a file from a query hit. */
-    public Way connector(GnutellaMessage.QueryHit hit, long index) {
+    public SourceConnector connector(GnutellaMessage.QueryHit hit, long index) {
         return pushes.connector(
                 hit,
                 wanted -> run.submit(new OverlayInput.Command<>(
@@ -484,7 +484,7 @@ public final class Servent implements AutoCloseable {
 
         @Override
         public ByteLink.Handler upload() {
-            return UploadTalk.gnutella(files);
+            return UploadHandler.gnutella(files);
         }
     }
 

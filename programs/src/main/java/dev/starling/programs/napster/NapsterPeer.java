@@ -15,8 +15,8 @@ import dev.starling.programs.ByteLink;
 import dev.starling.programs.MachineRunner;
 import dev.starling.programs.TimedDial;
 import dev.starling.programs.TrafficCounter;
-import dev.starling.programs.transfer.OwnFiles;
-import dev.starling.programs.transfer.Way;
+import dev.starling.programs.transfer.ServedFiles;
+import dev.starling.programs.transfer.SourceConnector;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -87,7 +87,7 @@ public final class NapsterPeer implements AutoCloseable {
             String listenHost,
             Endpoint server,
             List<NapsterMessage.Tune> tunes,
-            OwnFiles files,
+            ServedFiles files,
             SplittableRandom random,
             TrafficCounter traffic,
             Listener listener) {
@@ -110,7 +110,7 @@ public final class NapsterPeer implements AutoCloseable {
             Self self,
             Endpoint server,
             List<NapsterMessage.Tune> tunes,
-            OwnFiles files,
+            ServedFiles files,
             SplittableRandom random,
             TrafficCounter traffic,
             Listener listener) {
@@ -141,7 +141,7 @@ public final class NapsterPeer implements AutoCloseable {
     }
 
     /** Returns a connector for downloading a file from its owner. */
-    public Way connector(String nick, String file, long bytes) {
+    public SourceConnector connector(String nick, String file, long bytes) {
         return transfers.connector(nick, file, bytes, () -> fetch(nick, file));
     }
 

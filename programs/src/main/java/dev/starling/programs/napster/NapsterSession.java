@@ -8,9 +8,9 @@ import dev.starling.napster.NapsterMessage;
 import dev.starling.peer.World;
 import dev.starling.programs.TrafficCounter;
 import dev.starling.programs.transfer.Downloads;
-import dev.starling.programs.transfer.FileFetch;
+import dev.starling.programs.transfer.FileDownload;
 import dev.starling.programs.transfer.FoundFile;
-import dev.starling.programs.transfer.OwnFiles;
+import dev.starling.programs.transfer.ServedFiles;
 import dev.starling.programs.transfer.SharedFiles;
 import java.time.Duration;
 import java.util.List;
@@ -94,7 +94,7 @@ public final class NapsterSession implements AutoCloseable {
                 self,
                 server,
                 tunes,
-                shared.<OwnFiles>map(all -> all).orElse(OwnFiles.NONE),
+                shared.<ServedFiles>map(all -> all).orElse(ServedFiles.NONE),
                 random,
                 new TrafficCounter(),
                 new PeerEvents());
@@ -129,9 +129,9 @@ public final class NapsterSession implements AutoCloseable {
                         bytes,
                         NapsterCodec.readable(result.nick()),
                         Optional.empty(),
-                        new FileFetch.Source(
+                        new FileDownload.Source(
                                 new Endpoint(result.ip(), 0),
-                                new Downloads.Wanted(0, path, bytes),
+                                new Downloads.RemoteFile(0, path, bytes),
                                 who.connector(result.nick(), path, bytes))));
             }
             listener.searched();

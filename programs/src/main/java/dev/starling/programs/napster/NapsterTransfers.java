@@ -11,9 +11,9 @@ import dev.starling.peer.link.LinkDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.programs.ByteLink;
 import dev.starling.programs.TimedDial;
-import dev.starling.programs.transfer.OwnFiles;
-import dev.starling.programs.transfer.UploadTalk;
-import dev.starling.programs.transfer.Way;
+import dev.starling.programs.transfer.ServedFiles;
+import dev.starling.programs.transfer.UploadHandler;
+import dev.starling.programs.transfer.SourceConnector;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -35,18 +35,18 @@ final class NapsterTransfers {
 
     private static final int SEND_LINE_BYTES_MAX = 2_048;
 
-    private record Awaited(Way.Caller caller, long bytes) {}
+    private record Awaited(SourceConnector.Caller caller, long bytes) {}
 
     private final LinkDriver links;
     private final NapsterPeer.Self self;
     private final Endpoint server;
-    private final OwnFiles files;
+    private final ServedFiles files;
     private final Consumer<NapsterMessage> toServer;
     /** The pending downloads, by file and owner. */
     private final Map<String, Awaited> wanted = new ConcurrentHashMap<>();
 
     NapsterTransfers(
-            LinkDriver links, NapsterPeer.Self self, Endpoint server, OwnFiles files, Consumer<NapsterMessage> toServer) {
+            LinkDriver links, NapsterPeer.Self self, Endpoint server, ServedFiles files, Consumer<NapsterMessage> toServer) {
         this.links = links;
         this.self = self;
         this.server = server;
@@ -63,7 +63,7 @@ final class NapsterTransfers {
      *
      * @param ask asks the server for the owner's address
      */
-    Way connector(String nick, String file, long bytes, Runnable ask) {
+    SourceConnector connector(String nick, String file, long bytes, Runnable ask) {
         return caller -> {
             Awaited mine = new Awaited(caller, bytes);
             Awaited before = wanted.put(key(nick, file), mine);
@@ -114,7 +114,7 @@ final class NapsterTransfers {
         TimedDial.begin(
                 links,
                 owner,
-                link -> ByteLink.begin(link, mine.caller.talk(false)),
+                link -> ByteLink.begin(link, mine.caller.handler(false)),
                 (code, reason) -> mine.caller.unreachable(reason));
         return true;
     }
@@ -149,7 +149,7 @@ final class NapsterTransfers {
                 links,
                 other,
                 link -> ByteLink.begin(
-                        link, UploadTalk.napster(files, NapsterUpload.calling(self.nick(), number, file))),
+                        link, UploadHandler.napster(files, NapsterUpload.calling(self.nick(), number, file))),
                 (code, reason) -> {});
     }
 
@@ -187,7 +187,7 @@ final class NapsterTransfers {
             data.get(data.position(), bytes);
             String words = NapsterCodec.text(bytes);
             if (!words.startsWith("SEND")) {
-                link.become(UploadTalk.napster(files, NapsterUpload.greeted(files.offered())));
+                link.become(UploadHandler.napster(files, NapsterUpload.greeted(files.offered())));
                 return;
             }
             if (words.length() > SEND_LINE_BYTES_MAX) {
@@ -198,7 +198,7 @@ final class NapsterTransfers {
             Awaited mine = wanted.get(key);
             if (mine != null && mine.bytes == Long.parseLong(brings.group(3)) && wanted.remove(key, mine)) {
                 data.position(data.limit());
-                link.become(mine.caller.talk(true));
+                link.become(mine.caller.handler(true));
             }
         }
 

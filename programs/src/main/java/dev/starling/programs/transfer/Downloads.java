@@ -31,7 +31,7 @@ public final class Downloads {
      *
      * @param number its index at the source
      */
-    public record Wanted(long number, String name, long bytes) {}
+    public record RemoteFile(long number, String name, long bytes) {}
 
     /** Receives the downloaded data. */
     public interface Sink {
@@ -40,7 +40,7 @@ public final class Downloads {
          *
          * @throws IllegalArgumentException if the data is invalid, which abandons the source
          */
-        void take(Wanted file, long offset, ByteBuffer data);
+        void take(RemoteFile file, long offset, ByteBuffer data);
     }
 
     private final Sink sink;
@@ -57,7 +57,7 @@ public final class Downloads {
         this.sink = sink;
     }
 
-    public int underWay() {
+    public int inProgress() {
         return live.size();
     }
 
@@ -80,16 +80,16 @@ public final class Downloads {
     /** A download protocol. */
     public interface Protocol {
         /** Returns a client that requests a file from an offset. */
-        Client client(Endpoint source, Wanted file, long offset);
+        Client client(Endpoint source, RemoteFile file, long offset);
 
         /** Returns a client for a push connection, which the source has opened. */
-        default Client called(Endpoint source, Wanted file, long offset) {
+        default Client pushedClient(Endpoint source, RemoteFile file, long offset) {
             return client(source, file, offset);
         }
     }
 
     /** Returns a Gnutella client, which requests a file over HTTP by its index. */
-    public static Client gnutella(Endpoint source, Wanted file, long offset) {
+    public static Client gnutella(Endpoint source, RemoteFile file, long offset) {
         DownloadMachine machine =
                 new DownloadMachine(source.toString(), file.number(), file.name(), file.bytes(), offset, USER_AGENT);
         return new Client(machine, machine::offset);
@@ -99,12 +99,12 @@ public final class Downloads {
     public static Protocol napster(String nick) {
         return new Protocol() {
             @Override
-            public Client client(Endpoint source, Wanted file, long offset) {
+            public Client client(Endpoint source, RemoteFile file, long offset) {
                 return of(new NapsterDownload(nick, file.name(), file.bytes(), offset));
             }
 
             @Override
-            public Client called(Endpoint source, Wanted file, long offset) {
+            public Client pushedClient(Endpoint source, RemoteFile file, long offset) {
                 return of(NapsterDownload.called(nick, file.name(), file.bytes(), offset));
             }
 
@@ -120,9 +120,9 @@ public final class Downloads {
      * @param links the downloader's link driver
      * @param source a peer that has the file
      */
-    public Download begin(LinkDriver links, Wanted file, Endpoint source, Protocol protocol) {
+    public Download begin(LinkDriver links, RemoteFile file, Endpoint source, Protocol protocol) {
         Download download = new Download(links, file, protocol);
-        download.also(source);
+        download.addSource(source);
         live.add(download);
         download.next();
         return download;
@@ -134,22 +134,22 @@ public final class Downloads {
     }
 
     /** One download. */
-    public final class Download implements FetchTalk.Owner {
+    public final class Download implements DownloadHandler.Owner {
         private final LinkDriver links;
-        private final Wanted file;
+        private final RemoteFile file;
         private final Protocol protocol;
         private final Queue<Endpoint> sources = new ConcurrentLinkedQueue<>();
         /** The number of bytes received. Only one link at a time writes it. */
         private volatile long offset;
 
-        private Download(LinkDriver links, Wanted file, Protocol protocol) {
+        private Download(LinkDriver links, RemoteFile file, Protocol protocol) {
             this.protocol = protocol;
             this.links = links;
             this.file = file;
         }
 
         /** Adds a fallback source. */
-        public void also(Endpoint source) {
+        public void addSource(Endpoint source) {
             sources.add(source);
         }
 
@@ -163,7 +163,7 @@ public final class Downloads {
                     links,
                     source,
                     link -> ByteLink.begin(
-                            link, new FetchTalk(protocol.client(source, file, offset), this, Duration.ZERO)),
+                            link, new DownloadHandler(protocol.client(source, file, offset), this, Duration.ZERO)),
                     (code, reason) -> next());
         }
 
@@ -179,9 +179,9 @@ public final class Downloads {
         }
 
         @Override
-        public void over(FetchTalk.Ending ending, long there) {
+        public void over(DownloadHandler.Ending ending, long there) {
             offset = there;
-            if (ending instanceof FetchTalk.Ending.Complete) {
+            if (ending instanceof DownloadHandler.Ending.Complete) {
                 over(done);
             } else {
                 next();

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param owner a human-readable name of the source
  * @param sha1 the file's hash, or empty if it is unknown
  */
-public record FoundFile(String name, long bytes, String owner, Optional<Bytes> sha1, FileFetch.Source source) {
+public record FoundFile(String name, long bytes, String owner, Optional<Bytes> sha1, FileDownload.Source source) {
     /** Returns a key that is equal whenever the same file is found again. */
     public String key() {
         return owner + "/" + source.file().number() + "/" + source.file().name();

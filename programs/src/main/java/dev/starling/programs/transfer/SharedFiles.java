@@ -27,7 +27,7 @@ import java.util.function.UnaryOperator;
  * Shares a folder's files: it indexes the words of their names and reads them from disk on demand. Hashes are computed
  * in the background while searches are already served.
  */
-public final class SharedFiles implements OwnFiles, Library, AutoCloseable {
+public final class SharedFiles implements ServedFiles, Library, AutoCloseable {
     /** The largest size that a query hit can express. */
     private static final long BYTES_MAX = 0xffff_ffffL;
 
@@ -38,12 +38,12 @@ public final class SharedFiles implements OwnFiles, Library, AutoCloseable {
     private static final int UPLOADS_MAX = 10;
     private static final int READ_BYTES = 1 << 20;
 
-    private record Place(Listing.Entry entry, long position) {}
+    private record Location(Listing.Entry entry, long position) {}
 
     private final World world;
     private final Contents contents;
-    private final Consumer<String> given;
-    private final Map<Long, Place> places = new LinkedHashMap<>();
+    private final Consumer<String> reports;
+    private final Map<Long, Location> locations = new LinkedHashMap<>();
     private final Map<Long, Offered> offered;
     private final List<String> leftOut = new ArrayList<>();
     private final Library names;
@@ -51,7 +51,7 @@ public final class SharedFiles implements OwnFiles, Library, AutoCloseable {
     private final Map<String, Long> numbers = new ConcurrentHashMap<>();
     private final AtomicInteger uploads = new AtomicInteger();
     /** The bytes sent of each file since its last complete upload. */
-    private final Map<Long, Long> left = new ConcurrentHashMap<>();
+    private final Map<Long, Long> sentBytes = new ConcurrentHashMap<>();
     /** The files whose read error has been reported. */
     private final Set<Long> unreadable = ConcurrentHashMap.newKeySet();
 
@@ -61,24 +61,24 @@ public final class SharedFiles implements OwnFiles, Library, AutoCloseable {
      * Shares a folder or a single file.
      *
      * @param contents the files, which are closed with this object
-     * @param given receives human-readable reports of uploads, on any thread
+     * @param reports receives human-readable reports of uploads, on any thread
      */
-    public SharedFiles(World world, Contents contents, Consumer<String> given) {
-        this(world, contents, given, SharedFiles::name);
+    public SharedFiles(World world, Contents contents, Consumer<String> reports) {
+        this(world, contents, reports, SharedFiles::name);
     }
 
     /**
      * Shares files for Napster, whose names include their folders, since files in different folders may have the same
      * name.
      */
-    public static SharedFiles napster(World world, Contents contents, Consumer<String> given) {
-        return new SharedFiles(world, contents, given, path -> path.replace('/', '\\'));
+    public static SharedFiles napster(World world, Contents contents, Consumer<String> reports) {
+        return new SharedFiles(world, contents, reports, path -> path.replace('/', '\\'));
     }
 
-    private SharedFiles(World world, Contents contents, Consumer<String> given, UnaryOperator<String> naming) {
+    private SharedFiles(World world, Contents contents, Consumer<String> reports, UnaryOperator<String> naming) {
         this.world = world;
         this.contents = contents;
-        this.given = given;
+        this.reports = reports;
         Map<Long, Offered> named = new LinkedHashMap<>();
         long position = 0;
         long number = 1;
@@ -89,7 +89,7 @@ public final class SharedFiles implements OwnFiles, Library, AutoCloseable {
             if (entry.bytes() == 0 || entry.bytes() > BYTES_MAX) {
                 leftOut.add(entry.path() + " is " + (entry.bytes() == 0 ? "empty" : "larger than 4 GiB"));
             } else {
-                places.put(number, new Place(entry, position));
+                locations.put(number, new Location(entry, position));
                 named.put(number, new Offered(naming.apply(entry.path()), entry.bytes()));
                 number++;
             }
@@ -118,7 +118,7 @@ public final class SharedFiles implements OwnFiles, Library, AutoCloseable {
     /** Starts to compute the hashes by which downloaders verify the files. */
     public SharedFiles digesting() {
         world.spawn("digests of shared files", () -> {
-            for (Map.Entry<Long, Place> file : places.entrySet()) {
+            for (Map.Entry<Long, Location> file : locations.entrySet()) {
                 if (closed) {
                     return;
                 }
@@ -128,13 +128,13 @@ public final class SharedFiles implements OwnFiles, Library, AutoCloseable {
         return this;
     }
 
-    private void digest(long number, Place place) {
+    private void digest(long number, Location location) {
         try {
             MessageDigest sha1 = MessageDigest.getInstance("SHA-1");
-            byte[] bytes = new byte[(int) Math.min(READ_BYTES, place.entry.bytes())];
-            for (long at = 0; at < place.entry.bytes() && !closed; at += bytes.length) {
-                int length = (int) Math.min(bytes.length, place.entry.bytes() - at);
-                contents.read(place.position + at, bytes, 0, length);
+            byte[] bytes = new byte[(int) Math.min(READ_BYTES, location.entry.bytes())];
+            for (long at = 0; at < location.entry.bytes() && !closed; at += bytes.length) {
+                int length = (int) Math.min(bytes.length, location.entry.bytes() - at);
+                contents.read(location.position + at, bytes, 0, length);
                 sha1.update(bytes, 0, length);
             }
             String urn = Result.urn(Bytes.wrap(sha1.digest()));
@@ -152,14 +152,14 @@ public final class SharedFiles implements OwnFiles, Library, AutoCloseable {
     /**
      * Returns the files for Napster. Those whose names it cannot express are omitted and reported to {@code unsaid}.
      */
-    public List<Tune> tunes(Consumer<String> unsaid) {
+    public List<Tune> tunes(Consumer<String> skipped) {
         List<Tune> tunes = new ArrayList<>();
-        Set<String> said = ConcurrentHashMap.newKeySet();
+        Set<String> seen = ConcurrentHashMap.newKeySet();
         new TreeMap<>(offered).forEach((number, file) -> {
             if (file.name().contains("\"") || file.name().length() > NAPSTER_NAME_MAX) {
-                unsaid.accept(file.name() + " has a name that Napster cannot say");
-            } else if (!said.add(file.name())) {
-                unsaid.accept("there are two files called " + file.name());
+                skipped.accept(file.name() + " has a name that Napster cannot say");
+            } else if (!seen.add(file.name())) {
+                skipped.accept("there are two files called " + file.name());
             } else {
                 tunes.add(new Tune(file.name(), NO_DIGEST, file.size(), 128, 44_100, 0));
             }
@@ -231,19 +231,19 @@ public final class SharedFiles implements OwnFiles, Library, AutoCloseable {
 
     @Override
     public void read(long file, long from, int length, Consumer<byte[]> taker, Runnable failed) {
-        Place place = places.get(file);
-        if (place == null) {
+        Location location = locations.get(file);
+        if (location == null) {
             failed.run();
             return;
         }
-        world.spawn("reads " + place.entry.path(), () -> {
+        world.spawn("reads " + location.entry.path(), () -> {
             try {
                 byte[] bytes = new byte[length];
-                contents.read(place.position + from, bytes, 0, length);
+                contents.read(location.position + from, bytes, 0, length);
                 taker.accept(bytes);
             } catch (PeerException gone) {
                 if (unreadable.add(file)) {
-                    given.accept(String.valueOf(gone.getMessage()));
+                    reports.accept(String.valueOf(gone.getMessage()));
                 }
                 failed.run();
             }
@@ -256,18 +256,18 @@ public final class SharedFiles implements OwnFiles, Library, AutoCloseable {
     }
 
     @Override
-    public void begins(long file, long from) {
+    public void uploadStarted(long file, long from) {
         uploads.incrementAndGet();
     }
 
     @Override
-    public void gave(long file, long bytes, boolean whole) {
+    public void uploadEnded(long file, long bytes, boolean whole) {
         uploads.decrementAndGet();
         Offered gone = offered.get(file);
         // Many clients request a file in parts.
-        if (gone != null && left.merge(file, bytes, Long::sum) >= gone.size()) {
-            left.remove(file);
-            given.accept("a peer has downloaded " + gone.name());
+        if (gone != null && sentBytes.merge(file, bytes, Long::sum) >= gone.size()) {
+            sentBytes.remove(file);
+            reports.accept("a peer has downloaded " + gone.name());
         }
     }
 

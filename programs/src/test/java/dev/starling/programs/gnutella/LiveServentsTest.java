@@ -14,12 +14,12 @@ import dev.starling.gnutella.Library;
 import dev.starling.programs.ByteLink;
 import dev.starling.programs.TrafficCounter;
 import dev.starling.programs.transfer.Downloads;
-import dev.starling.programs.transfer.FileFetch;
+import dev.starling.programs.transfer.FileDownload;
 import dev.starling.programs.transfer.MemoryShare;
-import dev.starling.programs.transfer.OwnFiles;
+import dev.starling.programs.transfer.ServedFiles;
 import dev.starling.programs.transfer.SharedFiles;
-import dev.starling.programs.transfer.UploadTalk;
-import dev.starling.programs.transfer.Way;
+import dev.starling.programs.transfer.UploadHandler;
+import dev.starling.programs.transfer.SourceConnector;
 import dev.starling.sim.SimulatedWorld;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -53,7 +53,7 @@ class LiveServentsTest {
                 new Servent.Settings(
                         Multiaddr.parse("/ip4/0.0.0.0/tcp/0"), true, true, firewalled, Duration.ofSeconds(1)),
                 files == null ? Library.EMPTY : files,
-                files == null ? OwnFiles.NONE : files,
+                files == null ? ServedFiles.NONE : files,
                 new SplittableRandom(role.ordinal()),
                 new TrafficCounter(),
                 () -> first,
@@ -78,15 +78,15 @@ class LiveServentsTest {
         return hits.getFirst();
     }
 
-    private FileFetch fetch(Servent seeker, QueryHit hit, MemoryShare into, Optional<Bytes> sha1) {
+    private FileDownload fetch(Servent seeker, QueryHit hit, MemoryShare into, Optional<Bytes> sha1) {
         Result result = hit.results().getFirst();
-        Downloads.Wanted wanted =
-                new Downloads.Wanted(result.index(), result.name().text(), result.size());
-        return FileFetch.begin(
+        Downloads.RemoteFile wanted =
+                new Downloads.RemoteFile(result.index(), result.name().text(), result.size());
+        return FileDownload.begin(
                 world,
-                new FileFetch.Plan(wanted, MemoryShare.PIECE_BYTES, sha1, Downloads::gnutella),
+                new FileDownload.Plan(wanted, MemoryShare.PIECE_BYTES, sha1, Downloads::gnutella),
                 into,
-                List.of(new FileFetch.Source(hit.address(), wanted, seeker.connector(hit, result.index()))));
+                List.of(new FileDownload.Source(hit.address(), wanted, seeker.connector(hit, result.index()))));
     }
 
     @Test
@@ -97,7 +97,7 @@ class LiveServentsTest {
         assertThat(hit.firewalled()).isFalse();
         assertThat(hit.results().getFirst().sha1()).contains(original.sha1());
         MemoryShare copy = new MemoryShare("copy", BYTES);
-        FileFetch fetch = fetch(seeker, hit, copy, Optional.of(original.sha1()));
+        FileDownload fetch = fetch(seeker, hit, copy, Optional.of(original.sha1()));
         assertThat(fetch.complete().await(Duration.ofMinutes(1))).contains("copy");
         assertThat(copy.bytes).isEqualTo(original.bytes);
         assertThat(copy.present().cardinality()).isEqualTo(Math.ceilDiv(BYTES, MemoryShare.PIECE_BYTES));
@@ -115,7 +115,7 @@ class LiveServentsTest {
                 Role.LEAF,
                 new Servent.Settings(Multiaddr.parse("/ip4/0.0.0.0/tcp/0"), true, true, false, Duration.ofSeconds(1)),
                 Library.EMPTY,
-                OwnFiles.NONE,
+                ServedFiles.NONE,
                 new SplittableRandom(7),
                 new TrafficCounter(),
                 () -> List.of(ultrapeer.address()),
@@ -162,7 +162,7 @@ class LiveServentsTest {
         copy.write(0, original.bytes, 0, 2 * MemoryShare.PIECE_BYTES);
         copy.has(0);
         copy.has(1);
-        FileFetch fetch = fetch(seeker, hit, copy, Optional.of(original.sha1()));
+        FileDownload fetch = fetch(seeker, hit, copy, Optional.of(original.sha1()));
         assertThat(fetch.kept()).isEqualTo(2 * MemoryShare.PIECE_BYTES);
         assertThat(fetch.complete().await(Duration.ofMinutes(1))).isPresent();
         assertThat(copy.bytes).isEqualTo(original.bytes);
@@ -173,7 +173,7 @@ class LiveServentsTest {
     void what_cannot_take_its_place_is_said() {
         leaf(shared(original), false);
         Servent seeker = leaf(null, false);
-        FileFetch fetch =
+        FileDownload fetch =
                 fetch(seeker, found(seeker), new MemoryShare("copy", BYTES).taken(), Optional.of(original.sha1()));
         assertThatThrownBy(() -> fetch.complete().await(Duration.ofMinutes(1)))
                 .hasMessageContaining("copy was created during the download");
@@ -202,11 +202,11 @@ class LiveServentsTest {
         Servent seeker = leaf(null, false);
         QueryHit hit = found(seeker);
         List<String> reached = Collections.synchronizedList(new ArrayList<>());
-        seeker.connector(hit, 0xffff_ffffL).reach(new Way.Caller() {
+        seeker.connector(hit, 0xffff_ffffL).connect(new SourceConnector.Caller() {
             @Override
-            public ByteLink.Handler talk(boolean called) {
+            public ByteLink.Handler handler(boolean called) {
                 reached.add("called " + called);
-                return UploadTalk.gnutella(OwnFiles.NONE);
+                return UploadHandler.gnutella(ServedFiles.NONE);
             }
 
             @Override
@@ -255,7 +255,7 @@ class LiveServentsTest {
                 .isPresent();
         assertThat(spoiled.bytes).isEqualTo(original.bytes);
         MemoryShare never = new MemoryShare("never", BYTES);
-        FileFetch other = fetch(
+        FileDownload other = fetch(
                 seeker, hit, never, Optional.of(MemoryShare.filled("other", 5).sha1()));
         assertThatThrownBy(() -> other.complete().await(Duration.ofMinutes(2)))
                 .hasMessageContaining("does not match the file's SHA-1 hash");
@@ -268,7 +268,7 @@ class LiveServentsTest {
         Servent seeker = leaf(null, false);
         QueryHit hit = found(seeker);
         owner.close();
-        FileFetch fetch = fetch(seeker, hit, new MemoryShare("copy", BYTES), Optional.empty());
+        FileDownload fetch = fetch(seeker, hit, new MemoryShare("copy", BYTES), Optional.empty());
         assertThatThrownBy(() -> fetch.complete().await(Duration.ofMinutes(5)))
                 .hasMessageContaining("moonlight.ogg: " + hit.address() + " cannot be reached");
     }

@@ -10,7 +10,7 @@ import dev.starling.napster.NapsterMessage;
 import dev.starling.programs.ByteLink;
 import dev.starling.programs.TrafficCounter;
 import dev.starling.programs.transfer.Downloads;
-import dev.starling.programs.transfer.FileFetch;
+import dev.starling.programs.transfer.FileDownload;
 import dev.starling.programs.transfer.FoundFile;
 import dev.starling.programs.transfer.MemoryShare;
 import dev.starling.programs.transfer.SharedFiles;
@@ -63,13 +63,13 @@ class NapsterTransfersTest {
         return made;
     }
 
-    private FileFetch fetch(NapsterPeer seeker, String owner, MemoryShare into) {
-        Downloads.Wanted wanted = new Downloads.Wanted(0, NAME, BYTES);
-        return FileFetch.begin(
+    private FileDownload fetch(NapsterPeer seeker, String owner, MemoryShare into) {
+        Downloads.RemoteFile wanted = new Downloads.RemoteFile(0, NAME, BYTES);
+        return FileDownload.begin(
                 world,
-                new FileFetch.Plan(wanted, MemoryShare.PIECE_BYTES, Optional.empty(), Downloads.napster(seeker.nick())),
+                new FileDownload.Plan(wanted, MemoryShare.PIECE_BYTES, Optional.empty(), Downloads.napster(seeker.nick())),
                 into,
-                List.of(new FileFetch.Source(hub.address(), wanted, seeker.connector(owner, NAME, BYTES))));
+                List.of(new FileDownload.Source(hub.address(), wanted, seeker.connector(owner, NAME, BYTES))));
     }
 
     @ParameterizedTest
@@ -130,7 +130,7 @@ class NapsterTransfersTest {
         peer("anna", true, shared.tunes(unsaid -> {}));
         NapsterPeer seeker = peer("berta", true, List.of());
         world.run(Duration.ofSeconds(2));
-        FileFetch fetch = fetch(seeker, "anna", new MemoryShare("copy", BYTES));
+        FileDownload fetch = fetch(seeker, "anna", new MemoryShare("copy", BYTES));
         assertThatThrownBy(() -> fetch.complete().await(Duration.ofMinutes(10)))
                 .hasMessageContaining("neither anna nor this machine can be connected to");
     }

@@ -29,8 +29,8 @@ class DownloadsTest {
         GNUTELLA,
         NAPSTER;
 
-        private UploadTalk upload(OwnFiles files) {
-            return this == GNUTELLA ? UploadTalk.gnutella(files) : UploadTalk.napster(files);
+        private UploadHandler upload(ServedFiles files) {
+            return this == GNUTELLA ? UploadHandler.gnutella(files) : UploadHandler.napster(files);
         }
 
         private Downloads.Protocol protocol() {
@@ -55,13 +55,13 @@ class DownloadsTest {
         LinkDriver first = world.links();
         Downloads.Download download =
                 downloads.begin(wanting, Songs.wanted(FILE), serve(way, first, FILE), way.protocol());
-        download.also(serve(way, world.links(), FILE));
+        download.addSource(serve(way, world.links(), FILE));
         world.run(Duration.ofMillis(1500));
         first.close();
         // More than half of two seconds' worth was there: all of it anew would take longer than this.
         world.run(Duration.ofMillis(1700));
         assertThat(downloads.done()).isEqualTo(1);
-        assertThat(downloads.underWay()).isZero();
+        assertThat(downloads.inProgress()).isZero();
     }
 
     @ParameterizedTest
@@ -70,7 +70,7 @@ class DownloadsTest {
         LinkDriver only = world.links();
         downloads.begin(wanting, Songs.wanted(FILE), serve(way, only, FILE), way.protocol());
         world.run(Duration.ofSeconds(1));
-        assertThat(downloads.underWay()).isEqualTo(1);
+        assertThat(downloads.inProgress()).isEqualTo(1);
         only.close();
         world.run(Duration.ofSeconds(2));
         assertThat(downloads.failed()).isEqualTo(1);
@@ -93,7 +93,7 @@ class DownloadsTest {
         downloads.abandon(wanting);
         wanting.close();
         world.run(Duration.ofSeconds(3));
-        assertThat(List.of(downloads.underWay(), downloads.done(), downloads.failed()))
+        assertThat(List.of(downloads.inProgress(), downloads.done(), downloads.failed()))
                 .containsOnly(0);
     }
 }

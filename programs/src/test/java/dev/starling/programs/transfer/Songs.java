@@ -4,12 +4,12 @@ import dev.starling.gnutella.transfer.UploadMachine.Offered;
 import java.util.Map;
 
 /** One made-up song, whose bytes follow from its number; it takes two seconds. */
-public record Songs(long number) implements OwnFiles {
+public record Songs(long number) implements ServedFiles {
     static final int BYTES = 128 << 10;
 
     /** What is asked for. */
-    static Downloads.Wanted wanted(long number) {
-        return new Downloads.Wanted(number, "song" + number + ".mp3", BYTES);
+    static Downloads.RemoteFile wanted(long number) {
+        return new Downloads.RemoteFile(number, "song" + number + ".mp3", BYTES);
     }
 
     @Override

@@ -4,8 +4,8 @@ import dev.starling.core.Bytes;
 import dev.starling.gnutella.GnutellaMessage.Result;
 import dev.starling.gnutella.transfer.UploadMachine.Offered;
 import dev.starling.napster.NapsterMessage.Tune;
-import dev.starling.programs.transfer.Downloads.Wanted;
-import dev.starling.programs.transfer.OwnFiles;
+import dev.starling.programs.transfer.Downloads.RemoteFile;
+import dev.starling.programs.transfer.ServedFiles;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -76,10 +76,10 @@ final class FileStock {
     }
 
     /** Returns these files as the content that a peer uploads. */
-    OwnFiles shared(List<Integer> some) {
+    ServedFiles shared(List<Integer> some) {
         Map<Long, Offered> all = new LinkedHashMap<>();
         some.forEach(file -> all.put((long) file, new Offered(name(file), FILE_BYTES)));
-        return new OwnFiles() {
+        return new ServedFiles() {
             @Override
             public Map<Long, Offered> offered() {
                 return all;
@@ -98,12 +98,12 @@ final class FileStock {
     }
 
     /** Returns the download request for a file. */
-    Wanted wanted(int file) {
-        return new Wanted(file, name(file), FILE_BYTES);
+    RemoteFile wanted(int file) {
+        return new RemoteFile(file, name(file), FILE_BYTES);
     }
 
     /** Verifies received data against the file's content. */
-    static void compare(Wanted file, long offset, ByteBuffer data) {
+    static void compare(RemoteFile file, long offset, ByteBuffer data) {
         if (!isContent(file.number(), offset, data)) {
             throw new IllegalArgumentException("not the bytes of " + file.name() + " from " + offset);
         }

@@ -103,7 +103,7 @@ final class GnutellaNet implements OverlayNet {
                                     servent.links, stock.wanted(search.file), hit.address(), Downloads::gnutella));
                 }
             } else if (known != null) {
-                known.also(hit.address());
+                known.addSource(hit.address());
             }
         }
     }

@@ -159,7 +159,7 @@ public final class OverlayJob implements AutoCloseable {
                 sent.duplicates(),
                 sent.bytes(),
                 (double) net.linkEnds() / alive,
-                downloads.underWay(),
+                downloads.inProgress(),
                 downloads.done(),
                 downloads.failed());
         events.clear();

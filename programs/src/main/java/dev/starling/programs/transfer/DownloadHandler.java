@@ -11,7 +11,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Downloads the rest of a file on one link by driving its protocol's state machine. */
-final class FetchTalk implements ByteLink.Handler {
+final class DownloadHandler implements ByteLink.Handler {
     /** The download that owns the link. */
     interface Owner {
         /**
@@ -39,41 +39,41 @@ final class FetchTalk implements ByteLink.Handler {
 
     private final Downloads.Client client;
     private final Owner owner;
-    private final Duration patience;
+    private final Duration idleTimeout;
     private Ending ending = new Ending.Broken("the connection broke");
     private LinkLoop.@Nullable Timer timer;
 
     /**
      * Creates the handler.
      *
-     * @param patience the idle timeout, or zero for none
+     * @param idleTimeout the idle timeout, or zero for none
      */
-    FetchTalk(Downloads.Client client, Owner owner, Duration patience) {
+    DownloadHandler(Downloads.Client client, Owner owner, Duration idleTimeout) {
         this.client = client;
         this.owner = owner;
-        this.patience = patience;
+        this.idleTimeout = idleTimeout;
     }
 
     @Override
     public void begin(ByteLink link) {
-        if (patience.isPositive()) {
+        if (idleTimeout.isPositive()) {
             timer = link.loop()
                     .timer(() ->
-                            end(link, new Ending.Broken("nothing was received for " + patience.toSeconds() + " s")));
+                            end(link, new Ending.Broken("nothing was received for " + idleTimeout.toSeconds() + " s")));
         }
-        wait(link);
+        restartTimer(link);
         handle(link, new TransferInput.Begin());
     }
 
-    private void wait(ByteLink link) {
+    private void restartTimer(ByteLink link) {
         if (timer != null) {
-            timer.at(link.loop().nowNs() + patience.toNanos());
+            timer.at(link.loop().nowNs() + idleTimeout.toNanos());
         }
     }
 
     @Override
     public void received(ByteLink link, ByteBuffer data) {
-        wait(link);
+        restartTimer(link);
         handle(link, new TransferInput.Received(data));
     }
 

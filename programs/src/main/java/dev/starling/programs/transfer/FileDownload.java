@@ -7,7 +7,7 @@ import dev.starling.peer.Pending;
 import dev.starling.peer.World;
 import dev.starling.programs.ByteLink;
 import dev.starling.programs.transfer.Downloads.Protocol;
-import dev.starling.programs.transfer.Downloads.Wanted;
+import dev.starling.programs.transfer.Downloads.RemoteFile;
 import dev.starling.transfer.Progress;
 import dev.starling.transfer.Store;
 import java.nio.ByteBuffer;
@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  * Downloads one file to disk, resuming from successive sources until it is complete. It never writes on a link's loop,
  * and applies backpressure if the disk is slower than the network.
  */
-public final class FileFetch implements FetchTalk.Owner, AutoCloseable {
+public final class FileDownload implements DownloadHandler.Owner, AutoCloseable {
     /**
      * A peer that has the file.
      *
      * @param file the file as that peer names it
      */
-    public record Source(Endpoint address, Wanted file, Way way) {}
+    public record Source(Endpoint address, RemoteFile file, SourceConnector connector) {}
 
     /**
      * The description of a download.
@@ -38,15 +38,15 @@ public final class FileFetch implements FetchTalk.Owner, AutoCloseable {
      * @param pieceBytes the granularity at which progress is recorded
      * @param sha1 the hash of the whole file, or empty if it is unknown and cannot be verified
      */
-    public record Plan(Wanted file, int pieceBytes, Optional<Bytes> sha1, Protocol protocol) {}
+    public record Plan(RemoteFile file, int pieceBytes, Optional<Bytes> sha1, Protocol protocol) {}
 
     private static final String WRONG = "the downloaded data does not match the file's SHA-1 hash";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Duration AGAIN = Duration.ofSeconds(2);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
     private static final int BUSY_SECONDS_MAX = 60;
     /** The total time to wait for a source whose upload slots are full. */
-    private static final Duration TURN = Duration.ofMinutes(15);
+    private static final Duration QUEUE_TIMEOUT = Duration.ofMinutes(15);
     /** The number of times that all sources may fail in turn without progress. */
     private static final int ROUNDS = 3;
 
@@ -70,13 +70,13 @@ public final class FileFetch implements FetchTalk.Owner, AutoCloseable {
     private long written;
     private long kept;
     private int next;
-    private int vain;
+    private int failuresInARow;
     private Duration waited = Duration.ZERO;
     private int wrong;
     private boolean whole;
     private boolean closed;
 
-    private FileFetch(World world, Plan plan, Store.Part part, List<Source> sources) {
+    private FileDownload(World world, Plan plan, Store.Part part, List<Source> sources) {
         this.world = world;
         this.plan = plan;
         this.part = part;
@@ -93,12 +93,12 @@ public final class FileFetch implements FetchTalk.Owner, AutoCloseable {
      *
      * @param part the destination, which is closed at the end
      */
-    public static FileFetch begin(World world, Plan plan, Store.Part part, List<Source> sources) {
-        FileFetch fetch = new FileFetch(world, plan, part, sources);
+    public static FileDownload begin(World world, Plan plan, Store.Part part, List<Source> sources) {
+        FileDownload fetch = new FileDownload(world, plan, part, sources);
         if (fetch.kept() == plan.file.bytes()) {
             fetch.whole();
         } else {
-            fetch.ask();
+            fetch.connect();
         }
         return fetch;
     }
@@ -127,7 +127,7 @@ public final class FileFetch implements FetchTalk.Owner, AutoCloseable {
         return sources.get(next % sources.size());
     }
 
-    private void ask() {
+    private void connect() {
         Source source;
         synchronized (this) {
             if (closed) {
@@ -135,37 +135,37 @@ public final class FileFetch implements FetchTalk.Owner, AutoCloseable {
             }
             source = source();
         }
-        source.way.reach(new Way.Caller() {
+        source.connector.connect(new SourceConnector.Caller() {
             @Override
-            public ByteLink.Handler talk(boolean called) {
-                synchronized (FileFetch.this) {
-                    return new FetchTalk(
+            public ByteLink.Handler handler(boolean called) {
+                synchronized (FileDownload.this) {
+                    return new DownloadHandler(
                             called
-                                    ? plan.protocol.called(source.address, source.file, offset)
+                                    ? plan.protocol.pushedClient(source.address, source.file, offset)
                                     : plan.protocol.client(source.address, source.file, offset),
-                            FileFetch.this,
-                            PATIENCE);
+                            FileDownload.this,
+                            IDLE_TIMEOUT);
                 }
             }
 
             @Override
             public void unreachable(String why) {
-                again(why, Duration.ZERO);
+                tryNextSource(why, Duration.ZERO);
             }
         });
     }
 
     /** Moves on to the next source, after a pause if all have been tried. */
-    private void again(String why, Duration wait) {
+    private void tryNextSource(String why, Duration wait) {
         Duration pause = wait;
         synchronized (this) {
             present = null;
             next++;
-            vain++;
+            failuresInARow++;
             if (next % sources.size() == 0 && pause.isZero()) {
-                pause = AGAIN;
+                pause = RETRY_DELAY;
             }
-            if (!closed && vain >= ROUNDS * sources.size()) {
+            if (!closed && failuresInARow >= ROUNDS * sources.size()) {
                 fail(new PeerException(PeerException.Code.UNREACHABLE, plan.file.name() + ": " + why));
             }
             if (closed) {
@@ -177,7 +177,7 @@ public final class FileFetch implements FetchTalk.Owner, AutoCloseable {
             if (!time.isZero()) {
                 world.sleep(time);
             }
-            ask();
+            connect();
         });
     }
 
@@ -188,7 +188,7 @@ public final class FileFetch implements FetchTalk.Owner, AutoCloseable {
             return;
         }
         present = link;
-        vain = 0;
+        failuresInARow = 0;
         waited = Duration.ZERO;
         byte[] bytes = new byte[data.remaining()];
         data.get(bytes);
@@ -203,19 +203,19 @@ public final class FileFetch implements FetchTalk.Owner, AutoCloseable {
     }
 
     @Override
-    public void over(FetchTalk.Ending ending, long there) {
+    public void over(DownloadHandler.Ending ending, long there) {
         switch (ending) {
-            case FetchTalk.Ending.Complete e -> whole();
-            case FetchTalk.Ending.Busy(int seconds) -> {
+            case DownloadHandler.Ending.Complete e -> whole();
+            case DownloadHandler.Ending.Busy(int seconds) -> {
                 Duration wait = Duration.ofSeconds(Math.clamp(seconds, 1, BUSY_SECONDS_MAX));
                 synchronized (this) {
                     waited = waited.plus(wait);
                     // A source with a queue has not failed.
-                    vain -= waited.compareTo(TURN) < 0 ? 1 : 0;
+                    failuresInARow -= waited.compareTo(QUEUE_TIMEOUT) < 0 ? 1 : 0;
                 }
-                again("all its upload slots are in use", wait);
+                tryNextSource("all its upload slots are in use", wait);
             }
-            case FetchTalk.Ending.Broken(String why) -> again(why, Duration.ZERO);
+            case DownloadHandler.Ending.Broken(String why) -> tryNextSource(why, Duration.ZERO);
         }
     }
 
@@ -298,7 +298,7 @@ public final class FileFetch implements FetchTalk.Owner, AutoCloseable {
             kept = 0;
         }
         // The download restarts, because the corrupt part is unknown.
-        again(WRONG, Duration.ZERO);
+        tryNextSource(WRONG, Duration.ZERO);
     }
 
     private Bytes digest() {

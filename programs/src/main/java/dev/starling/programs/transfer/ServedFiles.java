@@ -6,9 +6,9 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /** The files that a Gnutella or Napster peer serves. */
-public interface OwnFiles {
+public interface ServedFiles {
     /** No files. */
-    OwnFiles NONE = new OwnFiles() {
+    ServedFiles NONE = new ServedFiles() {
         @Override
         public Map<Long, Offered> offered() {
             return Map.of();
@@ -55,8 +55,8 @@ public interface OwnFiles {
     }
 
     /** Reports the start of an upload from an offset. */
-    default void begins(long file, long from) {}
+    default void uploadStarted(long file, long from) {}
 
     /** Reports the end of an upload, with the bytes sent and whether the request was served completely. */
-    default void gave(long file, long bytes, boolean whole) {}
+    default void uploadEnded(long file, long bytes, boolean whole) {}
 }

@@ -14,7 +14,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Serves files on one link, at a fixed rate or as fast as the link allows. */
-public final class UploadTalk implements ByteLink.Handler {
+public final class UploadHandler implements ByteLink.Handler {
     private static final Duration PIECE_EVERY = Duration.ofMillis(125);
     private static final int PIECE_BYTES = 128 << 10;
     private static final int RETRY_SECONDS = 5;
@@ -22,7 +22,7 @@ public final class UploadTalk implements ByteLink.Handler {
     private static final Duration IDLE = Duration.ofMinutes(2);
 
     private final Machine<TransferInput, TransferOutput> machine;
-    private final OwnFiles files;
+    private final ServedFiles files;
     private final boolean paced;
     private final int pieceBytes;
     private LinkLoop.@Nullable Timer timer;
@@ -32,7 +32,7 @@ public final class UploadTalk implements ByteLink.Handler {
     private long begun;
     private long left;
 
-    private UploadTalk(Machine<TransferInput, TransferOutput> machine, OwnFiles files) {
+    private UploadHandler(Machine<TransferInput, TransferOutput> machine, ServedFiles files) {
         this.machine = machine;
         this.files = files;
         paced = files.bytesPerSecond() > 0;
@@ -40,18 +40,18 @@ public final class UploadTalk implements ByteLink.Handler {
     }
 
     /** Returns a handler for Gnutella's HTTP uploads. */
-    public static UploadTalk gnutella(OwnFiles files) {
-        return new UploadTalk(new UploadMachine(files.offered(), files::named, files.isBusy(), RETRY_SECONDS), files);
+    public static UploadHandler gnutella(ServedFiles files) {
+        return new UploadHandler(new UploadMachine(files.offered(), files::named, files.isBusy(), RETRY_SECONDS), files);
     }
 
     /** Returns a handler for Napster's uploads. */
-    public static UploadTalk napster(OwnFiles files) {
-        return new UploadTalk(new NapsterUpload(files.offered()), files);
+    public static UploadHandler napster(ServedFiles files) {
+        return new UploadHandler(new NapsterUpload(files.offered()), files);
     }
 
     /** Returns a handler for a Napster upload that is already past the greeting, or that this side has dialed. */
-    public static UploadTalk napster(OwnFiles files, NapsterUpload machine) {
-        return new UploadTalk(machine, files);
+    public static UploadHandler napster(ServedFiles files, NapsterUpload machine) {
+        return new UploadHandler(machine, files);
     }
 
     @Override
@@ -87,7 +87,7 @@ public final class UploadTalk implements ByteLink.Handler {
     @Override
     public void closed(ByteLink link) {
         if (left > 0) {
-            files.gave(file, from - begun, false);
+            files.uploadEnded(file, from - begun, false);
         }
         left = 0;
         if (timer != null && !paced) {
@@ -107,7 +107,7 @@ public final class UploadTalk implements ByteLink.Handler {
                 from = o.from();
                 begun = from;
                 left = o.length();
-                files.begins(file, from);
+                files.uploadStarted(file, from);
                 if (paced) {
                     next(link);
                 } else {
@@ -138,7 +138,7 @@ public final class UploadTalk implements ByteLink.Handler {
             return;
         }
         int length = (int) Math.min(left, pieceBytes);
-        give(link, files.content(file, from, length));
+        send(link, files.content(file, from, length));
         if (left > 0) {
             next(link);
         }
@@ -158,19 +158,19 @@ public final class UploadTalk implements ByteLink.Handler {
                 bytes -> link.loop().execute(() -> {
                     reading = false;
                     if (left > 0) {
-                        give(link, bytes);
+                        send(link, bytes);
                         stream(link);
                     }
                 }),
                 link::abort);
     }
 
-    private void give(ByteLink link, byte[] bytes) {
+    private void send(ByteLink link, byte[] bytes) {
         link.send(bytes);
         from += bytes.length;
         left -= bytes.length;
         if (left == 0) {
-            files.gave(file, from - begun, true);
+            files.uploadEnded(file, from - begun, true);
             handle(link, new TransferInput.Served());
         }
     }
