@@ -15,41 +15,41 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
     /** The maximum number of bytes in flight from one end to the other. */
-    private static final int UNDER_WAY_MAX = 256 << 10;
+    private static final int IN_FLIGHT_MAX = 256 << 10;
 
     final HostConnection connection;
     private volatile @Nullable OpenedStream stream;
     private volatile @Nullable CircuitEnd other;
     private long bytesMax;
     private long carried;
-    private int underWay;
+    private int inFlight;
     /** The unsent bytes of the relay's own messages, which precede the relayed data. */
-    private int saidBytes;
+    private int controlBytes;
 
     /** Whether reading is suspended because the other end is slow. */
-    private boolean held;
+    private boolean backPressured;
     /** Whether reading is suspended because this client has exceeded its rate. */
-    private boolean paced;
+    private boolean throttled;
 
-    private long freeNs;
+    private long resumeAtNs;
 
-    private final @Nullable Pace pace;
+    private final @Nullable BandwidthLimiter rateLimiter;
     private volatile boolean over;
 
-    /** @param pace the rate limiter of the client at this end, or null for no limit */
-    CircuitEnd(HostConnection connection, @Nullable Pace pace) {
+    /** @param rateLimiter the rate limiter of the client at this end, or null for no limit */
+    CircuitEnd(HostConnection connection, @Nullable BandwidthLimiter rateLimiter) {
         this.connection = connection;
-        this.pace = pace;
+        this.rateLimiter = rateLimiter;
     }
 
     /**
      * Updates the reading state. It runs on this end's event loop and takes effect immediately, because buffered data
      * is delivered in one batch.
      */
-    private void read() {
+    private void updateReading() {
         OpenedStream open = stream;
         if (open != null) {
-            open.reading(!held && !paced);
+            open.reading(!backPressured && !throttled);
         }
     }
 
@@ -75,7 +75,7 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
      *
      * @param bytes the maximum number of bytes to forward, or 0 for no limit
      */
-    final void joins(CircuitEnd end, long bytes) {
+    final void forwardTo(CircuitEnd end, long bytes) {
         other = end;
         run(open -> {
             bytesMax = bytes;
@@ -84,13 +84,13 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
     }
 
     /** Writes one of the relay's own messages. Runs on this end's event loop. */
-    final void say(OpenedStream open, ByteBuffer message) {
-        saidBytes += message.remaining();
+    final void writeControl(OpenedStream open, ByteBuffer message) {
+        controlBytes += message.remaining();
         open.write(message);
     }
 
     /** Returns whether the stream has ended. May be called from any thread. */
-    final boolean isOver() {
+    final boolean hasEnded() {
         return over;
     }
 
@@ -104,15 +104,15 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
         OpenedStream open = stream;
         if (open != null) {
             open.reading(false);
-            said(open, message);
+            onMessage(open, message);
         }
     }
 
     /** Handles the relay message from this stream's remote peer. Runs on this end's event loop. */
-    abstract void said(OpenedStream open, RelayMessage message);
+    abstract void onMessage(OpenedStream open, RelayMessage message);
 
     /** Called once, on this end's event loop, when the stream has ended. */
-    abstract void over(String code);
+    abstract void onEnded(String code);
 
     @Override
     public final void opened(OpenedStream open) {
@@ -121,7 +121,7 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
 
     @Override
     public final int waitingBytesMax() {
-        return 2 * UNDER_WAY_MAX;
+        return 2 * IN_FLIGHT_MAX;
     }
 
     @Override
@@ -135,19 +135,19 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
         }
         byte[] copy = new byte[bytes];
         data.get(copy);
-        underWay += bytes;
-        if (underWay > UNDER_WAY_MAX && !held) {
-            held = true;
-            read();
+        inFlight += bytes;
+        if (inFlight > IN_FLIGHT_MAX && !backPressured) {
+            backPressured = true;
+            updateReading();
         }
-        pay(bytes);
+        chargeRate(bytes);
         atOther(open -> open.write(ByteBuffer.wrap(copy)));
     }
 
     @Override
     public final void sent(int bytes) {
-        int own = Math.min(saidBytes, bytes);
-        saidBytes -= own;
+        int own = Math.min(controlBytes, bytes);
+        controlBytes -= own;
         CircuitEnd end = other;
         if (end != null && bytes > own) {
             end.run(open -> end.arrived(bytes - own));
@@ -156,33 +156,33 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
 
     /** Called when the other end has sent this many of the bytes received here. */
     private void arrived(int bytes) {
-        underWay -= bytes;
-        if (held && underWay <= UNDER_WAY_MAX / 2) {
-            held = false;
-            read();
+        inFlight -= bytes;
+        if (backPressured && inFlight <= IN_FLIGHT_MAX / 2) {
+            backPressured = false;
+            updateReading();
         }
     }
 
-    private void pay(int bytes) {
-        Pace rate = pace;
+    private void chargeRate(int bytes) {
+        BandwidthLimiter rate = rateLimiter;
         if (rate != null) {
-            freeNs = rate.took(bytes, connection.loop().nowNs());
-            if (!paced) {
-                rest();
+            resumeAtNs = rate.charge(bytes, connection.loop().nowNs());
+            if (!throttled) {
+                throttle();
             }
         }
     }
 
     /** Suspends reading until the rate limit permits more data. */
-    private void rest() {
+    private void throttle() {
         LinkLoop loop = connection.loop();
-        boolean early = loop.nowNs() < freeNs;
+        boolean early = loop.nowNs() < resumeAtNs;
         if (early) {
-            loop.timer(this::rest).at(freeNs);
+            loop.timer(this::throttle).at(resumeAtNs);
         }
-        if (early != paced) {
-            paced = early;
-            read();
+        if (early != throttled) {
+            throttled = early;
+            updateReading();
         }
     }
 
@@ -198,6 +198,6 @@ abstract class CircuitEnd implements StreamUse.Result<RelayMessage> {
         if (!code.equals(StreamUse.DONE)) {
             atOther(OpenedStream::reset);
         }
-        over(code);
+        onEnded(code);
     }
 }

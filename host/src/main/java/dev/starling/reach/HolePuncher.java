@@ -36,33 +36,33 @@ final class HolePuncher implements HostProtocol {
     /** In field measurements, 97.6 % of successful hole punches succeed at the first attempt (arXiv 2510.27500). */
     private static final int ATTEMPTS = 3;
 
-    private static final Duration DIRECT_WITHIN = Duration.ofSeconds(5);
+    private static final Duration DIRECT_DIAL_TIMEOUT = Duration.ofSeconds(5);
     /**
      * The head start of a plain dial. A public address that is silent for this long is assumed to be firewalled, but
      * its dial continues.
      */
-    private static final long ALONE_NS = 1_000_000_000L;
+    private static final long DIRECT_HEAD_START_NS = 1_000_000_000L;
 
-    private static final Duration PUNCHED_WITHIN = Duration.ofSeconds(6);
+    private static final Duration PUNCH_TIMEOUT = Duration.ofSeconds(6);
     private static final int ADDRESSES_MAX = 8;
     private static final int PORT_MIN = 1024;
 
-    private final NamedPlaces places = new NamedPlaces();
-    private final SeenAddresses seen;
+    private final DialRateLimit places = new DialRateLimit();
+    private final ObservedAddresses observed;
     private final Paths paths;
     private volatile @Nullable ProtocolHost host;
     /**
      * The peers with a hole punch in progress, each with the number of its newest relayed connection. An older one may
      * have a failed path.
      */
-    private final Map<PeerId, Long> trying = new HashMap<>();
+    private final Map<PeerId, Long> inProgress = new HashMap<>();
 
-    private final PunchFailures again = new PunchFailures(/* soon= */ false);
+    private final PunchBackoff backoff = new PunchBackoff(/* soon= */ false);
     /** The peers that this host is dialing at their request, with at most one dial each. Accessed from any thread. */
-    private final Set<PeerId> answering = ConcurrentHashMap.newKeySet();
+    private final Set<PeerId> responding = ConcurrentHashMap.newKeySet();
 
-    HolePuncher(SeenAddresses seen, Paths paths) {
-        this.seen = seen;
+    HolePuncher(ObservedAddresses observed, Paths paths) {
+        this.observed = observed;
         this.paths = paths;
     }
 
@@ -81,17 +81,17 @@ final class HolePuncher implements HostProtocol {
 
     @Override
     public Map<String, StreamService> serves() {
-        return Map.of(HolePunchStream.PROTOCOL, this::asked);
+        return Map.of(HolePunchStream.PROTOCOL, this::respond);
     }
 
     /**
      * Returns the addresses to offer: the known public addresses, those that even a single peer has observed, and
      * guesses.
      */
-    private List<Multiaddr> own() {
-        List<Multiaddr> all = new ArrayList<>(seen.by(1));
-        Stream.concat(host().addressesFor(RelayClient.ANYWHERE).stream(), seen.guessed().stream())
-                .filter(SeenAddresses::isPublic)
+    private List<Multiaddr> candidateAddresses() {
+        List<Multiaddr> all = new ArrayList<>(observed.observedByAtLeast(1));
+        Stream.concat(host().addressesFor(RelayClient.ANYWHERE).stream(), observed.guessed().stream())
+                .filter(ObservedAddresses::isPublic)
                 .filter(address -> !all.contains(address))
                 .forEach(all::add);
         return all.size() > ADDRESSES_MAX ? all.subList(0, ADDRESSES_MAX) : all;
@@ -102,21 +102,21 @@ final class HolePuncher implements HostProtocol {
     // ---- the responder, which dialed the relayed connection
 
     /** Serves a DCUtR stream. Runs on the connection's event loop. */
-    private StreamUse<?> asked(HostConnection connection) {
+    private StreamUse<?> respond(HostConnection connection) {
         PeerId peer = connection.remote();
-        boolean welcome = connection.relayed() && connection.outbound();
-        return new StreamUse<>(HolePunchStream.responder(welcome ? offered : List.of()), new StreamUse.Result<HolePunchPlan>() {
+        boolean allowed = connection.relayed() && connection.outbound();
+        return new StreamUse<>(HolePunchStream.responder(allowed ? offered : List.of()), new StreamUse.Result<HolePunchPlan>() {
             @Override
             public void ready(HolePunchPlan plan) {
-                if (!welcome || !answering.add(peer)) {
+                if (!allowed || !responding.add(peer)) {
                     return;
                 }
                 List<Multiaddr> to = toBeDialed(plan.addresses(), connection);
                 if (to.isEmpty()) {
-                    answering.remove(peer);
+                    responding.remove(peer);
                 } else {
-                    host().home().execute(() -> paths.meets(peer, /* sprayed= */ false));
-                    host().connectDirectly(peer, to, true, PUNCHED_WITHIN, new Told(peer));
+                    host().home().execute(() -> paths.punchStarted(peer, /* sprayed= */ false));
+                    host().connectDirectly(peer, to, true, PUNCH_TIMEOUT, new ResponderDial(peer));
                 }
             }
 
@@ -133,17 +133,17 @@ final class HolePuncher implements HostProtocol {
      *
      * @param by the connection on which the addresses were received
      */
-    static List<Multiaddr> worthDialing(List<Multiaddr> told, HostConnection by) {
-        Optional<IpAddress> teller =
+    static List<Multiaddr> safeToDial(List<Multiaddr> claimed, HostConnection by) {
+        Optional<IpAddress> source =
                 by.remoteAddress().endpoint().map(Endpoint::ip).or(() -> PeerBook.ANYBODY);
-        Map<Boolean, IpAddress> places = new HashMap<>();
-        return told.stream()
-                .filter(SeenAddresses::isPublic)
-                .filter(address -> PeerBook.acceptable(address, teller))
+        Map<Boolean, IpAddress> ipByFamily = new HashMap<>();
+        return claimed.stream()
+                .filter(ObservedAddresses::isPublic)
+                .filter(address -> PeerBook.acceptable(address, source))
                 .filter(address -> address.endpoint()
                         .filter(at -> at.port() >= PORT_MIN)
                         .filter(at ->
-                                at.ip().equals(places.computeIfAbsent(at.ip().v4(), family -> at.ip())))
+                                at.ip().equals(ipByFamily.computeIfAbsent(at.ip().v4(), family -> at.ip())))
                         .isPresent())
                 .distinct()
                 .limit(ADDRESSES_MAX)
@@ -151,8 +151,8 @@ final class HolePuncher implements HostProtocol {
     }
 
     /** Filters and rate-limits the addresses to dial. May be called from any thread. */
-    private List<Multiaddr> toBeDialed(List<Multiaddr> told, HostConnection by) {
-        List<Multiaddr> worth = worthDialing(told, by);
+    private List<Multiaddr> toBeDialed(List<Multiaddr> claimed, HostConnection by) {
+        List<Multiaddr> worth = safeToDial(claimed, by);
         List<Multiaddr> may = places.take(worth, by.loop().nowNs());
         if (may.size() < worth.size()) {
             host().count("punch-place-spared");
@@ -168,24 +168,24 @@ final class HolePuncher implements HostProtocol {
         }
     }
 
-    private final class Told implements ProtocolHost.Answer {
+    private final class ResponderDial implements ProtocolHost.Answer {
         private final PeerId peer;
 
-        Told(PeerId peer) {
+        ResponderDial(PeerId peer) {
             this.peer = peer;
         }
 
         @Override
         public void connected(HostConnection connection) {
-            answering.remove(peer);
-            paths.met(connection, /* sprayed= */ false);
+            responding.remove(peer);
+            paths.punched(connection, /* sprayed= */ false);
             host().count("punch-dialed");
         }
 
         @Override
         public void failed(PeerException why) {
-            answering.remove(peer);
-            paths.meetsNot(peer);
+            responding.remove(peer);
+            paths.punchEnded(peer);
             host().count("punch-dialed-failed");
         }
     }
@@ -193,16 +193,16 @@ final class HolePuncher implements HostProtocol {
     // ---- the initiator, which accepted the relayed connection
 
     @Override
-    public void identified(HostConnection connection, Identified said) {
-        offered = own();
+    public void identified(HostConnection connection, Identified identified) {
+        offered = candidateAddresses();
         if (!connection.relayed()
                 || connection.outbound()
-                || trying.getOrDefault(connection.remote(), -1L) >= connection.number()) {
+                || inProgress.getOrDefault(connection.remote(), -1L) >= connection.number()) {
             return;
         }
-        trying.put(connection.remote(), connection.number());
+        inProgress.put(connection.remote(), connection.number());
         List<Multiaddr> open =
-                done(connection) ? List.of() : toBeDialed(said.message().listenAddresses(), connection);
+                done(connection) ? List.of() : toBeDialed(identified.message().listenAddresses(), connection);
         if (open.isEmpty()) {
             punch(connection, 1);
             return;
@@ -214,8 +214,8 @@ final class HolePuncher implements HostProtocol {
             }
         };
         LinkLoop home = host().home();
-        home.timer(otherwise).at(home.nowNs() + ALONE_NS);
-        host().connectDirectly(connection.remote(), open, false, DIRECT_WITHIN, new ProtocolHost.Answer() {
+        home.timer(otherwise).at(home.nowNs() + DIRECT_HEAD_START_NS);
+        host().connectDirectly(connection.remote(), open, false, DIRECT_DIAL_TIMEOUT, new ProtocolHost.Answer() {
             @Override
             public void connected(HostConnection direct) {
                 if (punching.compareAndSet(false, true)) {
@@ -231,43 +231,43 @@ final class HolePuncher implements HostProtocol {
     }
 
     /** Restarts hole punching because the direct connection to this peer has failed. */
-    void anew(HostConnection relayed) {
+    void restart(HostConnection relayed) {
         punch(relayed, 1);
     }
 
     private boolean done(HostConnection connection) {
-        return !connection.isOpen() || LostWays.isDirect(host(), connection.remote());
+        return !connection.isOpen() || PathMonitor.isDirect(host(), connection.remote());
     }
 
     private void punch(HostConnection connection, int attempt) {
-        if (trying.getOrDefault(connection.remote(), -1L) > connection.number()) {
+        if (inProgress.getOrDefault(connection.remote(), -1L) > connection.number()) {
             return;
         }
         if (attempt > ATTEMPTS || done(connection) || !connection.speaks(HolePunchStream.PROTOCOL)) {
             // The peer stays marked as in progress until it disconnects. Otherwise each identify push would restart the
             // attempts.
-            paths.meetsNot(connection.remote());
+            paths.punchEnded(connection.remote());
             host().count(done(connection) ? "punch-done" : "punch-given-up");
             if (attempt > ATTEMPTS && !done(connection)) {
                 LinkLoop home = host().home();
-                home.timer(() -> punch(connection, 1)).at(home.nowNs() + again.failed(connection.remote()));
+                home.timer(() -> punch(connection, 1)).at(home.nowNs() + backoff.failed(connection.remote()));
             }
             return;
         }
-        HolePunchStream talk = HolePunchStream.initiator(own());
+        HolePunchStream talk = HolePunchStream.initiator(candidateAddresses());
         connection
                 .loop()
                 .execute(() -> connection.open(
-                        List.of(HolePunchStream.PROTOCOL), new StreamUse<>(talk, new Meeting(connection, attempt))));
+                        List.of(HolePunchStream.PROTOCOL), new StreamUse<>(talk, new PunchAttempt(connection, attempt))));
     }
 
     /** One attempt. Its stream runs on the connection's event loop, and the dials on the host's event loop. */
-    private final class Meeting implements StreamUse.Result<HolePunchPlan> {
+    private final class PunchAttempt implements StreamUse.Result<HolePunchPlan> {
         private final HostConnection connection;
         private final int attempt;
         private boolean agreed;
 
-        Meeting(HostConnection connection, int attempt) {
+        PunchAttempt(HostConnection connection, int attempt) {
             this.connection = connection;
             this.attempt = attempt;
         }
@@ -282,7 +282,7 @@ final class HolePuncher implements HostProtocol {
         }
 
         private void meet(List<Multiaddr> addresses) {
-            paths.meets(connection.remote(), /* sprayed= */ false);
+            paths.punchStarted(connection.remote(), /* sprayed= */ false);
             List<Dialing> dials = new ArrayList<>();
             for (Multiaddr address : addresses) {
                 dials.add(host().meet(address, (code, reason) -> host().count("punch-" + code)));
@@ -292,7 +292,7 @@ final class HolePuncher implements HostProtocol {
                         dials.forEach(Dialing::cancel);
                         punch(connection, attempt + 1);
                     })
-                    .at(home.nowNs() + (addresses.isEmpty() ? 0 : PUNCHED_WITHIN.toNanos()));
+                    .at(home.nowNs() + (addresses.isEmpty() ? 0 : PUNCH_TIMEOUT.toNanos()));
         }
 
         @Override
@@ -300,7 +300,7 @@ final class HolePuncher implements HostProtocol {
             if (!agreed) {
                 host().home().execute(() -> {
                     host().count(code);
-                    trying.remove(connection.remote(), connection.number());
+                    inProgress.remove(connection.remote(), connection.number());
                 });
             }
         }
@@ -308,7 +308,7 @@ final class HolePuncher implements HostProtocol {
 
     @Override
     public void disconnected(PeerId peer) {
-        trying.remove(peer);
-        again.forget(peer);
+        inProgress.remove(peer);
+        backoff.forget(peer);
     }
 }

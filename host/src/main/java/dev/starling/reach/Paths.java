@@ -37,7 +37,7 @@ public final class Paths implements HostProtocol {
         /** One peer dialed a port that the other's router has mapped. */
         MAPPED;
 
-        private static Way met(HostConnection connection, boolean sprayed) {
+        private static Way punched(HostConnection connection, boolean sprayed) {
             return !connection.remoteAddress().has(MultiaddrProtocol.UDP) ? TCP_OPEN : sprayed ? SPRAYED : PUNCHED;
         }
 
@@ -50,7 +50,7 @@ public final class Paths implements HostProtocol {
     private final Map<PeerId, Way> direct = new ConcurrentHashMap<>();
     private final Map<PeerId, String> obstacles = new ConcurrentHashMap<>();
     /** The hole punches in progress. This and the following set are confined to the host's event loop. */
-    private final Map<PeerId, Boolean> meeting = new HashMap<>();
+    private final Map<PeerId, Boolean> punching = new HashMap<>();
 
     private final Set<PeerId> present = new HashSet<>();
     private volatile @Nullable ProtocolHost host;
@@ -111,31 +111,31 @@ public final class Paths implements HostProtocol {
      *
      * @param sprayed whether many ports had to be probed
      */
-    void meets(PeerId peer, boolean sprayed) {
+    void punchStarted(PeerId peer, boolean sprayed) {
         if (present.contains(peer)) {
-            meeting.merge(peer, sprayed, Boolean::logicalOr);
+            punching.merge(peer, sprayed, Boolean::logicalOr);
         }
     }
 
     /**
-     * Records a hole punch like {@link #meets}, for a peer that is not connected yet. The caller must remove the record
+     * Records a hole punch like {@link #punchStarted}, for a peer that is not connected yet. The caller must remove the record
      * later.
      */
-    void expects(PeerId peer) {
-        meeting.putIfAbsent(peer, false);
+    void punchExpected(PeerId peer) {
+        punching.putIfAbsent(peer, false);
     }
 
     /** Removes the record of a hole punch. */
-    void meetsNot(PeerId peer) {
-        meeting.remove(peer);
+    void punchEnded(PeerId peer) {
+        punching.remove(peer);
     }
 
     /** Records a successful hole punch. */
-    void met(HostConnection connection, boolean sprayed) {
+    void punched(HostConnection connection, boolean sprayed) {
         PeerId peer = connection.remote();
-        meeting.remove(peer);
+        punching.remove(peer);
         if (present.contains(peer)) {
-            direct.put(peer, Way.met(connection, sprayed));
+            direct.put(peer, Way.punched(connection, sprayed));
         }
     }
 
@@ -154,10 +154,10 @@ public final class Paths implements HostProtocol {
      * to traverse.
      */
     @Override
-    public void identified(HostConnection connection, Identified said) {
+    public void identified(HostConnection connection, Identified identified) {
         if (connection.outbound()
                 && !connection.relayed()
-                && said.message().listenAddresses().contains(connection.remoteAddress())) {
+                && identified.message().listenAddresses().contains(connection.remoteAddress())) {
             direct.replace(connection.remote(), Way.PUNCHED, Way.DIALED);
             direct.replace(connection.remote(), Way.TCP_OPEN, Way.DIALED);
         }
@@ -171,16 +171,16 @@ public final class Paths implements HostProtocol {
     public void opened(HostConnection connection) {
         ProtocolHost joined = host;
         if (joined != null && !connection.relayed()) {
-            joined.home().execute(() -> directly(connection));
+            joined.home().execute(() -> recordDirect(connection));
         }
     }
 
-    private void directly(HostConnection connection) {
+    private void recordDirect(HostConnection connection) {
         PeerId peer = connection.remote();
         obstacles.remove(peer);
-        Boolean sprayed = meeting.get(peer);
+        Boolean sprayed = punching.get(peer);
         if (sprayed != null) {
-            direct.put(peer, Way.met(connection, sprayed));
+            direct.put(peer, Way.punched(connection, sprayed));
         } else if (present.contains(peer)) {
             direct.putIfAbsent(peer, Way.DIALED);
         }
@@ -191,6 +191,6 @@ public final class Paths implements HostProtocol {
         present.remove(peer);
         direct.remove(peer);
         obstacles.remove(peer);
-        meeting.remove(peer);
+        punching.remove(peer);
     }
 }

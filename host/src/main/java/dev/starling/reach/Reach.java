@@ -21,33 +21,33 @@ public final class Reach {
     /** Adds the NAT traversal protocols to the options of a peer. A world calls this before it opens the peer. */
     public static void joins(PeerOptions options) {
         options.brings(() -> {
-            SeenAddresses seen = new SeenAddresses();
+            ObservedAddresses observed = new ObservedAddresses();
             Paths paths = new Paths();
-            Sides sides = new Sides(seen);
-            Introductions introductions = new Introductions(paths);
-            RelayClient relays = new RelayClient(introductions);
-            MappedPorts mapped = new MappedPorts(options.portLease(), options.portNews());
-            OpenAddresses open = new OpenAddresses(seen, mapped::addresses, () -> {
-                mapped.look();
-                relays.look();
+            NatDiagnostics diagnostics = new NatDiagnostics(observed);
+            RelayAssistedPunch assistedPunch = new RelayAssistedPunch(paths);
+            RelayClient relays = new RelayClient(assistedPunch);
+            PortMapper mapped = new PortMapper(options.portLease(), options.portNews());
+            AutoNatClient autoNat = new AutoNatClient(observed, mapped::addresses, () -> {
+                mapped.refresh();
+                relays.reachabilityChanged();
             });
-            relays.judging(open);
-            mapped.without(open::isShut);
+            relays.setAutoNat(autoNat);
+            mapped.excluding(autoNat::isUnreachable);
             List<HostProtocol> all = new ArrayList<>(List.of(
-                    seen,
-                    new SecondSight(seen),
-                    open,
-                    new Strangers(seen, open),
-                    sides,
-                    new DialService(),
+                    observed,
+                    new RelayTcpFallback(observed),
+                    autoNat,
+                    new InboundReachabilityCheck(observed, autoNat),
+                    diagnostics,
+                    new AutoNatServer(),
                     relays,
-                    new RelayedPeers(),
+                    new RelayPeerFinder(),
                     paths,
-                    new MappedCallers(paths, mapped::addresses),
-                    introductions,
-                    new LostWays(),
-                    new HolePuncher(seen, paths),
-                    new Ways(paths, sides)));
+                    new MappedPortNotifier(paths, mapped::addresses),
+                    assistedPunch,
+                    new PathMonitor(),
+                    new HolePuncher(observed, paths),
+                    new UdpTraversalService(paths, diagnostics)));
             if (!options.portLease().isZero()) {
                 all.add(mapped);
             }
@@ -60,7 +60,7 @@ public final class Reach {
      * its addresses. Call this on the host's event loop.
      */
     public static boolean isByStrangers(ProtocolHost host) {
-        return host.joined(OpenAddresses.class).filter(OpenAddresses::anyOpen).isPresent();
+        return host.joined(AutoNatClient.class).filter(AutoNatClient::anyReachable).isPresent();
     }
 
     /**
@@ -70,7 +70,7 @@ public final class Reach {
      * @return a task that removes the callback
      */
     public static Runnable watch(ProtocolHost host, Runnable changed) {
-        return host.joined(OpenAddresses.class).map(open -> open.watch(changed)).orElse(() -> {});
+        return host.joined(AutoNatClient.class).map(autoNat -> autoNat.watch(changed)).orElse(() -> {});
     }
 
     /**
@@ -79,8 +79,8 @@ public final class Reach {
      */
     public static List<Multiaddr> doubtful(Peer peer) {
         return ProtocolHost.of(peer)
-                .joined(OpenAddresses.class)
-                .map(OpenAddresses::doubtful)
+                .joined(AutoNatClient.class)
+                .map(AutoNatClient::unconfirmed)
                 .orElse(List.of());
     }
 
@@ -90,14 +90,14 @@ public final class Reach {
      */
     public static List<Multiaddr> reached(Peer peer) {
         return ProtocolHost.of(peer)
-                .joined(OpenAddresses.class)
-                .map(OpenAddresses::reached)
+                .joined(AutoNatClient.class)
+                .map(AutoNatClient::reached)
                 .orElse(List.of());
     }
 
     /** Returns the STUN endpoints that the peer's connected relays have reported. */
     public static List<Endpoint> reflectors(Peer peer) {
-        return ProtocolHost.of(peer).joined(Ways.class).map(Ways::reflectors).orElse(List.of());
+        return ProtocolHost.of(peer).joined(UdpTraversalService.class).map(UdpTraversalService::reflectors).orElse(List.of());
     }
 
     /**
@@ -105,6 +105,6 @@ public final class Reach {
      * has a public address or no public peer has observed it yet.
      */
     public static Optional<String> nat(Peer peer) {
-        return ProtocolHost.of(peer).joined(Sides.class).flatMap(Sides::own);
+        return ProtocolHost.of(peer).joined(NatDiagnostics.class).flatMap(NatDiagnostics::describeLocal);
     }
 }

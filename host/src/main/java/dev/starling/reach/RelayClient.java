@@ -47,9 +47,9 @@ public final class RelayClient implements HostProtocol, Transport {
 
     private static final int CANDIDATES_MAX = 64;
     /** The time before a relay that refused is tried again. It may have capacity by then. */
-    private static final long REFUSED_NS = 300_000_000_000L;
+    private static final long REFUSED_RETRY_NS = 300_000_000_000L;
 
-    private static final Duration RELAY_WITHIN = Duration.ofSeconds(15);
+    private static final Duration RELAY_DIAL_TIMEOUT = Duration.ofSeconds(15);
     /**
      * The remote address of a peer with an unknown location. The addresses advertised to it are usable from anywhere.
      */
@@ -59,28 +59,28 @@ public final class RelayClient implements HostProtocol, Transport {
     /**
      * The reservations by relay. Other threads only test for a key; everything else happens on the host's event loop.
      */
-    private final Map<PeerId, RelayPlace> places = new ConcurrentHashMap<>();
+    private final Map<PeerId, RelayReservation> reservationsByRelay = new ConcurrentHashMap<>();
 
     /** The connected relays that have not refused a reservation. Accessed on the host's event loop. */
     private final Set<PeerId> candidates = new LinkedHashSet<>();
 
-    private @Nullable OpenAddresses known;
+    private @Nullable AutoNatClient autoNat;
 
-    private final Introductions introductions;
+    private final RelayAssistedPunch assistedPunch;
 
     /** Creates the client for one host. */
-    RelayClient(Introductions introductions) {
-        this.introductions = introductions;
+    RelayClient(RelayAssistedPunch assistedPunch) {
+        this.assistedPunch = assistedPunch;
     }
 
     /** Sets the AutoNAT client, whose verdicts decide whether this host's addresses count as reachable. */
-    void judging(OpenAddresses addresses) {
-        known = addresses;
+    void setAutoNat(AutoNatClient addresses) {
+        autoNat = addresses;
     }
 
     /** Re-evaluates the reservations after a reachability change. Runs on the host's event loop. */
-    void look() {
-        seek();
+    void reachabilityChanged() {
+        updateReservations();
     }
 
     private ProtocolHost host() {
@@ -99,21 +99,21 @@ public final class RelayClient implements HostProtocol, Transport {
 
     @Override
     public Map<String, StreamService> serves() {
-        return Map.of(RelayCodec.STOP.protocol(), this::called);
+        return Map.of(RelayCodec.STOP.protocol(), this::serveStop);
     }
 
     // ---- inbound circuits
 
     /** Serves an inbound circuit, which is accepted only from a relay with a reservation. */
-    private StreamUse<?> called(HostConnection over) {
-        RelayStatus answer = places.containsKey(over.remote()) ? RelayStatus.OK : RelayStatus.PERMISSION_DENIED;
+    private StreamUse<?> serveStop(HostConnection over) {
+        RelayStatus answer = reservationsByRelay.containsKey(over.remote()) ? RelayStatus.OK : RelayStatus.PERMISSION_DENIED;
         Multiaddr by = circuit(over);
-        Ration ration = new Ration(over.loop(), host().pending());
+        Ration quota = new Ration(over.loop(), host().pending());
         return new StreamUse<>(
-                new CircuitTalk(
-                        RelayTalk.answering(RelayCodec.STOP, answer), ration, call -> introductions.called(over, call)),
+                new CircuitHandshake(
+                        RelayTalk.answering(RelayCodec.STOP, answer), quota, call -> assistedPunch.onInboundCircuit(over, call)),
                 new StreamLink<RelayMessage>(over.loop(), by, by, host().acceptor(), (code, reason) -> {})
-                        .rationed(ration));
+                        .rationed(quota));
     }
 
     /** Returns the circuit address through a connected relay. */
@@ -123,27 +123,27 @@ public final class RelayClient implements HostProtocol, Transport {
 
     @Override
     public void opened(HostConnection connection) {
-        RelayPlace place = places.get(connection.remote());
-        if (place != null && connection.outbound() && !connection.relayed()) {
-            host().home().execute(() -> place.cameAgain(connection));
+        RelayReservation reservation = reservationsByRelay.get(connection.remote());
+        if (reservation != null && connection.outbound() && !connection.relayed()) {
+            host().home().execute(() -> reservation.onNewConnection(connection));
         }
     }
 
     @Override
-    public void identified(HostConnection connection, Identified said) {
+    public void identified(HostConnection connection, Identified identified) {
         consider(connection);
     }
 
     private void consider(HostConnection connection) {
-        if (LostWays.relays(connection) && candidates.size() < CANDIDATES_MAX && candidates.add(connection.remote())) {
-            seek();
+        if (PathMonitor.isRelay(connection) && candidates.size() < CANDIDATES_MAX && candidates.add(connection.remote())) {
+            updateReservations();
         }
     }
 
     @Override
     public void disconnected(PeerId peer) {
         candidates.remove(peer);
-        RelayPlace lost = places.get(peer);
+        RelayReservation lost = reservationsByRelay.get(peer);
         if (lost != null) {
             lost.lost();
         }
@@ -152,7 +152,7 @@ public final class RelayClient implements HostProtocol, Transport {
     @Override
     public void hostChanged() {
         if (host != null) {
-            seek();
+            updateReservations();
         }
     }
 
@@ -161,25 +161,25 @@ public final class RelayClient implements HostProtocol, Transport {
      * because peers that know only this host's id ask there. The relay addresses are advertised until a direct address
      * is confirmed as reachable.
      */
-    private void seek() {
+    private void updateReservations() {
         boolean listens = host().addresses().stream().anyMatch(RelayClient::direct);
-        OpenAddresses judge = known;
-        if (!listens || judge == null) {
+        AutoNatClient verdicts = autoNat;
+        if (!listens || verdicts == null) {
             return;
         }
         List<Multiaddr> all = host().addressesFor(ANYWHERE).stream()
                 .filter(RelayClient::direct)
-                .filter(address -> !judge.isOnlySeen(address))
+                .filter(address -> !verdicts.isOnlyObserved(address))
                 .toList();
-        boolean proven = all.stream().anyMatch(judge::isOpen);
-        boolean shut = !proven && (all.isEmpty() || all.stream().anyMatch(judge::isShut));
-        places.values().forEach(place -> place.tell(!proven));
+        boolean proven = all.stream().anyMatch(verdicts::isReachable);
+        boolean unreachable = !proven && (all.isEmpty() || all.stream().anyMatch(verdicts::isUnreachable));
+        reservationsByRelay.values().forEach(reservation -> reservation.setAdvertised(!proven));
         for (PeerId candidate : List.copyOf(candidates)) {
-            if (places.size() >= RELAYS) {
+            if (reservationsByRelay.size() >= RELAYS) {
                 return;
             }
-            if (!places.containsKey(candidate) && (shut || host().beginsWith(candidate))) {
-                keep(candidate, List.of(), /* named= */ false).tell(!proven);
+            if (!reservationsByRelay.containsKey(candidate) && (unreachable || host().beginsWith(candidate))) {
+                reserve(candidate, List.of(), /* named= */ false).setAdvertised(!proven);
             }
         }
     }
@@ -190,44 +190,44 @@ public final class RelayClient implements HostProtocol, Transport {
      */
     @Override
     public boolean makesReachable() {
-        OpenAddresses judge = known;
-        if (!places.isEmpty() || judge == null) {
-            return places.values().stream().anyMatch(place -> !place.addresses().isEmpty());
+        AutoNatClient verdicts = autoNat;
+        if (!reservationsByRelay.isEmpty() || verdicts == null) {
+            return reservationsByRelay.values().stream().anyMatch(reservation -> !reservation.addresses().isEmpty());
         }
         boolean noRelayExpected = host().bootstrap().isEmpty()
                 || host().connections().stream()
-                        .anyMatch(one -> one.identified().isDone() && !LostWays.relays(one));
-        return judge.anyOpen()
+                        .anyMatch(one -> one.identified().isDone() && !PathMonitor.isRelay(one));
+        return verdicts.anyReachable()
                 || (noRelayExpected
                         && host().addressesFor(ANYWHERE).stream()
                                 .anyMatch(address ->
-                                        direct(address) && !judge.isShut(address) && !judge.isOnlySeen(address)));
+                                        direct(address) && !verdicts.isUnreachable(address) && !verdicts.isOnlyObserved(address)));
     }
 
     private static boolean direct(Multiaddr address) {
         return !address.has(MultiaddrProtocol.P2P_CIRCUIT);
     }
 
-    private RelayPlace keep(PeerId relay, List<Multiaddr> known, boolean named) {
-        RelayPlace place = new RelayPlace(host(), relay, known, named, () -> {
-            places.remove(relay);
+    private RelayReservation reserve(PeerId relay, List<Multiaddr> autoNat, boolean named) {
+        RelayReservation reservation = new RelayReservation(host(), relay, autoNat, named, () -> {
+            reservationsByRelay.remove(relay);
             candidates.remove(relay);
             LinkLoop home = host().home();
             home.timer(() -> host().connections().stream()
                             .filter(one -> one.remote().equals(relay))
                             .forEach(this::consider))
-                    .at(home.nowNs() + REFUSED_NS);
-            seek();
+                    .at(home.nowNs() + REFUSED_RETRY_NS);
+            updateReservations();
         });
-        places.put(relay, place);
-        place.begin();
-        return place;
+        reservationsByRelay.put(relay, reservation);
+        reservation.begin();
+        return reservation;
     }
 
     @Override
     public void end() {
-        places.values().forEach(RelayPlace::end);
-        places.clear();
+        reservationsByRelay.values().forEach(RelayReservation::end);
+        reservationsByRelay.clear();
     }
 
     // ---- the transport
@@ -237,8 +237,8 @@ public final class RelayClient implements HostProtocol, Transport {
      *
      * @param relay the relay's address, including its peer id
      */
-    private record Way(Multiaddr relay, PeerId relayId) {
-        static @Nullable Way of(Multiaddr address) {
+    private record CircuitAddress(Multiaddr relay, PeerId relayId) {
+        static @Nullable CircuitAddress of(Multiaddr address) {
             List<Multiaddr.Component> all = address.components();
             int at = 0;
             while (at < all.size() && all.get(at).protocol() != MultiaddrProtocol.P2P_CIRCUIT) {
@@ -251,7 +251,7 @@ public final class RelayClient implements HostProtocol, Transport {
                 return null;
             }
             Multiaddr relay = Multiaddr.of(all.subList(0, at));
-            return relay.peerId().map(id -> new Way(relay, id)).orElse(null);
+            return relay.peerId().map(id -> new CircuitAddress(relay, id)).orElse(null);
         }
 
         List<Multiaddr> known() {
@@ -260,14 +260,14 @@ public final class RelayClient implements HostProtocol, Transport {
     }
 
     /** Returns whether an address goes through the given relay. */
-    static boolean isBy(PeerId relay, Multiaddr address) {
-        Way way = Way.of(address);
-        return way != null && way.relayId().equals(relay);
+    static boolean goesThrough(PeerId relay, Multiaddr address) {
+        CircuitAddress circuitAddress = CircuitAddress.of(address);
+        return circuitAddress != null && circuitAddress.relayId().equals(relay);
     }
 
     @Override
     public boolean dials(Multiaddr address) {
-        return Way.of(address) != null;
+        return CircuitAddress.of(address) != null;
     }
 
     /**
@@ -278,16 +278,16 @@ public final class RelayClient implements HostProtocol, Transport {
      */
     @Override
     public Listening listen(Multiaddr address, LinkAcceptor acceptor) {
-        Way way = Way.of(address);
-        if (way == null) {
+        CircuitAddress circuitAddress = CircuitAddress.of(address);
+        if (circuitAddress == null) {
             throw new PeerException(
                     PeerException.Code.BAD_ADDRESS,
                     "a relay address must have the form /ip4/…/tcp/…/p2p/ID/p2p-circuit, not " + address);
         }
         host().home().execute(() -> {
-            RelayPlace before = places.get(way.relayId());
+            RelayReservation before = reservationsByRelay.get(circuitAddress.relayId());
             if (before == null) {
-                keep(way.relayId(), way.known(), /* named= */ true);
+                reserve(circuitAddress.relayId(), circuitAddress.known(), /* named= */ true);
             }
         });
         return new Listening() {
@@ -299,9 +299,9 @@ public final class RelayClient implements HostProtocol, Transport {
             @Override
             public void close() {
                 host().home().execute(() -> {
-                    RelayPlace place = places.remove(way.relayId());
-                    if (place != null) {
-                        place.end();
+                    RelayReservation reservation = reservationsByRelay.remove(circuitAddress.relayId());
+                    if (reservation != null) {
+                        reservation.end();
                     }
                 });
             }
@@ -310,18 +310,18 @@ public final class RelayClient implements HostProtocol, Transport {
 
     @Override
     public Dialing dial(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        Way way = Way.of(address);
+        CircuitAddress circuitAddress = CircuitAddress.of(address);
         PeerId wanted = address.peerId().orElse(null);
-        if (way == null || wanted == null) {
+        if (circuitAddress == null || wanted == null) {
             failure.failed("bad-address", "a relay address must end with /p2p/ID of the destination peer: " + address);
             return () -> {};
         }
         RelayDialing dialing = new RelayDialing(address, wanted, connected, failure);
         if (DnsaddrMachine.isNamed(address)) {
             // The application's names are resolved before they get here, so this one comes from the peer store.
-            host().connectUntrusted(way.relayId(), way.known(), PeerBook.ANYBODY.orElseThrow(), RELAY_WITHIN, dialing);
+            host().connectUntrusted(circuitAddress.relayId(), circuitAddress.known(), PeerBook.ANYBODY.orElseThrow(), RELAY_DIAL_TIMEOUT, dialing);
         } else {
-            host().connect(way.relayId(), way.known(), RELAY_WITHIN, dialing);
+            host().connect(circuitAddress.relayId(), circuitAddress.known(), RELAY_DIAL_TIMEOUT, dialing);
         }
         return dialing;
     }
@@ -350,20 +350,20 @@ public final class RelayClient implements HostProtocol, Transport {
             relay.loop().execute(() -> {
                 if (!cancelled) {
                     call(relay);
-                    introductions.calls(relay, wanted);
+                    assistedPunch.onOutboundCircuit(relay, wanted);
                 }
             });
         }
 
         private void call(HostConnection relay) {
-            Ration ration = new Ration(relay.loop(), host().pending());
+            Ration quota = new Ration(relay.loop(), host().pending());
             RelayTalk talk =
                     RelayTalk.calling(RelayCodec.HOP, RelayMessage.connect(wanted, CircuitLimit.NONE, List.of()));
             StreamLink<RelayMessage> link = new StreamLink<>(
                     relay.loop(), circuit(relay), address.withoutPeerId().orElseThrow(), acceptor, this::fail);
             relay.open(
                     List.of(RelayCodec.HOP.protocol()),
-                    new StreamUse<>(new CircuitTalk(talk, ration, asked -> {}), link.rationed(ration)));
+                    new StreamUse<>(new CircuitHandshake(talk, quota, asked -> {}), link.rationed(quota)));
         }
 
         @Override
@@ -386,7 +386,7 @@ public final class RelayClient implements HostProtocol, Transport {
     /** Returns the circuit addresses of each reservation, by the relay's peer id. */
     Map<PeerId, List<Multiaddr>> reservations() {
         Map<PeerId, List<Multiaddr>> all = new LinkedHashMap<>();
-        places.forEach((relay, place) -> all.put(relay, place.addresses()));
+        reservationsByRelay.forEach((relay, reservation) -> all.put(relay, reservation.addresses()));
         return all;
     }
 }

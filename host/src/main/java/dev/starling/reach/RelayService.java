@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RelayService implements HostProtocol {
     private static final long SECOND = 1_000_000_000L;
-    private static final long ANSWERED_NS = 5 * SECOND;
+    private static final long CLOSE_TIMEOUT_NS = 5 * SECOND;
     /**
      * The connection manager weight of a client with a reservation, as in go-libp2p. Its connection is trimmed after
      * others, but is not protected.
@@ -62,7 +62,7 @@ public final class RelayService implements HostProtocol {
      * The age from which a connection counts as lasting. js-libp2p makes its AutoNAT dial-backs under its own id and
      * closes them after sending the nonce.
      */
-    private static final long VISIT_NS = 5 * SECOND;
+    private static final long LASTING_NS = 5 * SECOND;
 
     private static final String TAG = "reserved";
 
@@ -70,17 +70,17 @@ public final class RelayService implements HostProtocol {
     /** Accessed on the host's event loop. */
     private final RelayBook book;
 
-    private final Map<PeerId, Pace> paces = new ConcurrentHashMap<>();
+    private final Map<PeerId, BandwidthLimiter> rateLimiters = new ConcurrentHashMap<>();
     private final Set<Circuit> carried = ConcurrentHashMap.newKeySet();
     /** The circuits by destination peer. Accessed on the host's event loop. */
-    private final Map<PeerId, List<Circuit>> calls = new HashMap<>();
+    private final Map<PeerId, List<Circuit>> circuitsByDestination = new HashMap<>();
     /**
      * The number of each peer's newest lasting connection, which is one that is old enough or has made a reservation.
      * Accessed on the host's event loop.
      */
-    private final Map<PeerId, Long> staying = new HashMap<>();
+    private final Map<PeerId, Long> lastingConnections = new HashMap<>();
 
-    private final Witness witness;
+    private final RelayAddressReflector reflector;
     private volatile @Nullable ProtocolHost host;
 
     /**
@@ -101,8 +101,8 @@ public final class RelayService implements HostProtocol {
     public RelayService(RelayLimits limits, List<Integer> stunPorts) {
         this.limits = limits;
         book = new RelayBook(limits);
-        witness =
-                new Witness((one, other) -> carried.stream().anyMatch(circuit -> circuit.joins(one, other)), stunPorts);
+        reflector =
+                new RelayAddressReflector((one, other) -> carried.stream().anyMatch(circuit -> circuit.joins(one, other)), stunPorts);
     }
 
     private ProtocolHost host() {
@@ -117,31 +117,31 @@ public final class RelayService implements HostProtocol {
     public Map<String, StreamService> serves() {
         return Map.of(
                 RelayCodec.HOP.protocol(),
-                from -> new StreamUse<>(RelayTalk.answering(RelayCodec.HOP), new Asker(from)),
+                from -> new StreamUse<>(RelayTalk.answering(RelayCodec.HOP), new HopStream(from)),
                 PathSignallingStream.WITNESS,
-                witness::asked);
+                reflector::serveStream);
     }
 
     @Override
     public void begin(ProtocolHost given) {
         host = given;
-        witness.begin(given);
+        reflector.begin(given);
     }
 
     @Override
     public void end() {
-        witness.end();
+        reflector.end();
     }
 
     @Override
     public void opened(HostConnection connection) {
         LinkLoop home = host().home();
-        home.execute(() -> home.timer(() -> stays(connection)).at(home.nowNs() + VISIT_NS));
+        home.execute(() -> home.timer(() -> markLasting(connection)).at(home.nowNs() + LASTING_NS));
     }
 
-    private void stays(HostConnection connection) {
+    private void markLasting(HostConnection connection) {
         if (connection.isOpen() && !connection.relayed()) {
-            staying.merge(connection.remote(), connection.number(), Math::max);
+            lastingConnections.merge(connection.remote(), connection.number(), Math::max);
         }
     }
 
@@ -149,34 +149,34 @@ public final class RelayService implements HostProtocol {
      * Returns the newest lasting connection to a peer. If the peer has reconnected, the path of an older one may have
      * failed.
      */
-    private Optional<HostConnection> wayTo(PeerId peer) {
+    private Optional<HostConnection> connectionTo(PeerId peer) {
         return host().connections().stream()
                 .filter(one -> one.remote().equals(peer) && !one.relayed() && one.isOpen())
                 .max(Comparator.comparing((HostConnection one) ->
-                                one.outbound() || one.number() <= staying.getOrDefault(peer, -1L))
+                                one.outbound() || one.number() <= lastingConnections.getOrDefault(peer, -1L))
                         .thenComparingLong(HostConnection::number));
     }
 
     @Override
-    public void identified(HostConnection connection, Identified said) {
-        witness.listens(connection.remote(), said.message().listenAddresses());
+    public void identified(HostConnection connection, Identified identified) {
+        reflector.recordListenAddresses(connection.remote(), identified.message().listenAddresses());
     }
 
     @Override
     public void disconnected(PeerId peer) {
-        witness.gone(peer);
-        paces.remove(peer);
-        staying.remove(peer);
+        reflector.disconnected(peer);
+        rateLimiters.remove(peer);
+        lastingConnections.remove(peer);
         host().prefer(peer, TAG, 0);
         book.gone(peer, host().home().nowNs());
     }
 
-    private @Nullable Pace pace(HostConnection connection) {
+    private @Nullable BandwidthLimiter rateLimiter(HostConnection connection) {
         return limits.bytesPerSecond() == 0
                 ? null
-                : paces.computeIfAbsent(
+                : rateLimiters.computeIfAbsent(
                         connection.remote(),
-                        peer -> new Pace(
+                        peer -> new BandwidthLimiter(
                                 limits.bytesPerSecond(), connection.loop().nowNs()));
     }
 
@@ -185,18 +185,18 @@ public final class RelayService implements HostProtocol {
     }
 
     /** The HOP stream of a client that requests a reservation or a circuit. */
-    private final class Asker extends CircuitEnd {
+    private final class HopStream extends CircuitEnd {
         private volatile @Nullable Circuit circuit;
-        private volatile @Nullable Called called;
+        private volatile @Nullable StopStream stop;
         /** Guarded by this. */
         private boolean answered;
 
-        Asker(HostConnection connection) {
-            super(connection, pace(connection));
+        HopStream(HostConnection connection) {
+            super(connection, rateLimiter(connection));
         }
 
         @Override
-        void said(OpenedStream open, RelayMessage message) {
+        void onMessage(OpenedStream open, RelayMessage message) {
             if (connection.relayed()) {
                 // Relaying over a relayed connection would let an attacker chain a circuit through all relays.
                 refuse(open, RelayStatus.PERMISSION_DENIED);
@@ -211,7 +211,7 @@ public final class RelayService implements HostProtocol {
 
         private void refuse(OpenedStream open, RelayStatus status) {
             host().count("relay-" + status.code());
-            say(open, RelayTalk.framed(RelayCodec.HOP, RelayMessage.answer(status, CircuitLimit.NONE)));
+            writeControl(open, RelayTalk.framed(RelayCodec.HOP, RelayMessage.answer(status, CircuitLimit.NONE)));
             answered(open);
         }
 
@@ -219,7 +219,7 @@ public final class RelayService implements HostProtocol {
         private void answered(OpenedStream open) {
             open.finish();
             LinkLoop loop = connection.loop();
-            loop.timer(() -> run(OpenedStream::reset)).at(loop.nowNs() + ANSWERED_NS);
+            loop.timer(() -> run(OpenedStream::reset)).at(loop.nowNs() + CLOSE_TIMEOUT_NS);
         }
 
         private void refuse(RelayStatus status) {
@@ -235,8 +235,8 @@ public final class RelayService implements HostProtocol {
                 return;
             }
             host().count("relay-reserved");
-            stays(connection);
-            calls.getOrDefault(connection.remote(), List.of()).forEach(one -> one.asker.call(one));
+            markLasting(connection);
+            circuitsByDestination.getOrDefault(connection.remote(), List.of()).forEach(one -> one.hop.openStopStream(one));
             // Trimming this connection would make the client unreachable, so it is trimmed late.
             host().prefer(connection.remote(), TAG, WEIGHT);
             PeerId self = host().identity().peerId();
@@ -254,7 +254,7 @@ public final class RelayService implements HostProtocol {
                             named),
                     limits.circuit());
             run(open -> {
-                say(open, RelayTalk.framed(RelayCodec.HOP, granted));
+                writeControl(open, RelayTalk.framed(RelayCodec.HOP, granted));
                 answered(open);
             });
         }
@@ -268,14 +268,14 @@ public final class RelayService implements HostProtocol {
                 return;
             }
             Circuit begun = new Circuit(this, wanted);
-            calls.computeIfAbsent(wanted, first -> new ArrayList<>()).add(begun);
+            circuitsByDestination.computeIfAbsent(wanted, first -> new ArrayList<>()).add(begun);
             circuit = begun;
-            if (isOver()) {
-                begun.endOver();
+            if (hasEnded()) {
+                begun.release();
                 return;
             }
-            if (!call(begun)) {
-                begun.endOver();
+            if (!openStopStream(begun)) {
+                begun.release();
                 refuse(RelayStatus.NO_RESERVATION);
             }
         }
@@ -286,21 +286,21 @@ public final class RelayService implements HostProtocol {
          *
          * @return whether there was a suitable connection
          */
-        private synchronized boolean call(Circuit wanted) {
-            Called before = called;
-            HostConnection to = answered || isOver() ? null : wayTo(wanted.to).orElse(null);
+        private synchronized boolean openStopStream(Circuit wanted) {
+            StopStream before = stop;
+            HostConnection to = answered || hasEnded() ? null : connectionTo(wanted.to).orElse(null);
             if (to == null || (before != null && to.number() <= before.connection.number())) {
                 return false;
             }
-            Called other = new Called(to, this, wanted);
-            called = other;
+            StopStream other = new StopStream(to, this, wanted);
+            stop = other;
             if (before != null) {
                 host().count("relay-called-again");
                 before.reset();
             }
             RelayTalk calling = RelayTalk.asking(
                     RelayCodec.STOP,
-                    RelayMessage.connect(connection.remote(), limits.circuit(), witness.ways(connection.remote())));
+                    RelayMessage.connect(connection.remote(), limits.circuit(), reflector.observedAddresses(connection.remote())));
             to.loop().execute(() -> to.open(List.of(RelayCodec.STOP.protocol()), new StreamUse<>(calling, other)));
             return true;
         }
@@ -309,84 +309,84 @@ public final class RelayService implements HostProtocol {
          * Returns whether this is the latest STOP stream, and if so prevents further ones. May be called from any
          * thread.
          */
-        private synchronized boolean isAnsweredBy(Called one) {
-            boolean last = one.equals(called);
+        private synchronized boolean isAnsweredBy(StopStream one) {
+            boolean last = one.equals(stop);
             answered |= last;
             return last;
         }
 
         /** Retries or refuses the circuit after a STOP stream has failed. Runs on the host's event loop. */
-        private void unanswered(Called one, String code) {
-            if (one.equals(called) && !call(one.circuit) && isAnsweredBy(one)) {
+        private void unanswered(StopStream one, String code) {
+            if (one.equals(stop) && !openStopStream(one.circuit) && isAnsweredBy(one)) {
                 host().count(code);
                 refuse(RelayStatus.CONNECTION_FAILED);
-                one.circuit.endOver();
+                one.circuit.release();
             }
         }
 
         @Override
-        void over(String code) {
-            Called other = called;
+        void onEnded(String code) {
+            StopStream other = stop;
             if (other != null && !code.equals(StreamUse.DONE)) {
                 other.reset();
             }
             Circuit carried = circuit;
             if (carried != null) {
-                carried.endOver();
+                carried.release();
             }
         }
     }
 
     /** The STOP stream to the destination of a circuit. */
-    private final class Called extends CircuitEnd {
-        private final Asker asker;
+    private final class StopStream extends CircuitEnd {
+        private final HopStream hop;
         private final Circuit circuit;
         private boolean agreed;
 
-        Called(HostConnection connection, Asker asker, Circuit circuit) {
-            super(connection, pace(connection));
-            this.asker = asker;
+        StopStream(HostConnection connection, HopStream hop, Circuit circuit) {
+            super(connection, rateLimiter(connection));
+            this.hop = hop;
             this.circuit = circuit;
         }
 
         @Override
-        void said(OpenedStream open, RelayMessage message) {
-            agreed = asker.isAnsweredBy(this);
-            if (!agreed || asker.isOver()) {
+        void onMessage(OpenedStream open, RelayMessage message) {
+            agreed = hop.isAnsweredBy(this);
+            if (!agreed || hop.hasEnded()) {
                 open.reset();
                 return;
             }
             host().count("relay-connected");
             long bytes = limits.circuit().bytes();
-            asker.run(to -> {
-                asker.say(to, RelayTalk.framed(RelayCodec.HOP, RelayMessage.answer(RelayStatus.OK, limits.circuit())));
-                asker.joins(this, bytes);
-                joins(asker, bytes);
+            hop.run(to -> {
+                hop.writeControl(to, RelayTalk.framed(RelayCodec.HOP, RelayMessage.answer(RelayStatus.OK, limits.circuit())));
+                hop.forwardTo(this, bytes);
+                forwardTo(hop, bytes);
             });
-            circuit.carries(asker, this);
+            circuit.startTimeLimit(hop, this);
         }
 
         @Override
-        void over(String code) {
+        void onEnded(String code) {
             if (agreed) {
-                circuit.endOver();
+                circuit.release();
             } else {
-                host().home().execute(() -> asker.unanswered(this, code));
+                host().home().execute(() -> hop.unanswered(this, code));
             }
         }
     }
 
     /** The accounting state of one circuit. */
     private final class Circuit {
-        private final Asker asker;
+        private final HopStream hop;
         private final PeerId from;
         private final PeerId to;
         private final AtomicBoolean over = new AtomicBoolean();
         private volatile LinkLoop.@Nullable Timer limit;
 
-        Circuit(Asker asker, PeerId to) {
-            this.asker = asker;
-            from = asker.connection.remote();
+        Circuit(HopStream hop, PeerId to) {
+            this.hop = hop;
+            from = hop.connection.remote();
             this.to = to;
             carried.add(this);
         }
@@ -395,7 +395,7 @@ public final class RelayService implements HostProtocol {
             return (from.equals(one) && to.equals(other)) || (from.equals(other) && to.equals(one));
         }
 
-        void carries(CircuitEnd one, CircuitEnd other) {
+        void startTimeLimit(CircuitEnd one, CircuitEnd other) {
             long seconds = limits.circuit().seconds();
             if (seconds == 0) {
                 return;
@@ -413,7 +413,7 @@ public final class RelayService implements HostProtocol {
         }
 
         /** Releases the circuit when one of its ends has closed or could not be opened. The other end follows. */
-        void endOver() {
+        void release() {
             if (over.compareAndSet(false, true)) {
                 carried.remove(this);
                 host().home().execute(() -> {
@@ -421,7 +421,7 @@ public final class RelayService implements HostProtocol {
                     if (timer != null) {
                         timer.at(Env.NEVER);
                     }
-                    calls.computeIfPresent(to, (same, all) -> all.remove(this) && all.isEmpty() ? null : all);
+                    circuitsByDestination.computeIfPresent(to, (same, all) -> all.remove(this) && all.isEmpty() ? null : all);
                     book.closed(from, to);
                 });
             }

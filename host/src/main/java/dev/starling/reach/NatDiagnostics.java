@@ -21,18 +21,18 @@ import org.jspecify.annotations.Nullable;
  * attempt, followed by observed addresses and then plain addresses. Runs on the host's event loop unless a method
  * states otherwise.
  */
-final class Sides implements HostProtocol {
+final class NatDiagnostics implements HostProtocol {
     private static final int OTHERS_MAX = 256;
 
-    private final SeenAddresses seen;
+    private final ObservedAddresses observed;
     private final LruCache<PeerId, NatDescription> others = new LruCache<>(OTHERS_MAX);
     private volatile @Nullable ProtocolHost host;
     private volatile @Nullable NatDescription searched;
     /** The observed addresses of this host, most observed first. */
-    private volatile List<Multiaddr> seenAt = List.of();
+    private volatile List<Multiaddr> observedAt = List.of();
 
-    Sides(SeenAddresses seen) {
-        this.seen = seen;
+    NatDiagnostics(ObservedAddresses observed) {
+        this.observed = observed;
     }
 
     @Override
@@ -41,13 +41,13 @@ final class Sides implements HostProtocol {
     }
 
     @Override
-    public void identified(HostConnection connection, Identified said) {
-        seenAt = seen.by(1);
+    public void identified(HostConnection connection, Identified identified) {
+        observedAt = observed.observedByAtLeast(1);
     }
 
     @Override
     public void disconnected(PeerId peer) {
-        seenAt = seen.by(1);
+        observedAt = observed.observedByAtLeast(1);
     }
 
     /** Records the NAT types that a traversal attempt has found. May be called from any thread. */
@@ -56,8 +56,8 @@ final class Sides implements HostProtocol {
         other.ifPresent(side -> others.put(peer, side));
     }
 
-    private static Stream<Endpoint> places(List<Multiaddr> addresses) {
-        return addresses.stream().filter(SeenAddresses::isPublic).flatMap(address -> address.endpoint().stream());
+    private static Stream<Endpoint> publicEndpoints(List<Multiaddr> addresses) {
+        return addresses.stream().filter(ObservedAddresses::isPublic).flatMap(address -> address.endpoint().stream());
     }
 
     private static boolean isRelayed(Multiaddr address) {
@@ -68,15 +68,15 @@ final class Sides implements HostProtocol {
      * Describes this host's external address and NAT. Returns empty if it has a public address or no public peer has
      * observed it. May be called from any thread.
      */
-    Optional<String> own() {
+    Optional<String> describeLocal() {
         ProtocolHost present = host;
-        List<Multiaddr> outer = seenAt;
+        List<Multiaddr> outer = observedAt;
         if (present == null || outer.isEmpty()) {
             return Optional.empty();
         }
         Multiaddr first = outer.getFirst();
         Endpoint at = first.endpoint().orElseThrow();
-        if (places(present.bound()).anyMatch(own -> own.ip().equals(at.ip()))) {
+        if (publicEndpoints(present.bound()).anyMatch(own -> own.ip().equals(at.ip()))) {
             return Optional.empty();
         }
         NatDescription known = searched;
@@ -84,28 +84,28 @@ final class Sides implements HostProtocol {
             return Optional.of(known.text());
         }
         boolean udp = first.has(MultiaddrProtocol.UDP);
-        long ports = places(outer.stream()
+        long ports = publicEndpoints(outer.stream()
                         .filter(one -> one.has(MultiaddrProtocol.UDP) == udp)
                         .toList())
                 .filter(other -> other.ip().equals(at.ip()))
                 .distinct()
                 .count();
-        boolean kept = present.bound().stream()
+        boolean portPreserved = present.bound().stream()
                 .flatMap(own -> own.endpoint().stream())
                 .anyMatch(own -> own.port() == at.port());
         String nat = ports > 1
                 ? "a symmetric NAT"
-                : kept ? "a router that keeps its ports" : "a NAT that changes its ports, perhaps a symmetric one";
+                : portPreserved ? "a router that keeps its ports" : "a NAT that changes its ports, perhaps a symmetric one";
         return Optional.of(new NatDescription(at.ip(), nat).text());
     }
 
-    private String ownAtWorst(ProtocolHost present) {
-        return own().or(() -> places(present.bound()).findFirst().map(at -> "at the public address " + at.ip()))
+    private String describeLocalOrGuess(ProtocolHost present) {
+        return describeLocal().or(() -> publicEndpoints(present.bound()).findFirst().map(at -> "at the public address " + at.ip()))
                 .orElse("possibly behind a NAT of unknown type (run 'starling netcheck')");
     }
 
-    private String other(Optional<PeerId> peer, List<Multiaddr> addresses) {
-        Optional<IpAddress> at = places(addresses).map(Endpoint::ip).findFirst();
+    private String describeRemote(Optional<PeerId> peer, List<Multiaddr> addresses) {
+        Optional<IpAddress> at = publicEndpoints(addresses).map(Endpoint::ip).findFirst();
         return peer.map(others::get)
                 .map(side -> "was " + side.text() + " when it was last seen")
                 .or(() -> at.map(ip ->
@@ -118,19 +118,19 @@ final class Sides implements HostProtocol {
         ProtocolHost present = host;
         // No NAT is involved on this machine or in the local network.
         boolean far = addresses.isEmpty()
-                ? !seenAt.isEmpty()
+                ? !observedAt.isEmpty()
                 : addresses.stream()
-                        .anyMatch(address -> SeenAddresses.isPublic(isRelayed(address) ? front(address) : address));
+                        .anyMatch(address -> ObservedAddresses.isPublic(isRelayed(address) ? relayEndpoint(address) : address));
         if (present == null || !far) {
             return Optional.empty();
         }
-        return Optional.of("this side is " + ownAtWorst(present) + ", and the other peer " + other(peer, addresses)
+        return Optional.of("this side is " + describeLocalOrGuess(present) + ", and the other peer " + describeRemote(peer, addresses)
                 + "; to reach it by its peer id, connect both peers to the same relay (--bootstrap of a 'starling seed"
                 + " --relay'), or forward a port on its router (--map-ports, or --announce)");
     }
 
     /** Returns the relay's IP address and port from a circuit address. */
-    private static Multiaddr front(Multiaddr address) {
+    private static Multiaddr relayEndpoint(Multiaddr address) {
         return Multiaddr.of(
                 address.components().subList(0, Math.min(2, address.components().size())));
     }

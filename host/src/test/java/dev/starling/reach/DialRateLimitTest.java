@@ -8,10 +8,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Strangers who name a victim's address as theirs have it dialed a few times, however many they are. */
-final class NamedPlacesTest {
+final class DialRateLimitTest {
     private static final long SECOND = 1_000_000_000L;
 
-    private final NamedPlaces places = new NamedPlaces();
+    private final DialRateLimit places = new DialRateLimit();
 
     private static List<Multiaddr> ports(String host, int first) {
         return IntStream.range(first, first + 8)

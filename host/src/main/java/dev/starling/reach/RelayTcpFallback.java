@@ -22,18 +22,18 @@ import org.jspecify.annotations.Nullable;
  * host's TCP port, which cannot be guessed behind a NAT that changes ports, and peers without UDP could never punch a
  * hole to it. Runs on the host's event loop.
  */
-final class SecondSight implements HostProtocol {
-    private static final Duration WITHIN = Duration.ofSeconds(10);
+final class RelayTcpFallback implements HostProtocol {
+    private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(10);
     private static final int RELAYS_MAX = 2;
 
-    private final SeenAddresses seen;
+    private final ObservedAddresses observed;
     /** The relays that have been dialed. Each is dialed once while it stays connected. */
     private final Set<PeerId> dialed = new HashSet<>();
 
     private @Nullable ProtocolHost host;
 
-    SecondSight(SeenAddresses seen) {
-        this.seen = seen;
+    RelayTcpFallback(ObservedAddresses observed) {
+        this.observed = observed;
     }
 
     @Override
@@ -50,22 +50,22 @@ final class SecondSight implements HostProtocol {
     }
 
     @Override
-    public void identified(HostConnection connection, Identified said) {
+    public void identified(HostConnection connection, Identified identified) {
         ProtocolHost present = host;
         if (present == null
                 || !connection.outbound()
                 || !connection.remoteAddress().has(MultiaddrProtocol.UDP)
-                || !LostWays.relays(connection)) {
+                || !PathMonitor.isRelay(connection)) {
             return;
         }
-        boolean changed = said.message()
+        boolean changed = identified.message()
                 .observedAddress()
                 .filter(at -> !port(at).equals(port(connection.localAddress())))
                 .isPresent();
-        boolean unseen = present.bound().stream().anyMatch(SecondSight::isTcp)
-                && seen.by(1).stream().noneMatch(SecondSight::isTcp);
+        boolean unseen = present.bound().stream().anyMatch(RelayTcpFallback::isTcp)
+                && observed.observedByAtLeast(1).stream().noneMatch(RelayTcpFallback::isTcp);
         Multiaddr.Component there = connection.remoteAddress().components().getFirst();
-        List<Multiaddr> to = said.message().listenAddresses().stream()
+        List<Multiaddr> to = identified.message().listenAddresses().stream()
                 .filter(address ->
                         isTcp(address) && address.components().getFirst().equals(there))
                 .filter(address ->
@@ -73,7 +73,7 @@ final class SecondSight implements HostProtocol {
                 .limit(1)
                 .toList();
         if (changed && unseen && !to.isEmpty() && dialed.size() < RELAYS_MAX && dialed.add(connection.remote())) {
-            present.connectAt(to.getFirst(), WITHIN, new ProtocolHost.Answer() {
+            present.connectAt(to.getFirst(), DIAL_TIMEOUT, new ProtocolHost.Answer() {
                 @Override
                 public void connected(HostConnection second) {
                     present.count("seen-by-tcp-too");

@@ -38,26 +38,26 @@ import org.jspecify.annotations.Nullable;
  * The AutoNAT server (v1 and v2), which dials clients back so that they learn whether they are publicly reachable. To
  * prevent amplification, a client must send more bytes than a dial to a different IP address produces.
  */
-final class DialService implements HostProtocol {
-    private static final Duration DIAL_WITHIN = Duration.ofSeconds(10);
+final class AutoNatServer implements HostProtocol {
+    private static final Duration V2_DIAL_TIMEOUT = Duration.ofSeconds(10);
     /** The maximum number of sequential dials for a v1 request. The client waits 30 s. */
     private static final int DIALS_MAX = 4;
 
-    private static final Duration EACH_WITHIN = Duration.ofSeconds(5);
+    private static final Duration V1_DIAL_TIMEOUT = Duration.ofSeconds(5);
     private static final long MINUTE_NS = 60_000_000_000L;
-    private static final int OF_PEER = 12;
-    private static final int OF_PEER_AT_ONCE = 2;
-    private static final int OF_ALL = 60;
+    private static final int PER_PEER_PER_MINUTE = 12;
+    private static final int PER_PEER_CONCURRENT = 2;
+    private static final int TOTAL_PER_MINUTE = 60;
     private static final int PEERS_MAX = 1024;
     /** The limit per minute for dials to an IP address other than the client's. */
-    private static final int ELSEWHERE = 12;
+    private static final int OTHER_IP_PER_MINUTE = 12;
 
     private volatile @Nullable ProtocolHost host;
-    private final RateTable<PeerId> ofPeers = new RateTable<>(OF_PEER, MINUTE_NS, OF_PEER, PEERS_MAX);
-    private final RateTable<String> ofAll = new RateTable<>(OF_ALL, MINUTE_NS, OF_ALL, 1);
-    private final RateTable<String> elsewhere = new RateTable<>(ELSEWHERE, MINUTE_NS, ELSEWHERE, 1);
+    private final RateTable<PeerId> perPeerRate = new RateTable<>(PER_PEER_PER_MINUTE, MINUTE_NS, PER_PEER_PER_MINUTE, PEERS_MAX);
+    private final RateTable<String> totalRate = new RateTable<>(TOTAL_PER_MINUTE, MINUTE_NS, TOTAL_PER_MINUTE, 1);
+    private final RateTable<String> otherIpRate = new RateTable<>(OTHER_IP_PER_MINUTE, MINUTE_NS, OTHER_IP_PER_MINUTE, 1);
     /** The number of requests in progress for each client. */
-    private final Map<PeerId, Integer> underWay = new HashMap<>();
+    private final Map<PeerId, Integer> inFlight = new HashMap<>();
 
     private ProtocolHost host() {
         ProtocolHost present = host;
@@ -74,7 +74,7 @@ final class DialService implements HostProtocol {
 
     @Override
     public Map<String, StreamService> serves() {
-        return Map.of(DialRequestClient.PROTOCOL, this::second, AutoNatV1Stream.PROTOCOL, this::first);
+        return Map.of(DialRequestClient.PROTOCOL, this::serveV2, AutoNatV1Stream.PROTOCOL, this::serveV1);
     }
 
     /** Applies the rate limits to a new request. Runs on the event loop of any connection. */
@@ -83,38 +83,38 @@ final class DialService implements HostProtocol {
         PeerId peer = connection.remote();
         // A relayed client has no observed address, so the dial-back would go to the relay.
         boolean admits = !connection.relayed()
-                && underWay.getOrDefault(peer, 0) < OF_PEER_AT_ONCE
-                && ofPeers.take(peer, 1, nowNs)
-                && ofAll.take("", 1, nowNs);
+                && inFlight.getOrDefault(peer, 0) < PER_PEER_CONCURRENT
+                && perPeerRate.take(peer, 1, nowNs)
+                && totalRate.take("", 1, nowNs);
         if (admits) {
-            underWay.merge(peer, 1, Integer::sum);
+            inFlight.merge(peer, 1, Integer::sum);
         }
         host().count(admits ? "autonat-asked" : "autonat-refused");
         return admits;
     }
 
-    private synchronized void over(PeerId peer) {
-        underWay.computeIfPresent(peer, (same, count) -> count == 1 ? null : count - 1);
+    private synchronized void requestFinished(PeerId peer) {
+        inFlight.computeIfPresent(peer, (same, count) -> count == 1 ? null : count - 1);
     }
 
     /**
      * One request from its stream to its response, on the connection's event loop. It counts as in progress during the
      * dial-back, even if the client has reset the stream.
      */
-    private abstract class Turn<R> implements StreamUse.Result<R> {
+    private abstract class Request<R> implements StreamUse.Result<R> {
         final HostConnection connection;
         final boolean refused;
         private @Nullable OpenedStream stream;
         private boolean counted;
         private boolean dialing;
 
-        Turn(HostConnection connection) {
+        Request(HostConnection connection) {
             this.connection = connection;
             counted = admits(connection);
             refused = !counted;
         }
 
-        /** Performs the dial-back, and must finish by calling {@link #answer}. */
+        /** Performs the dial-back, and must finish by calling {@link #respond}. */
         abstract void dial(R wanted);
 
         @Override
@@ -129,9 +129,9 @@ final class DialService implements HostProtocol {
         }
 
         /** Sends the response. May be called from any thread. */
-        void answer(ByteBuffer answer) {
+        void respond(ByteBuffer answer) {
             connection.loop().execute(() -> {
-                letGo();
+                releaseSlot();
                 OpenedStream open = stream;
                 if (open != null) {
                     open.write(answer);
@@ -144,14 +144,14 @@ final class DialService implements HostProtocol {
         public void ended(String code, String reason) {
             stream = null;
             if (!dialing) {
-                letGo();
+                releaseSlot();
             }
         }
 
-        private void letGo() {
+        private void releaseSlot() {
             if (counted) {
                 counted = false;
-                over(connection.remote());
+                requestFinished(connection.remote());
             }
         }
     }
@@ -160,9 +160,9 @@ final class DialService implements HostProtocol {
         return address.endpoint().map(Endpoint::ip);
     }
 
-    private static boolean mayBeDialed(Multiaddr address, HostConnection asker) {
-        Optional<IpAddress> teller = ip(asker.remoteAddress()).or(() -> PeerBook.ANYBODY);
-        return SeenAddresses.isPublic(address) && PeerBook.acceptable(address, teller);
+    private static boolean mayBeDialed(Multiaddr address, HostConnection client) {
+        Optional<IpAddress> source = ip(client.remoteAddress()).or(() -> PeerBook.ANYBODY);
+        return ObservedAddresses.isPublic(address) && PeerBook.acceptable(address, source);
     }
 
     /**
@@ -173,29 +173,29 @@ final class DialService implements HostProtocol {
         Optional<Boolean> family = ip(address).map(IpAddress::v4);
         return host().connections().stream()
                 .map(HostConnection::remoteAddress)
-                .filter(SeenAddresses::isPublic)
+                .filter(ObservedAddresses::isPublic)
                 .anyMatch(other -> ip(other).map(IpAddress::v4).equals(family));
     }
 
     // ---- version 2
 
-    private StreamUse<?> second(HostConnection connection) {
-        Order order = new Order(connection);
-        return new StreamUse<>(new DialRequestServer(order.refused, address -> opinion(address, connection)), order);
+    private StreamUse<?> serveV2(HostConnection connection) {
+        V2Request order = new V2Request(connection);
+        return new StreamUse<>(new DialRequestServer(order.refused, address -> decide(address, connection)), order);
     }
 
-    private DialRequestServer.Decision opinion(Multiaddr address, HostConnection asker) {
-        if (!mayBeDialed(address, asker) || !host().dials(address) || !hasFamily(address)) {
+    private DialRequestServer.Decision decide(Multiaddr address, HostConnection client) {
+        if (!mayBeDialed(address, client) || !host().dials(address) || !hasFamily(address)) {
             return DialRequestServer.Decision.PASS;
         }
-        if (ip(address).equals(ip(asker.remoteAddress()))) {
+        if (ip(address).equals(ip(client.remoteAddress()))) {
             return DialRequestServer.Decision.DIAL;
         }
-        return mayGoElsewhere(asker.loop().nowNs()) ? DialRequestServer.Decision.DIAL_FOR_DATA : DialRequestServer.Decision.PASS;
+        return mayDialOtherIp(client.loop().nowNs()) ? DialRequestServer.Decision.DIAL_FOR_DATA : DialRequestServer.Decision.PASS;
     }
 
-    private synchronized boolean mayGoElsewhere(long nowNs) {
-        boolean may = elsewhere.has("", 1, nowNs);
+    private synchronized boolean mayDialOtherIp(long nowNs) {
+        boolean may = otherIpRate.has("", 1, nowNs);
         if (!may) {
             host().count("autonat-refused");
         }
@@ -206,66 +206,66 @@ final class DialService implements HostProtocol {
      * Takes a token only after the client has sent its dial data, so a client that never sends it cannot exhaust the
      * limit.
      */
-    private synchronized boolean goesElsewhere(long nowNs) {
-        return elsewhere.take("", 1, nowNs);
+    private synchronized boolean takeOtherIpToken(long nowNs) {
+        return otherIpRate.take("", 1, nowNs);
     }
 
-    private final class Order extends Turn<DialBackOrder> {
-        Order(HostConnection connection) {
+    private final class V2Request extends Request<DialBackOrder> {
+        V2Request(HostConnection connection) {
             super(connection);
         }
 
         @Override
         void dial(DialBackOrder order) {
             if (!ip(order.address()).equals(ip(connection.remoteAddress()))
-                    && !goesElsewhere(connection.loop().nowNs())) {
+                    && !takeOtherIpToken(connection.loop().nowNs())) {
                 // Other clients have used up the limit in the meantime.
                 host().count("autonat-refused");
-                answer(order.rejection());
+                respond(order.rejection());
                 return;
             }
-            host().tryOut(connection.remote(), order.address(), DIAL_WITHIN, new ProtocolHost.Answer() {
+            host().tryOut(connection.remote(), order.address(), V2_DIAL_TIMEOUT, new ProtocolHost.Answer() {
                 @Override
                 public void connected(HostConnection made) {
-                    tell(made, order);
+                    sendNonce(made, order);
                 }
 
                 @Override
                 public void failed(PeerException why) {
-                    answer(order, false, false);
+                    respond(order, false, false);
                 }
             });
         }
 
-        private void tell(HostConnection made, DialBackOrder order) {
-            AtomicBoolean told = new AtomicBoolean();
+        private void sendNonce(HostConnection made, DialBackOrder order) {
+            AtomicBoolean nonceDelivered = new AtomicBoolean();
             made.loop()
                     .execute(() -> made.open(
                             List.of(DialBackStream.PROTOCOL),
                             new StreamUse<>(DialBackStream.server(order.nonce()), new StreamUse.Result<Long>() {
                                 @Override
                                 public void ready(Long nonce) {
-                                    told.set(true);
+                                    nonceDelivered.set(true);
                                 }
 
                                 @Override
                                 public void ended(String code, String reason) {
                                     made.close();
-                                    answer(order, true, told.get());
+                                    respond(order, true, nonceDelivered.get());
                                 }
                             })));
         }
 
-        private void answer(DialBackOrder order, boolean dialed, boolean told) {
+        private void respond(DialBackOrder order, boolean dialed, boolean nonceDelivered) {
             host().count(dialed ? "autonat-dialed" : "autonat-dialed-in-vain");
-            answer(order.response(dialed, told));
+            respond(order.response(dialed, nonceDelivered));
         }
     }
 
     // ---- version 1
 
-    private StreamUse<?> first(HostConnection connection) {
-        return new StreamUse<>(AutoNatV1Stream.server(connection.remote()), new Question(connection));
+    private StreamUse<?> serveV1(HostConnection connection) {
+        return new StreamUse<>(AutoNatV1Stream.server(connection.remote()), new V1Request(connection));
     }
 
     /**
@@ -273,15 +273,15 @@ final class DialService implements HostProtocol {
      * address itself, and that IP address with the ports of its other addresses. A client behind a NAT may know only
      * private addresses and still needs a negative result.
      */
-    static List<Multiaddr> meant(Multiaddr seen, List<Multiaddr> told) {
+    static List<Multiaddr> v1Candidates(Multiaddr seen, List<Multiaddr> claimed) {
         Optional<IpAddress> at = ip(seen);
         if (at.isEmpty()) {
             return List.of();
         }
         Set<Multiaddr> all = new LinkedHashSet<>();
-        told.stream().filter(address -> ip(address).equals(at)).forEach(all::add);
+        claimed.stream().filter(address -> ip(address).equals(at)).forEach(all::add);
         all.add(seen);
-        for (Multiaddr address : told) {
+        for (Multiaddr address : claimed) {
             if (!address.has(MultiaddrProtocol.P2P_CIRCUIT)
                     && ip(address).filter(ip -> ip.v4() == at.get().v4()).isPresent()) {
                 List<Multiaddr.Component> there = new ArrayList<>(address.components());
@@ -293,20 +293,20 @@ final class DialService implements HostProtocol {
     }
 
     /** A v1 request. It dials the candidates sequentially, and only at the client's observed IP address. */
-    private final class Question extends Turn<List<Multiaddr>> {
-        Question(HostConnection connection) {
+    private final class V1Request extends Request<List<Multiaddr>> {
+        V1Request(HostConnection connection) {
             super(connection);
         }
 
         @Override
         void dial(List<Multiaddr> addresses) {
-            Deque<Multiaddr> left = new ArrayDeque<>(meant(connection.remoteAddress(), addresses).stream()
+            Deque<Multiaddr> left = new ArrayDeque<>(v1Candidates(connection.remoteAddress(), addresses).stream()
                     .filter(address -> !refused && mayBeDialed(address, connection))
                     .filter(host()::dials)
                     .limit(DIALS_MAX)
                     .toList());
             if (left.isEmpty()) {
-                answer(new DialBackResult(DialBackResult.Outcome.NOT_TRIED, Optional.empty()));
+                respond(new DialBackResult(DialBackResult.Outcome.NOT_TRIED, Optional.empty()));
             } else {
                 next(left);
             }
@@ -315,14 +315,14 @@ final class DialService implements HostProtocol {
         private void next(Deque<Multiaddr> left) {
             Multiaddr address = left.poll();
             if (address == null) {
-                answer(new DialBackResult(DialBackResult.Outcome.UNREACHABLE, Optional.empty()));
+                respond(new DialBackResult(DialBackResult.Outcome.UNREACHABLE, Optional.empty()));
                 return;
             }
-            host().tryOut(connection.remote(), address, EACH_WITHIN, new ProtocolHost.Answer() {
+            host().tryOut(connection.remote(), address, V1_DIAL_TIMEOUT, new ProtocolHost.Answer() {
                 @Override
                 public void connected(HostConnection made) {
                     made.close();
-                    answer(new DialBackResult(DialBackResult.Outcome.REACHED, Optional.of(address)));
+                    respond(new DialBackResult(DialBackResult.Outcome.REACHED, Optional.of(address)));
                 }
 
                 @Override
@@ -332,8 +332,8 @@ final class DialService implements HostProtocol {
             });
         }
 
-        private void answer(DialBackResult verdict) {
-            answer(AutoNatV1Stream.response(verdict));
+        private void respond(DialBackResult verdict) {
+            respond(AutoNatV1Stream.response(verdict));
         }
     }
 }

@@ -13,32 +13,32 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Asks a relay for its STUN ports and for a peer's observed address. Runs on the connection's event loop. */
-record Question(Bytes question, Consumer<ObservedAddressReply> answer) implements StreamUse.Result<Boolean> {
+record ObservedAddressQuery(Bytes request, Consumer<ObservedAddressReply> callback) implements StreamUse.Result<Boolean> {
     /**
      * Sends the query, about a peer or only for the STUN ports. May be called from any thread, and the callback runs on
      * the relay connection's event loop.
      *
      * @param relay a relay that supports {@link PathSignallingStream#WITNESS}
      */
-    static void ask(HostConnection relay, Optional<PeerId> about, Consumer<ObservedAddressReply> answer) {
+    static void send(HostConnection relay, Optional<PeerId> about, Consumer<ObservedAddressReply> callback) {
         relay.loop()
                 .execute(() -> relay.open(
                         List.of(PathSignallingStream.WITNESS),
-                        new StreamUse<>(new PathSignallingStream(), new Question(ObservedAddressReply.encodeRequest(about), answer))));
+                        new StreamUse<>(new PathSignallingStream(), new ObservedAddressQuery(ObservedAddressReply.encodeRequest(about), callback))));
     }
 
     @Override
     public void opened(OpenedStream stream) {
-        stream.write(PathSignallingStream.framed(question));
+        stream.write(PathSignallingStream.framed(request));
         stream.finish();
     }
 
     @Override
     public void received(ByteBuffer data) {
-        byte[] said = new byte[data.remaining()];
-        data.get(said);
+        byte[] response = new byte[data.remaining()];
+        data.get(response);
         try {
-            answer.accept(ObservedAddressReply.of(Bytes.wrap(said)));
+            callback.accept(ObservedAddressReply.of(Bytes.wrap(response)));
         } catch (IllegalArgumentException malformed) {
             // A malformed response is treated as no response.
         }

@@ -30,17 +30,17 @@ import org.jspecify.annotations.Nullable;
  * contacted. Such a connection either arrives on its own, or this class dials a known peer from another port and asks
  * it to dial back. Runs on the host's event loop unless a method states otherwise.
  */
-final class Strangers implements HostProtocol {
+final class InboundReachabilityCheck implements HostProtocol {
     private static final long SECOND = 1_000_000_000L;
     /** The interval between requests, which is also the longest that a request takes. */
-    private static final long PAUSE_NS = 20 * SECOND;
+    private static final long REQUEST_INTERVAL_NS = 20 * SECOND;
 
     private static final long ROUND_NS = 900 * SECOND;
     private static final int ASKED_MAX = 8;
-    private static final Duration DIAL_WITHIN = Duration.ofSeconds(5);
+    private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(5);
 
-    private final SeenAddresses seen;
-    private final OpenAddresses open;
+    private final ObservedAddresses observed;
+    private final AutoNatClient autoNat;
     private volatile @Nullable ProtocolHost host;
     private LinkLoop.@Nullable Timer next;
     private boolean planned;
@@ -49,13 +49,13 @@ final class Strangers implements HostProtocol {
 
     private long roundEndsNs;
     /** The number of requests so far, used to rotate through the unconfirmed addresses. */
-    private int questions;
+    private int requests;
     /** The connection that was dialed for a request, until its identify has finished. */
-    private @Nullable HostConnection visit;
+    private @Nullable HostConnection serverConnection;
 
-    Strangers(SeenAddresses seen, OpenAddresses open) {
-        this.seen = seen;
-        this.open = open;
+    InboundReachabilityCheck(ObservedAddresses observed, AutoNatClient autoNat) {
+        this.observed = observed;
+        this.autoNat = autoNat;
     }
 
     private ProtocolHost host() {
@@ -66,20 +66,20 @@ final class Strangers implements HostProtocol {
     public void begin(ProtocolHost given) {
         host = given;
         next = given.home().timer(this::due);
-        open.watch(this::look);
+        autoNat.watch(this::scheduleIfNeeded);
     }
 
     /** Runs on the connection's event loop. */
     @Override
     public void opened(HostConnection connection) {
         ProtocolHost present = host;
-        if (present != null && !connection.outbound() && isStranger(connection.remoteAddress())) {
-            present.home().execute(() -> came(connection));
+        if (present != null && !connection.outbound() && isUncontacted(connection.remoteAddress())) {
+            present.home().execute(() -> onUnsolicited(connection));
         }
     }
 
-    private boolean isStranger(Multiaddr address) {
-        return SeenAddresses.isPublic(address)
+    private boolean isUncontacted(Multiaddr address) {
+        return ObservedAddresses.isPublic(address)
                 && !host().hasApproached(address.endpoint().orElseThrow().ip());
     }
 
@@ -87,20 +87,20 @@ final class Strangers implements HostProtocol {
      * Records an unsolicited connection if it arrived at a listening port, and not at one that a traversal attempt
      * opened.
      */
-    private void came(HostConnection connection) {
-        Multiaddr door = connection.localAddress();
-        Optional<Integer> port = door.endpoint().map(Endpoint::port);
+    private void onUnsolicited(HostConnection connection) {
+        Multiaddr localAddress = connection.localAddress();
+        Optional<Integer> port = localAddress.endpoint().map(Endpoint::port);
         boolean listens = host().bound().stream()
                 .anyMatch(own -> own.endpoint().map(Endpoint::port).equals(port));
         if (listens) {
-            seen.by(1).stream()
-                    .filter(address -> SeenAddresses.spoken(address).equals(SeenAddresses.spoken(door)))
-                    .forEach(open::strangerCame);
+            observed.observedByAtLeast(1).stream()
+                    .filter(address -> ObservedAddresses.protocolsOf(address).equals(ObservedAddresses.protocolsOf(localAddress)))
+                    .forEach(autoNat::unsolicitedSucceeded);
         }
     }
 
-    private void look() {
-        if (!planned && !open.doubtful().isEmpty()) {
+    private void scheduleIfNeeded() {
+        if (!planned && !autoNat.unconfirmed().isEmpty()) {
             plan(SECOND);
         }
     }
@@ -112,40 +112,40 @@ final class Strangers implements HostProtocol {
 
     private void due() {
         planned = false;
-        visit = null;
+        serverConnection = null;
         long nowNs = host().home().nowNs();
         if (asked.isEmpty() || nowNs >= roundEndsNs) {
             asked.clear();
             roundEndsNs = nowNs + ROUND_NS;
         }
-        if (open.doubtful().isEmpty()) {
+        if (autoNat.unconfirmed().isEmpty()) {
             asked.clear();
         } else if (asked.size() >= ASKED_MAX) {
             plan(roundEndsNs - nowNs);
         } else {
-            plan(PAUSE_NS);
-            host().book(this::visitOne);
+            plan(REQUEST_INTERVAL_NS);
+            host().book(this::dialServer);
         }
     }
 
-    private void visitOne(PeerBook book) {
+    private void dialServer(PeerBook book) {
         List<PeerId> known = new ArrayList<>(book.peers());
         known.removeAll(asked);
         host().connections().forEach(connection -> known.remove(connection.remote()));
         for (PeerId peer : known.reversed()) {
             List<Multiaddr> all = book.addresses(peer, host().home().nowNs());
-            if (!all.isEmpty() && all.stream().allMatch(this::isStranger)) {
+            if (!all.isEmpty() && all.stream().allMatch(this::isUncontacted)) {
                 asked.add(peer);
-                host().connectDirectly(peer, all, /* meeting= */ false, DIAL_WITHIN, new Visit());
+                host().connectDirectly(peer, all, /* meeting= */ false, DIAL_TIMEOUT, new ServerDial());
                 return;
             }
         }
     }
 
-    private final class Visit implements ProtocolHost.Answer {
+    private final class ServerDial implements ProtocolHost.Answer {
         @Override
         public void connected(HostConnection connection) {
-            visit = connection;
+            serverConnection = connection;
         }
 
         @Override
@@ -155,20 +155,20 @@ final class Strangers implements HostProtocol {
     }
 
     @Override
-    public void identified(HostConnection connection, Identified said) {
-        HostConnection made = visit;
+    public void identified(HostConnection connection, Identified identified) {
+        HostConnection made = serverConnection;
         if (made == null || made.number() != connection.number()) {
             return;
         }
-        visit = null;
-        List<Multiaddr> doubtful = open.doubtful();
-        if (!doubtful.isEmpty()) {
-            ask(connection, doubtful.get(Math.floorMod(questions++, doubtful.size())));
+        serverConnection = null;
+        List<Multiaddr> unconfirmed = autoNat.unconfirmed();
+        if (!unconfirmed.isEmpty()) {
+            requestDialBack(connection, unconfirmed.get(Math.floorMod(requests++, unconfirmed.size())));
         }
     }
 
     /** Requests a dial-back. The inbound connection itself is the proof, so the nonce is not checked. */
-    private void ask(HostConnection server, Multiaddr address) {
+    private void requestDialBack(HostConnection server, Multiaddr address) {
         StreamUse.Result<DialBackResult> answer = new StreamUse.Result<>() {
             @Override
             public void ready(DialBackResult verdict) {
@@ -176,7 +176,7 @@ final class Strangers implements HostProtocol {
                     server.remoteAddress()
                             .endpoint()
                             .ifPresent(from -> host().home()
-                                    .execute(() -> open.strangerMissed(
+                                    .execute(() -> autoNat.unsolicitedFailed(
                                             address, from.ip().prefix())));
                 }
             }

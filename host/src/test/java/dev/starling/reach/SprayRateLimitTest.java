@@ -5,16 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.IpAddress;
 import org.junit.jupiter.api.Test;
 
-class BurstsTest {
+class SprayRateLimitTest {
     private static final long MINUTE = 60_000_000_000L;
     private static final IpAddress SILENT = IpAddress.parse("11.0.9.9");
 
-    private final Bursts bursts = new Bursts();
+    private final SprayRateLimit bursts = new SprayRateLimit();
 
     private void begin(int times) {
         for (int i = 0; i < times; i++) {
             assertThat(bursts.permits(SILENT, i * MINUTE)).isTrue();
-            bursts.begins(SILENT, i * MINUTE);
+            bursts.recordSpray(SILENT, i * MINUTE);
         }
     }
 
@@ -38,7 +38,7 @@ class BurstsTest {
         for (int i = 0; i < 256; i++) {
             IpAddress to = IpAddress.parse("11.1.0." + i);
             assertThat(bursts.permits(to, 0)).isTrue();
-            bursts.begins(to, 0);
+            bursts.recordSpray(to, 0);
         }
         assertThat(bursts.permits(SILENT, MINUTE)).isFalse();
         assertThat(bursts.permits(SILENT, 10 * MINUTE)).isTrue();

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * listening port count. An address is trusted if several observers agree. A single observer may lie or be in the local
  * network, so its address is good only for a hole punching attempt. Runs on the host's event loop.
  */
-final class SeenAddresses implements HostProtocol {
+final class ObservedAddresses implements HostProtocol {
     private static final int ADDRESSES_MAX = 16;
     private static final int OBSERVERS_MAX = 32;
 
@@ -33,7 +33,7 @@ final class SeenAddresses implements HostProtocol {
      * The observers of each address, with their network prefixes so that each network counts once. The newest address
      * comes last.
      */
-    private final Map<Multiaddr, Map<PeerId, IpAddress>> seen = new LinkedHashMap<>();
+    private final Map<Multiaddr, Map<PeerId, IpAddress>> observations = new LinkedHashMap<>();
 
     @Override
     public void begin(ProtocolHost given) {
@@ -41,49 +41,49 @@ final class SeenAddresses implements HostProtocol {
     }
 
     @Override
-    public void identified(HostConnection connection, Identified said) {
+    public void identified(HostConnection connection, Identified identified) {
         ProtocolHost present = host;
-        if (connection.relayed() && present != null && !LostWays.isDirect(present, connection.remote())) {
+        if (connection.relayed() && present != null && !PathMonitor.isDirect(present, connection.remote())) {
             // The peer's earlier observations were made on a path that has failed.
             disconnected(connection.remote());
         }
         Optional<Endpoint> by = connection.remoteAddress().endpoint();
-        Optional<Multiaddr> at = said.message().observedAddress();
+        Optional<Multiaddr> at = identified.message().observedAddress();
         if (connection.relayed() || by.isEmpty() || at.isEmpty()) {
             return;
         }
-        Optional<Multiaddr> address = plain(at.get(), connection);
+        Optional<Multiaddr> address = normalize(at.get(), connection);
         if (address.isPresent() && isPublic(address.get()) && fromListeningPort(connection)) {
-            saw(address.get(), connection.remote(), by.get().ip().prefix());
+            record(address.get(), connection.remote(), by.get().ip().prefix());
         }
     }
 
     /** Removes a disconnected peer's observations, because they become stale when a laptop changes networks. */
     @Override
     public void disconnected(PeerId peer) {
-        seen.values().forEach(observers -> observers.remove(peer));
-        seen.values().removeIf(Map::isEmpty);
+        observations.values().forEach(observers -> observers.remove(peer));
+        observations.values().removeIf(Map::isEmpty);
     }
 
     /**
      * Records an observation. It replaces the peer's earlier ones for the same transport, or for another IP address in
      * the same family.
      */
-    void saw(Multiaddr address, PeerId peer, IpAddress network) {
-        seen.forEach((known, by) -> {
-            if (spoken(known).equals(spoken(address)) || (isSameFamily(known, address) && !isSameIp(known, address))) {
+    void record(Multiaddr address, PeerId peer, IpAddress network) {
+        observations.forEach((known, by) -> {
+            if (protocolsOf(known).equals(protocolsOf(address)) || (isSameFamily(known, address) && !isSameIp(known, address))) {
                 by.remove(peer);
             }
         });
-        seen.values().removeIf(Map::isEmpty);
-        Map<PeerId, IpAddress> before = seen.remove(address);
+        observations.values().removeIf(Map::isEmpty);
+        Map<PeerId, IpAddress> before = observations.remove(address);
         Map<PeerId, IpAddress> observers = before == null ? new HashMap<>() : before;
         if (observers.size() < OBSERVERS_MAX) {
             observers.put(peer, network);
         }
-        seen.put(address, observers);
-        if (seen.size() > ADDRESSES_MAX) {
-            seen.remove(seen.keySet().iterator().next());
+        observations.put(address, observers);
+        if (observations.size() > ADDRESSES_MAX) {
+            observations.remove(observations.keySet().iterator().next());
         }
     }
 
@@ -103,7 +103,7 @@ final class SeenAddresses implements HostProtocol {
      * Returns the observed IP address and port followed by the local transport suffix, such as {@code /ws}. Any suffix
      * from the observer is ignored.
      */
-    private static Optional<Multiaddr> plain(Multiaddr observed, HostConnection connection) {
+    private static Optional<Multiaddr> normalize(Multiaddr observed, HostConnection connection) {
         List<Multiaddr.Component> own = connection.localAddress().components();
         List<Multiaddr.Component> theirs = observed.components();
         if (theirs.size() < 2
@@ -129,15 +129,15 @@ final class SeenAddresses implements HostProtocol {
      * Returns the addresses whose IP address a second network confirms, if there is a second observing network. The
      * most observed come first.
      */
-    List<Multiaddr> believed() {
-        return by(1).stream()
-                .filter(address -> seeing(other -> isSameIp(other, address))
-                        >= Math.min(2, seeing(other -> isSameFamily(other, address))))
+    List<Multiaddr> confirmed() {
+        return observedByAtLeast(1).stream()
+                .filter(address -> countNetworks(other -> isSameIp(other, address))
+                        >= Math.min(2, countNetworks(other -> isSameFamily(other, address))))
                 .toList();
     }
 
-    private long seeing(Predicate<Multiaddr> which) {
-        return seen.entrySet().stream()
+    private long countNetworks(Predicate<Multiaddr> which) {
+        return observations.entrySet().stream()
                 .filter(one -> which.test(one.getKey()))
                 .flatMap(one -> one.getValue().values().stream())
                 .distinct()
@@ -154,10 +154,10 @@ final class SeenAddresses implements HostProtocol {
     }
 
     /** Returns the addresses that at least this many networks have observed. The most observed come first. */
-    List<Multiaddr> by(int observers) {
-        return seen.entrySet().stream()
+    List<Multiaddr> observedByAtLeast(int observers) {
+        return observations.entrySet().stream()
                 .filter(one -> networks(one) >= observers)
-                .sorted(Comparator.comparingLong(SeenAddresses::networks).reversed())
+                .sorted(Comparator.comparingLong(ObservedAddresses::networks).reversed())
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -171,15 +171,15 @@ final class SeenAddresses implements HostProtocol {
         if (present == null) {
             return List.of();
         }
-        List<Multiaddr.Component> ips = seen.keySet().stream()
+        List<Multiaddr.Component> ips = observations.keySet().stream()
                 .map(address -> address.components().getFirst())
                 .distinct()
                 .toList();
         return present.addresses().stream()
                 .filter(own -> !own.has(MultiaddrProtocol.P2P_CIRCUIT)
                         && own.components().size() > 1)
-                .filter(own -> seen.keySet().stream()
-                        .noneMatch(address -> spoken(address).equals(spoken(own))))
+                .filter(own -> observations.keySet().stream()
+                        .noneMatch(address -> protocolsOf(address).equals(protocolsOf(own))))
                 .flatMap(own -> ips.stream()
                         .filter(ip ->
                                 ip.protocol() == own.components().getFirst().protocol())
@@ -192,11 +192,11 @@ final class SeenAddresses implements HostProtocol {
                 .toList();
     }
 
-    static List<MultiaddrProtocol> spoken(Multiaddr address) {
+    static List<MultiaddrProtocol> protocolsOf(Multiaddr address) {
         return address.components().stream().map(Multiaddr.Component::protocol).toList();
     }
 
-    private static long networks(Map.Entry<Multiaddr, Map<PeerId, IpAddress>> seen) {
-        return seen.getValue().values().stream().distinct().count();
+    private static long networks(Map.Entry<Multiaddr, Map<PeerId, IpAddress>> observations) {
+        return observations.getValue().values().stream().distinct().count();
     }
 }

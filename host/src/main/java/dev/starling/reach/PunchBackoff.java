@@ -10,7 +10,7 @@ import java.util.Map;
  * Counts failed hole punches for each peer. Attempts continue while the peers are connected through a relay, because NATs restart and
  * laptops change networks.
  */
-final class PunchFailures {
+final class PunchBackoff {
     private static final Backoff BACKOFF = Backoff.of(
             Duration.ofSeconds(1),
             Duration.ofSeconds(10),
@@ -23,7 +23,7 @@ final class PunchFailures {
     private final int skippedDelays;
 
     /** @param soon whether success depends on chance, so that an immediate retry is worthwhile */
-    PunchFailures(boolean soon) {
+    PunchBackoff(boolean soon) {
         skippedDelays = soon ? 0 : 1;
     }
 

@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Finds peers without a known address by trying a circuit through each connected relay. */
-final class RelayedPeers implements HostProtocol {
+final class RelayPeerFinder implements HostProtocol {
     /** The maximum number of relays that are tried for one peer. */
     private static final int RELAYS_MAX = 16;
 
@@ -32,15 +32,15 @@ final class RelayedPeers implements HostProtocol {
         searches.removeIf(PeerSearch::isOver);
         searches.add(search);
         search.found(present.connections().stream()
-                .filter(RelayedPeers::relays)
+                .filter(RelayPeerFinder::isRelay)
                 .limit(RELAYS_MAX)
                 .map(relay -> RelayClient.circuit(relay).withPeerId(search.peer()))
                 .toList());
     }
 
     @Override
-    public void identified(HostConnection connection, Identified said) {
-        if (searches.isEmpty() || !relays(connection)) {
+    public void identified(HostConnection connection, Identified identified) {
+        if (searches.isEmpty() || !isRelay(connection)) {
             return;
         }
         searches.removeIf(PeerSearch::isOver);
@@ -49,7 +49,7 @@ final class RelayedPeers implements HostProtocol {
         }
     }
 
-    private static boolean relays(HostConnection connection) {
+    private static boolean isRelay(HostConnection connection) {
         return connection.speaks(RelayCodec.HOP.protocol()) && !connection.relayed() && connection.isOpen();
     }
 }

@@ -32,57 +32,57 @@ import org.jspecify.annotations.Nullable;
  * contacts only the default gateway, and only from a private address in the gateway's subnet. Runs on the host's event
  * loop unless a method states otherwise.
  */
-final class MappedPorts implements HostProtocol {
-    private static final String WAY = "mapped";
+final class PortMapper implements HostProtocol {
+    private static final String ADDRESS_SOURCE = "mapped";
 
     /** The router to contact and the local address to use. */
-    private record Place(IpAddress router, IpAddress self) {
+    private record Gateway(IpAddress router, IpAddress self) {
         /** Returns the gateway if the router is in one of the local private subnets. */
-        static Optional<Place> of(IpAddress router, List<LocalNetwork> networks) {
+        static Optional<Gateway> of(IpAddress router, List<LocalNetwork> networks) {
             return networks.stream()
                     .flatMap(network -> network.subnets().stream())
                     .filter(subnet -> subnet.contains(router) && subnet.own().isPrivate() && router.isPrivate())
                     .map(Subnet::own)
                     .filter(own -> !own.equals(router))
                     .findFirst()
-                    .map(own -> new Place(router, own));
+                    .map(own -> new Gateway(router, own));
         }
     }
 
     private final Duration lease;
-    private final Consumer<? super String> news;
-    private Predicate<Multiaddr> shut = address -> false;
+    private final Consumer<? super String> statusListener;
+    private Predicate<Multiaddr> unreachable = address -> false;
     private volatile @Nullable ProtocolHost host;
     private DatagramDriver.@Nullable Watch watch;
     /** The result of the last poll. Accessed only by the polling thread. */
     private List<LocalNetwork> networks = List.of();
 
-    private volatile Optional<Place> place = Optional.empty();
-    private volatile @Nullable RouterTalk talk;
+    private volatile Optional<Gateway> gateway = Optional.empty();
+    private volatile @Nullable RouterSession session;
     /** The ports to map, each with its listen addresses. */
     private Map<Door, List<Multiaddr>> wanted = Map.of();
 
-    private final Map<Door, Endpoint> outer = new LinkedHashMap<>();
-    private List<Multiaddr> told = List.of();
-    private final Map<DatagramDoor, Endpoint> toldBeside = new HashMap<>();
+    private final Map<Door, Endpoint> external = new LinkedHashMap<>();
+    private List<Multiaddr> advertised = List.of();
+    private final Map<DatagramDoor, Endpoint> reportedToSockets = new HashMap<>();
     /** The reason of the last failure, so that it is reported only once. */
     private String failure = "";
 
-    private @Nullable Pending<Boolean> farewell;
+    private @Nullable Pending<Boolean> released;
 
-    /** @param news receives human-readable status messages */
-    MappedPorts(Duration lease, Consumer<? super String> news) {
+    /** @param statusListener receives human-readable status messages */
+    PortMapper(Duration lease, Consumer<? super String> statusListener) {
         this.lease = lease;
-        this.news = news;
+        this.statusListener = statusListener;
     }
 
     /**
      * Sets the filter for addresses that must not be advertised.
      *
-     * @param isShut tests whether AutoNAT has found an address unreachable despite its mapping
+     * @param isUnreachable tests whether AutoNAT has found an address unreachable despite its mapping
      */
-    void without(Predicate<Multiaddr> isShut) {
-        shut = isShut;
+    void excluding(Predicate<Multiaddr> isUnreachable) {
+        unreachable = isUnreachable;
     }
 
     private ProtocolHost host() {
@@ -96,21 +96,21 @@ final class MappedPorts implements HostProtocol {
     @Override
     public void begin(ProtocolHost given) {
         host = given;
-        watch = given.datagrams().networks(this::look);
+        watch = given.datagrams().networks(this::refresh);
     }
 
     /** Handles a poll of the local networks. Runs on a thread of the world. */
-    private void look(List<LocalNetwork> now) {
-        if (now.equals(networks) && place.isPresent()) {
+    private void refresh(List<LocalNetwork> now) {
+        if (now.equals(networks) && gateway.isPresent()) {
             return;
         }
         networks = now;
-        Optional<Place> found = host().datagrams().router().flatMap(router -> Place.of(router, now));
+        Optional<Gateway> found = host().datagrams().router().flatMap(router -> Gateway.of(router, now));
         host().home().execute(() -> {
-            if (!found.equals(place)) {
+            if (!found.equals(gateway)) {
                 leaveRouter();
-                place = found;
-                want();
+                gateway = found;
+                syncMappings();
             }
         });
     }
@@ -118,34 +118,34 @@ final class MappedPorts implements HostProtocol {
     @Override
     public void hostChanged() {
         if (host != null) {
-            want();
+            syncMappings();
         }
     }
 
     /** Requests and releases mappings to match the current listening ports. */
-    private void want() {
-        Map<Door, List<Multiaddr>> now = farewell != null
+    private void syncMappings() {
+        Map<Door, List<Multiaddr>> now = released != null
                 ? Map.of()
-                : place.map(here -> listened(here.self())).orElse(Map.of());
+                : gateway.map(here -> listened(here.self())).orElse(Map.of());
         if (now.keySet().equals(wanted.keySet())) {
             wanted = now;
             return;
         }
-        RouterTalk with = talk != null ? talk : begun();
+        RouterSession with = session != null ? session : startSession();
         if (with == null) {
             return;
         }
         now.keySet().stream()
-                .filter(door -> !wanted.containsKey(door))
-                .forEach(door -> with.tell(new DoorCommand.Open(door)));
-        for (Door door : wanted.keySet()) {
-            if (!now.containsKey(door)) {
-                with.tell(new DoorCommand.Shut(door));
-                outer.remove(door);
+                .filter(mapping -> !wanted.containsKey(mapping))
+                .forEach(mapping -> with.submit(new DoorCommand.Open(mapping)));
+        for (Door mapping : wanted.keySet()) {
+            if (!now.containsKey(mapping)) {
+                with.submit(new DoorCommand.Shut(mapping));
+                external.remove(mapping);
             }
         }
         wanted = now;
-        look();
+        refresh();
     }
 
     private Map<Door, List<Multiaddr>> listened(IpAddress self) {
@@ -155,13 +155,13 @@ final class MappedPorts implements HostProtocol {
                     address.endpoint().filter(endpoint -> endpoint.ip().equals(self));
             if (at.isPresent() && !address.has(MultiaddrProtocol.P2P_CIRCUIT)) {
                 boolean udp = address.components().get(1).protocol() == MultiaddrProtocol.UDP;
-                Door door =
+                Door mapping =
                         new Door(udp ? Door.Kind.UDP : Door.Kind.TCP, at.get().port());
-                all.computeIfAbsent(door, none -> new ArrayList<>()).add(address);
+                all.computeIfAbsent(mapping, none -> new ArrayList<>()).add(address);
             }
         }
-        for (DatagramDoor beside : host().doors()) {
-            Endpoint at = beside.local();
+        for (DatagramDoor socket : host().doors()) {
+            Endpoint at = socket.local();
             if (at.ip().isAny() || at.ip().equals(self)) {
                 all.computeIfAbsent(new Door(Door.Kind.UDP, at.port()), none -> new ArrayList<>());
             }
@@ -169,15 +169,15 @@ final class MappedPorts implements HostProtocol {
         return all;
     }
 
-    private @Nullable RouterTalk begun() {
-        Place here = place.orElseThrow();
+    private @Nullable RouterSession startSession() {
+        Gateway here = gateway.orElseThrow();
         DoorConfig config =
                 DoorConfig.of(here.router(), here.self()).lease((int) Math.min(lease.toSeconds(), Integer.MAX_VALUE));
         try {
             // The callback identifies its session, so that events of an earlier session are ignored.
-            RouterTalk[] made = new RouterTalk[1];
-            made[0] = new RouterTalk(host(), config, event -> heard(made[0], event), this::failed);
-            talk = made[0];
+            RouterSession[] made = new RouterSession[1];
+            made[0] = new RouterSession(host(), config, event -> onEvent(made[0], event), this::failed);
+            session = made[0];
             return made[0];
         } catch (PeerException noSocket) {
             failed(String.valueOf(noSocket.getMessage()));
@@ -185,38 +185,38 @@ final class MappedPorts implements HostProtocol {
         }
     }
 
-    private void heard(RouterTalk from, DoorEvent event) {
-        if (from != talk) {
+    private void onEvent(RouterSession from, DoorEvent event) {
+        if (from != session) {
             return;
         }
         switch (event) {
-            case DoorEvent.Opened(Door door, Endpoint at, String way, int leaseSeconds) -> {
-                if (!wanted.containsKey(door)) {
+            case DoorEvent.Opened(Door mapping, Endpoint at, String protocol, int leaseSeconds) -> {
+                if (!wanted.containsKey(mapping)) {
                     return;
                 }
-                Endpoint before = outer.put(door, at);
+                Endpoint before = external.put(mapping, at);
                 if (before != null && !before.ip().equals(at.ip())) {
-                    host().joined(LostWays.class).ifPresent(LostWays::moved);
+                    host().joined(PathMonitor.class).ifPresent(PathMonitor::localPathChanged);
                 }
                 if (at.equals(before)) {
                     host().count("mapping-renewed");
                 } else {
-                    host().count("mapped-by-" + way);
-                    news.accept("the router has mapped " + door + " to " + at + " (" + way + ")"
+                    host().count("mapped-by-" + protocol);
+                    statusListener.accept("the router has mapped " + mapping + " to " + at + " (" + protocol + ")"
                             + (at.ip().isPrivate() ? ", a private address: the router is behind another NAT" : ""));
                 }
                 failure = "";
-                look();
+                refresh();
             }
-            case DoorEvent.Failed(Door door, String reason) -> {
-                outer.remove(door);
-                look();
+            case DoorEvent.Failed(Door mapping, String reason) -> {
+                external.remove(mapping);
+                refresh();
                 failed(reason);
             }
             case DoorEvent.Ignored(String code) -> host().count("mapping-ignored-" + code);
             case DoorEvent.Left() -> {
-                talk = null;
-                Pending<Boolean> waited = farewell;
+                session = null;
+                Pending<Boolean> waited = released;
                 if (waited != null) {
                     waited.complete(true);
                 }
@@ -230,7 +230,7 @@ final class MappedPorts implements HostProtocol {
         host().count("mapping-failed");
         if (!reason.equals(failure)) {
             failure = reason;
-            news.accept("port mapping failed: " + reason
+            statusListener.accept("port mapping failed: " + reason
                     + "; enable UPnP or NAT-PMP on the router, or forward the port manually and announce it");
         }
     }
@@ -238,8 +238,8 @@ final class MappedPorts implements HostProtocol {
     /** Returns the mapped public addresses, whether or not they have been found reachable. */
     List<Multiaddr> addresses() {
         List<Multiaddr> all = new ArrayList<>();
-        outer.forEach((door, at) -> wanted.getOrDefault(door, List.of()).forEach(inner -> all.add(moved(inner, at))));
-        return all.stream().filter(SeenAddresses::isPublic).toList();
+        external.forEach((mapping, at) -> wanted.getOrDefault(mapping, List.of()).forEach(inner -> all.add(moved(inner, at))));
+        return all.stream().filter(ObservedAddresses::isPublic).toList();
     }
 
     private static Multiaddr moved(Multiaddr inner, Endpoint at) {
@@ -254,52 +254,52 @@ final class MappedPorts implements HostProtocol {
      * Advertises the changed addresses. A mapping with a private external address is retained but not advertised,
      * because the router is behind another NAT.
      */
-    void look() {
+    void refresh() {
         List<Multiaddr> now =
-                addresses().stream().filter(address -> !shut.test(address)).toList();
-        if (!now.equals(told)) {
-            told = now;
-            host().reachedAt(WAY, now);
+                addresses().stream().filter(address -> !unreachable.test(address)).toList();
+        if (!now.equals(advertised)) {
+            advertised = now;
+            host().reachedAt(ADDRESS_SOURCE, now);
         }
         ProtocolHost present = host;
-        for (DatagramDoor beside : present == null ? List.<DatagramDoor>of() : present.doors()) {
+        for (DatagramDoor socket : present == null ? List.<DatagramDoor>of() : present.doors()) {
             Optional<Endpoint> at = Optional.ofNullable(
-                            outer.get(new Door(Door.Kind.UDP, beside.local().port())))
-                    .filter(endpoint -> SeenAddresses.isPublic(Multiaddr.of(endpoint, "udp")));
-            if (!at.equals(Optional.ofNullable(toldBeside.get(beside)))) {
-                at.ifPresentOrElse(endpoint -> toldBeside.put(beside, endpoint), () -> toldBeside.remove(beside));
-                beside.mapped(at);
+                            external.get(new Door(Door.Kind.UDP, socket.local().port())))
+                    .filter(endpoint -> ObservedAddresses.isPublic(Multiaddr.of(endpoint, "udp")));
+            if (!at.equals(Optional.ofNullable(reportedToSockets.get(socket)))) {
+                at.ifPresentOrElse(endpoint -> reportedToSockets.put(socket, endpoint), () -> reportedToSockets.remove(socket));
+                socket.mapped(at);
             }
         }
     }
 
     private void leaveRouter() {
-        RouterTalk with = talk;
+        RouterSession with = session;
         if (with != null) {
-            with.tell(new DoorCommand.Leave());
+            with.submit(new DoorCommand.Leave());
         }
-        talk = null;
+        session = null;
         wanted = Map.of();
-        outer.clear();
-        look();
+        external.clear();
+        refresh();
     }
 
     @Override
     public Optional<Pending<Boolean>> leave() {
-        if (talk == null) {
+        if (session == null) {
             return Optional.empty();
         }
-        Pending<Boolean> said = host().pending();
+        Pending<Boolean> done = host().pending();
         host().home().execute(() -> {
-            farewell = said;
-            RouterTalk with = talk;
+            released = done;
+            RouterSession with = session;
             if (with == null) {
-                said.complete(true);
+                done.complete(true);
             } else {
-                with.tell(new DoorCommand.Leave());
+                with.submit(new DoorCommand.Leave());
             }
         });
-        return Optional.of(said);
+        return Optional.of(done);
     }
 
     @Override
@@ -308,7 +308,7 @@ final class MappedPorts implements HostProtocol {
         if (looking != null) {
             looking.close();
         }
-        if (farewell == null) {
+        if (released == null) {
             leaveRouter();
         }
     }

@@ -24,9 +24,9 @@ import java.util.function.Consumer;
  * A port mapping session with one router. It runs the port mapper machine on its own socket and performs the machine's
  * HTTP requests over TCP.
  */
-final class RouterTalk {
+final class RouterSession {
     private static final int DATAGRAM_BYTES_MAX = 2048;
-    private static final long CALL_NS = 10_000_000_000L;
+    private static final long REQUEST_TIMEOUT_NS = 10_000_000_000L;
 
     private final ProtocolHost host;
     private final DoorConfig config;
@@ -40,7 +40,7 @@ final class RouterTalk {
      * @param broken called on the host's event loop with a description if the machine throws, which is a bug
      * @throws dev.starling.peer.PeerException if the socket cannot be opened
      */
-    RouterTalk(ProtocolHost host, DoorConfig config, Consumer<DoorEvent> events, Consumer<String> broken) {
+    RouterSession(ProtocolHost host, DoorConfig config, Consumer<DoorEvent> events, Consumer<String> broken) {
         this.host = host;
         this.config = config;
         this.events = events;
@@ -50,24 +50,24 @@ final class RouterTalk {
                         new DoorMachine(config),
                         List.of(new Endpoint(config.self(), 0)),
                         DATAGRAM_BYTES_MAX,
-                        this::heard,
+                        this::onEvent,
                         cause -> host.home()
                                 .execute(() ->
                                         broken.accept("this is a defect in Starling; please report it: " + cause))));
         run.begin();
     }
 
-    void tell(DoorCommand command) {
+    void submit(DoorCommand command) {
         run.command(command);
     }
 
     /** Handles an event of the machine. Runs on the machine's event loop. */
-    private void heard(DoorEvent event) {
+    private void onEvent(DoorEvent event) {
         if (event instanceof DoorEvent.Call(long number, int port, Bytes request)) {
             host.dialPlainly(
                     Multiaddr.of(new Endpoint(config.router(), port), "tcp"),
-                    link -> new Exchange(number, link, request),
-                    (code, reason) -> tell(new DoorCommand.Unanswered(number, reason)));
+                    link -> new HttpExchange(number, link, request),
+                    (code, reason) -> submit(new DoorCommand.Unanswered(number, reason)));
             return;
         }
         if (event instanceof DoorEvent.Left) {
@@ -77,40 +77,40 @@ final class RouterTalk {
     }
 
     /** One HTTP request and its response. */
-    private final class Exchange implements LinkHandler {
+    private final class HttpExchange implements LinkHandler {
         private final long number;
         private final Link link;
-        private final ByteArrayOutputStream answer = new ByteArrayOutputStream();
-        private final LinkLoop.Timer patience;
-        private boolean told;
+        private final ByteArrayOutputStream response = new ByteArrayOutputStream();
+        private final LinkLoop.Timer timeout;
+        private boolean reported;
 
-        Exchange(long number, Link link, Bytes request) {
+        HttpExchange(long number, Link link, Bytes request) {
             this.number = number;
             this.link = link;
-            patience = link.loop().timer(link::abort);
-            patience.at(link.loop().nowNs() + CALL_NS);
+            timeout = link.loop().timer(link::abort);
+            timeout.at(link.loop().nowNs() + REQUEST_TIMEOUT_NS);
             link.write(ByteBuffer.wrap(request.toArray()));
             link.flush();
         }
 
         @Override
         public void received(ByteBuffer data) {
-            byte[] taken = new byte[Math.min(data.remaining(), HttpAnswer.BYTES_MAX + 1 - answer.size())];
+            byte[] taken = new byte[Math.min(data.remaining(), HttpAnswer.BYTES_MAX + 1 - response.size())];
             data.get(taken);
-            answer.writeBytes(taken);
+            response.writeBytes(taken);
         }
 
         @Override
         public void pause() {
-            if (answer.size() > HttpAnswer.BYTES_MAX || HttpAnswer.isWhole(answer.toByteArray())) {
-                tellAnswer();
+            if (response.size() > HttpAnswer.BYTES_MAX || HttpAnswer.isWhole(response.toByteArray())) {
+                reportResponse();
             }
         }
 
-        private void tellAnswer() {
-            if (!told) {
-                told = true;
-                tell(new DoorCommand.Answered(number, Bytes.wrap(answer.toByteArray())));
+        private void reportResponse() {
+            if (!reported) {
+                reported = true;
+                submit(new DoorCommand.Answered(number, Bytes.wrap(response.toByteArray())));
                 link.abort();
             }
         }
@@ -120,13 +120,13 @@ final class RouterTalk {
 
         @Override
         public void ended() {
-            tellAnswer();
+            reportResponse();
         }
 
         @Override
         public void closed(String code, String reason) {
-            patience.at(Env.NEVER);
-            tellAnswer();
+            timeout.at(Env.NEVER);
+            reportResponse();
         }
     }
 }

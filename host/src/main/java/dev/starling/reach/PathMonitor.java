@@ -30,15 +30,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects and replaces connections whose network path has failed silently, for example because a NAT mapping expired, a
- * router restarted or a laptop changed networks. It probes a suspicious connection ({@link Doubt}) and dials a second
+ * router restarted or a laptop changed networks. It probes a suspicious connection ({@link LivenessProbe}) and dials a second
  * one. It closes the first only after proving that the path has failed and that neither side is just busy. Runs on the
  * host's event loop unless a method states otherwise.
  */
-final class LostWays implements HostProtocol {
-    /** The probe protocol, in which one {@link Doubt.Word} is sent and echoed. */
+final class PathMonitor implements HostProtocol {
+    /** The probe protocol, in which one {@link LivenessProbe.ProbeType} is sent and echoed. */
     static final String PROTOCOL = "/starling/pulse/1.0.0";
 
-    private static final int DOUBTS_MAX = 64;
+    private static final int PROBES_MAX = 64;
     /** The maximum number of concurrent replacement dials to one peer. */
     private static final int SEARCHES_MAX = 2;
 
@@ -52,14 +52,14 @@ final class LostWays implements HostProtocol {
     /** Enough time for an event loop to poll its sockets between two tasks. */
     static final long ROUND_NS = 5_000_000L;
 
-    final Answers answers = new Answers();
+    final RecentRtts rtts = new RecentRtts();
 
     private volatile @Nullable ProtocolHost host;
     /**
      * The active probes by connection number. Each ends with its probe stream, at the latest when the connection
      * closes.
      */
-    private final Map<Long, Doubt> doubts = new LinkedHashMap<>();
+    private final Map<Long, LivenessProbe> probes = new LinkedHashMap<>();
 
     private DatagramDriver.@Nullable Watch watch;
     /** The result of the last poll. Accessed only by the polling thread. */
@@ -88,25 +88,25 @@ final class LostWays implements HostProtocol {
     @Override
     public void begin(ProtocolHost given) {
         host = given;
-        watch = given.datagrams().networks(this::look);
+        watch = given.datagrams().networks(this::onNetworks);
     }
 
     /** Handles a poll of the local networks. Runs on a thread of the world. */
-    private void look(List<LocalNetwork> now) {
+    private void onNetworks(List<LocalNetwork> now) {
         List<LocalNetwork> before = networks;
         networks = now;
         ProtocolHost present = host;
         if (present != null && before != null && !now.equals(before)) {
-            present.home().execute(this::moved);
+            present.home().execute(this::localPathChanged);
         }
     }
 
     /** Probes all connections, because the local networks or the router's external address have changed. */
-    void moved() {
+    void localPathChanged() {
         ProtocolHost present = host;
         if (present != null) {
             movedUntilNs = present.home().nowNs() + MOVED_NS;
-            present.connections().forEach(this::doubt);
+            present.connections().forEach(this::probe);
         }
     }
 
@@ -116,7 +116,7 @@ final class LostWays implements HostProtocol {
         if (looking != null) {
             looking.close();
         }
-        List.copyOf(doubts.values()).forEach(Doubt::end);
+        List.copyOf(probes.values()).forEach(LivenessProbe::end);
         host = null;
     }
 
@@ -129,36 +129,36 @@ final class LostWays implements HostProtocol {
         if (present == null) {
             return;
         }
-        if (isThroughRouter(connection)) {
-            connection.traffic().watch(() -> present.home().execute(() -> quiet(present, connection)));
+        if (isBehindNat(connection)) {
+            connection.traffic().watch(() -> present.home().execute(() -> onQuiet(present, connection)));
         }
-        present.home().execute(() -> cameAgain(present, connection));
+        present.home().execute(() -> onReconnect(present, connection));
     }
 
     /**
      * Handles a silent connection. One that has not finished identify cannot be probed, so the relays are probed to
      * test the local path.
      */
-    private void quiet(ProtocolHost present, HostConnection connection) {
+    private void onQuiet(ProtocolHost present, HostConnection connection) {
         if (connection.identified().isDone()) {
-            doubt(connection);
+            probe(connection);
         } else {
             present.connections().stream()
-                    .filter(one -> relays(one) && isThroughRouter(one))
-                    .forEach(this::doubt);
+                    .filter(one -> isRelay(one) && isBehindNat(one))
+                    .forEach(this::probe);
         }
     }
 
     /** Probes a new connection to measure its round-trip time before a timeout is needed. */
     @Override
-    public void identified(HostConnection connection, Identified said) {
-        if (isThroughRouter(connection) && !connection.traffic().isMeasured()) {
-            doubt(connection);
+    public void identified(HostConnection connection, Identified identified) {
+        if (isBehindNat(connection) && !connection.traffic().isMeasured()) {
+            probe(connection);
         }
-        found(connection);
+        onResponsive(connection);
     }
 
-    private static boolean isThroughRouter(HostConnection connection) {
+    private static boolean isBehindNat(HostConnection connection) {
         return connection.relayed()
                 || (connection
                                 .localAddress()
@@ -166,24 +166,24 @@ final class LostWays implements HostProtocol {
                                 .map(Endpoint::ip)
                                 .filter(IpAddress::isPrivate)
                                 .isPresent()
-                        && SeenAddresses.isPublic(connection.remoteAddress()));
+                        && ObservedAddresses.isPublic(connection.remoteAddress()));
     }
 
     /**
      * Probes the older connections to a peer that has reconnected from another address or through a relay, because
      * their path may have failed.
      */
-    private void cameAgain(ProtocolHost present, HostConnection connection) {
+    private void onReconnect(ProtocolHost present, HostConnection connection) {
         for (HostConnection older : present.connections()) {
             if (older.number() == connection.number() || !older.remote().equals(connection.remote())) {
                 continue;
             }
-            Doubt doubt = doubts.get(older.number());
-            if (doubt != null) {
-                doubt.beside(connection);
+            LivenessProbe probe = probes.get(older.number());
+            if (probe != null) {
+                probe.probeSecondary(connection);
             } else if (!older.relayed()
                     && (connection.relayed() ? !connection.outbound() : !isSameHost(older, connection))) {
-                doubt(older);
+                probe(older);
             }
         }
     }
@@ -196,18 +196,18 @@ final class LostWays implements HostProtocol {
     }
 
     /** Starts a probe on a connection. */
-    private void doubt(HostConnection connection) {
+    private void probe(HostConnection connection) {
         ProtocolHost present = host;
-        Doubt before = doubts.get(connection.number());
+        LivenessProbe before = probes.get(connection.number());
         if (before != null) {
-            before.again();
+            before.rescheduleTimeout();
         } else if (present != null
                 && connection.isOpen()
                 && connection.speaks(PROTOCOL)
-                && doubts.size() < DOUBTS_MAX) {
-            Doubt doubt = new Doubt(this, present, connection);
-            doubts.put(connection.number(), doubt);
-            doubt.begin();
+                && probes.size() < PROBES_MAX) {
+            LivenessProbe probe = new LivenessProbe(this, present, connection);
+            probes.put(connection.number(), probe);
+            probe.begin();
         }
     }
 
@@ -215,41 +215,41 @@ final class LostWays implements HostProtocol {
      * Handles a probe timeout. It probes the other connections to the peer, and the relay connections, which the same
      * failure may have affected.
      */
-    void silent(Doubt doubt) {
+    void onProbeTimeout(LivenessProbe probe) {
         ProtocolHost present = host;
         if (present != null) {
             present.connections().stream()
-                    .filter(one -> one.remote().equals(doubt.remote()) && one.isOpen())
-                    .filter(one -> one.number() != doubt.number())
-                    .forEach(doubt::beside);
+                    .filter(one -> one.remote().equals(probe.remote()) && one.isOpen())
+                    .filter(one -> one.number() != probe.number())
+                    .forEach(probe::probeSecondary);
             List<HostConnection> all = present.connections().stream()
-                    .filter(LostWays::isThroughRouter)
+                    .filter(PathMonitor::isBehindNat)
                     .toList();
-            List<HostConnection> relays = all.stream().filter(LostWays::relays).toList();
-            relays.forEach(this::doubt);
+            List<HostConnection> relays = all.stream().filter(PathMonitor::isRelay).toList();
+            relays.forEach(this::probe);
             // While a relay responds, the local path has not failed.
-            boolean own = relays.isEmpty() || relays.stream().anyMatch(one -> one.number() == doubt.number());
+            boolean own = relays.isEmpty() || relays.stream().anyMatch(one -> one.number() == probe.number());
             long nowNs = present.home().nowNs();
             if (own && nowNs >= nextRoundNs) {
                 nextRoundNs = nowNs + ROUNDS_APART_NS;
-                all.forEach(this::doubt);
+                all.forEach(this::probe);
             }
         }
     }
 
-    void over(HostConnection connection) {
-        doubts.remove(connection.number());
+    void probeEnded(HostConnection connection) {
+        probes.remove(connection.number());
     }
 
     /** Called when a peer has responded on a connection. If it is a relay, silent peers may be reachable through it. */
-    void found(HostConnection connection) {
+    void onResponsive(HostConnection connection) {
         ProtocolHost present = host;
-        if (present != null && relays(connection)) {
-            if (doubts.values().stream()
-                    .anyMatch(doubt -> doubt.isSilent() && doubt.remote().equals(connection.remote()))) {
+        if (present != null && isRelay(connection)) {
+            if (probes.values().stream()
+                    .anyMatch(probe -> probe.isSilent() && probe.remote().equals(connection.remote()))) {
                 movedUntilNs = present.home().nowNs() + MOVED_NS;
             }
-            List.copyOf(doubts.values()).forEach(Doubt::lookSoon);
+            List.copyOf(probes.values()).forEach(LivenessProbe::redialNow);
         }
     }
 
@@ -264,8 +264,8 @@ final class LostWays implements HostProtocol {
                     .filter(one -> one.remote().equals(peer) && one.relayed() && !one.outbound() && one.isOpen())
                     .max(Comparator.comparingLong(HostConnection::number))
                     .ifPresent(relayed -> {
-                        present.joined(HolePuncher.class).ifPresent(puncher -> puncher.anew(relayed));
-                        present.joined(Ways.class).ifPresent(ways -> ways.begin(relayed));
+                        present.joined(HolePuncher.class).ifPresent(puncher -> puncher.restart(relayed));
+                        present.joined(UdpTraversalService.class).ifPresent(ways -> ways.begin(relayed));
                     });
         }
     }
@@ -278,22 +278,22 @@ final class LostWays implements HostProtocol {
                 : present.connections().stream()
                         .filter(one ->
                                 !one.relayed() && one.isOpen() && !one.traffic().isSilent())
-                        .filter(one -> RelayClient.isBy(one.remote(), connection.remoteAddress()))
+                        .filter(one -> RelayClient.goesThrough(one.remote(), connection.remoteAddress()))
                         .findFirst();
     }
 
-    static boolean relays(HostConnection connection) {
+    static boolean isRelay(HostConnection connection) {
         return connection.speaks(RelayCodec.HOP.protocol()) && !connection.relayed() && connection.isOpen();
     }
 
     /** Takes a slot for a replacement dial. Returns false if a limit is reached. */
-    boolean beginsSearch(HostConnection silent) {
+    boolean tryBeginRedial(HostConnection silent) {
         PeerId peer = silent.remote();
         ProtocolHost present = host;
-        int under = searches.getOrDefault(peer, 0);
+        int inProgress = searches.getOrDefault(peer, 0);
         if (present == null
-                || under >= SEARCHES_MAX
-                || under
+                || inProgress >= SEARCHES_MAX
+                || inProgress
                                 + present.connections().stream()
                                         .filter(one -> one.remote().equals(peer))
                                         .count()
@@ -302,16 +302,16 @@ final class LostWays implements HostProtocol {
         }
         long nowNs = present.home().nowNs();
         boolean counted = nowNs >= movedUntilNs
-                && !relays(silent)
-                && present.connections().stream().anyMatch(LostWays::relays);
+                && !isRelay(silent)
+                && present.connections().stream().anyMatch(PathMonitor::isRelay);
         if (counted && !budget.take(1, nowNs)) {
             return false;
         }
-        searches.put(peer, under + 1);
+        searches.put(peer, inProgress + 1);
         return true;
     }
 
-    void endsSearch(PeerId peer) {
+    void endRedial(PeerId peer) {
         searches.computeIfPresent(peer, (id, count) -> count > 1 ? count - 1 : null);
     }
 
@@ -319,7 +319,7 @@ final class LostWays implements HostProtocol {
      * Returns the addresses at which to redial a silent peer: its dialed address, and circuits through relays that are
      * not silent.
      */
-    List<Multiaddr> waysTo(HostConnection silent) {
+    List<Multiaddr> redialAddresses(HostConnection silent) {
         ProtocolHost present = host;
         List<Multiaddr> all = new ArrayList<>();
         if (silent.outbound()) {
@@ -327,7 +327,7 @@ final class LostWays implements HostProtocol {
         }
         if (present != null) {
             present.connections().stream()
-                    .filter(one -> relays(one) && !one.remote().equals(silent.remote()))
+                    .filter(one -> isRelay(one) && !one.remote().equals(silent.remote()))
                     .filter(one -> !one.traffic().isSilent())
                     .map(relay -> RelayClient.circuit(relay).withPeerId(silent.remote()))
                     .forEach(all::add);
@@ -339,16 +339,16 @@ final class LostWays implements HostProtocol {
 
     @Override
     public Map<String, StreamService> serves() {
-        return Map.of(PROTOCOL, connection -> new StreamUse<>(new PathSignallingStream(), new Answering(connection)));
+        return Map.of(PROTOCOL, connection -> new StreamUse<>(new PathSignallingStream(), new ProbeResponder(connection)));
     }
 
     /** Responds to one probe. Runs on the connection's event loop. */
-    private final class Answering implements StreamUse.Result<Boolean> {
+    private final class ProbeResponder implements StreamUse.Result<Boolean> {
         private final HostConnection connection;
         private @Nullable OpenedStream stream;
         private boolean asked;
 
-        Answering(HostConnection connection) {
+        ProbeResponder(HostConnection connection) {
             this.connection = connection;
         }
 
@@ -358,15 +358,15 @@ final class LostWays implements HostProtocol {
         }
 
         @Override
-        public void received(ByteBuffer question) {
+        public void received(ByteBuffer request) {
             ProtocolHost present = host;
             if (asked || present == null) {
                 return;
             }
             asked = true;
-            if (!Doubt.Word.isAwake(question)) {
+            if (!LivenessProbe.ProbeType.isAwake(request)) {
                 // Respond in a separate task, so that the stream's protocol confirmation is sent first.
-                connection.loop().execute(() -> answer(Doubt.Word.THERE));
+                connection.loop().execute(() -> answer(LivenessProbe.ProbeType.THERE));
                 return;
             }
             List<LinkLoop> all = present.connections().stream()
@@ -376,14 +376,14 @@ final class LostWays implements HostProtocol {
             AtomicInteger missing = new AtomicInteger(all.size() + 1);
             Runnable round = () -> {
                 if (missing.decrementAndGet() == 0) {
-                    connection.loop().execute(() -> answer(Doubt.Word.AWAKE));
+                    connection.loop().execute(() -> answer(LivenessProbe.ProbeType.AWAKE));
                 }
             };
-            all.forEach(one -> afterRound(one, round));
+            all.forEach(one -> afterLoopIteration(one, round));
             round.run();
         }
 
-        private void answer(Doubt.Word word) {
+        private void answer(LivenessProbe.ProbeType word) {
             OpenedStream open = stream;
             if (open != null) {
                 open.write(word.framed());
@@ -400,7 +400,7 @@ final class LostWays implements HostProtocol {
     /**
      * Runs a task after an event loop has delivered the data that had already arrived. May be called from any thread.
      */
-    static void afterRound(LinkLoop loop, Runnable task) {
+    static void afterLoopIteration(LinkLoop loop, Runnable task) {
         loop.execute(() -> loop.timer(task).at(loop.nowNs() + ROUND_NS));
     }
 }

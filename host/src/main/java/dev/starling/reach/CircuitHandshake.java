@@ -12,15 +12,15 @@ import java.util.function.Consumer;
 /**
  * Wraps the relay handshake at the start of a circuit and reports its results.
  *
- * @param ration receives the relay's limit
+ * @param quota receives the relay's limit
  * @param listener receives the relay message that completes the handshake
  */
-record CircuitTalk(RelayTalk talk, Ration ration, Consumer<RelayMessage> listener)
+record CircuitHandshake(RelayTalk handshake, Ration quota, Consumer<RelayMessage> listener)
         implements Machine<LayerInput, LayerOutput<RelayMessage>> {
     @Override
     public void handle(LayerInput input, Env<? super LayerOutput<RelayMessage>> env) {
-        talk.handle(input, env.as(output -> {
-            ration.grant(talk.limit());
+        handshake.handle(input, env.as(output -> {
+            quota.grant(handshake.limit());
             if (output instanceof LayerOutput.Ready<RelayMessage>(RelayMessage value)) {
                 listener.accept(value);
             }
@@ -30,6 +30,6 @@ record CircuitTalk(RelayTalk talk, Ration ration, Consumer<RelayMessage> listene
 
     @Override
     public long deadlineNs() {
-        return talk.deadlineNs();
+        return handshake.deadlineNs();
     }
 }

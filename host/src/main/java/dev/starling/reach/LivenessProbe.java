@@ -31,7 +31,7 @@ import java.util.List;
  * <p>Without a second connection, the probe closes nothing and leaves that to the transport's timeouts. Runs on the
  * host's event loop unless a method states otherwise.
  */
-final class Doubt {
+final class LivenessProbe {
     private static final long MS = 1_000_000L;
     /**
      * The minimum silence that proves a failure. A lost packet is retransmitted after 200 ms and again after another
@@ -44,43 +44,43 @@ final class Doubt {
     /** A slower response may have been delayed by a busy event loop. */
     private static final long SLOW_NS = 250 * MS;
 
-    private static final int ASKED_BESIDE_MAX = 4;
-    private static final long FIRST_PAUSE_NS = 500 * MS;
-    private static final long LONGEST_PAUSE_NS = 30_000 * MS;
-    private static final Duration FOUND_WITHIN = Duration.ofSeconds(3);
+    private static final int SECONDARY_PROBES_MAX = 4;
+    private static final long INITIAL_BACKOFF_NS = 500 * MS;
+    private static final long MAX_BACKOFF_NS = 30_000 * MS;
+    private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(3);
 
-    private final LostWays ways;
+    private final PathMonitor monitor;
     private final ProtocolHost host;
     private final HostConnection connection;
     private final LinkLoop home;
-    private final LinkLoop.Timer next;
-    private long askedNs;
+    private final LinkLoop.Timer timer;
+    private long sentNs;
     private long searchNs;
-    private long pauseNs = FIRST_PAUSE_NS;
+    private long backoffNs = INITIAL_BACKOFF_NS;
     private boolean silent;
     private boolean over;
     /** The connections that this probe has dialed. */
     private final List<HostConnection> spare = new ArrayList<>(1);
 
-    private int asksBeside;
+    private int secondaryProbes;
     private boolean found;
     /** The time from which silence proves a failure. It is {@link Env#NEVER} until the probe has been sent. */
     private long proofNs = Env.NEVER;
     /** The time of the first slow response on a second connection. */
     private long slowNs = Env.NEVER;
     /** The connection's receive count when the probe was sent. Accessed on the connection's event loop. */
-    private long signs;
+    private long receiveCount;
 
-    Doubt(LostWays ways, ProtocolHost host, HostConnection connection) {
-        this.ways = ways;
+    LivenessProbe(PathMonitor monitor, ProtocolHost host, HostConnection connection) {
+        this.monitor = monitor;
         this.host = host;
         this.connection = connection;
         home = host.home();
-        next = home.timer(this::look);
+        timer = home.timer(this::onTimer);
     }
 
     /** The type of a probe message. The response echoes it. */
-    enum Word {
+    enum ProbeType {
         /** Tests whether the connection works. The peer responds immediately. */
         THERE,
         /**
@@ -111,23 +111,23 @@ final class Doubt {
     }
 
     void begin() {
-        askedNs = home.nowNs();
-        again();
+        sentNs = home.nowNs();
+        rescheduleTimeout();
         connection.loop().execute(() -> {
-            signs = connection.traffic().signs();
+            receiveCount = connection.traffic().signs();
             // Measure from the actual send, because this event loop may also be late.
             long provenNs = connection.loop().nowNs()
                     + PROOF_NS
                     + BYTE_NS * connection.traffic().unansweredBytes();
             home.execute(() -> proofNs = provenNs);
-            ask(connection, new Question(Word.THERE, this::answered, this::end));
+            sendProbe(connection, new ProbeStream(ProbeType.THERE, this::answered, this::end));
         });
     }
 
     /** Recomputes the probe timeout, because there is another reason to suspect the path. */
-    void again() {
+    void rescheduleTimeout() {
         if (!silent && !over) {
-            next.at(askedNs + connection.traffic().patienceNs(ways.answers.usualNs(home.nowNs())));
+            timer.at(sentNs + connection.traffic().patienceNs(monitor.rtts.medianNs(home.nowNs())));
         }
     }
 
@@ -135,31 +135,31 @@ final class Doubt {
      * Sends a keep-alive without starting a probe. A probe follows if nothing comes back. Runs on the connection's
      * event loop.
      */
-    static void greet(HostConnection on) {
-        OpenedStream stream = on.open(List.of(LostWays.PROTOCOL), StreamUse.of(new PathSignallingStream()));
-        stream.write(Word.THERE.framed());
+    static void sendKeepAlive(HostConnection on) {
+        OpenedStream stream = on.open(List.of(PathMonitor.PROTOCOL), StreamUse.of(new PathSignallingStream()));
+        stream.write(ProbeType.THERE.framed());
         stream.finish();
     }
 
-    private static void ask(HostConnection on, Question question) {
-        on.open(List.of(LostWays.PROTOCOL), new StreamUse<>(new PathSignallingStream(), question));
+    private static void sendProbe(HostConnection on, ProbeStream probe) {
+        on.open(List.of(PathMonitor.PROTOCOL), new StreamUse<>(new PathSignallingStream(), probe));
     }
 
     /** One probe message. It runs on its connection's event loop and reports to the host's event loop. */
-    private final class Question implements StreamUse.Result<Boolean> {
-        private final Word word;
+    private final class ProbeStream implements StreamUse.Result<Boolean> {
+        private final ProbeType type;
         private final Runnable answered;
         private final Runnable ended;
 
-        Question(Word word, Runnable answered, Runnable ended) {
-            this.word = word;
+        ProbeStream(ProbeType type, Runnable answered, Runnable ended) {
+            this.type = type;
             this.answered = answered;
             this.ended = ended;
         }
 
         @Override
         public void opened(OpenedStream open) {
-            open.write(word.framed());
+            open.write(type.framed());
             open.finish();
         }
 
@@ -175,8 +175,8 @@ final class Doubt {
     }
 
     private void answered() {
-        connection.traffic().answeredAfter(home.nowNs() - askedNs);
-        ways.answers.took(home.nowNs() - askedNs, home.nowNs());
+        connection.traffic().answeredAfter(home.nowNs() - sentNs);
+        monitor.rtts.record(home.nowNs() - sentNs, home.nowNs());
         end();
     }
 
@@ -184,23 +184,23 @@ final class Doubt {
     void end() {
         if (!over) {
             over = true;
-            next.at(Env.NEVER);
+            timer.at(Env.NEVER);
             connection.traffic().silent(false);
-            ways.over(connection);
+            monitor.probeEnded(connection);
             if (!found) {
                 spare.forEach(HostConnection::close);
             }
         }
     }
 
-    void lookSoon() {
+    void redialNow() {
         if (silent && !over) {
             searchNs = home.nowNs();
-            next.at(searchNs);
+            timer.at(searchNs);
         }
     }
 
-    private void look() {
+    private void onTimer() {
         if (over) {
             return;
         }
@@ -210,30 +210,30 @@ final class Doubt {
             searchNs = nowNs;
             connection.traffic().silent(true);
             host.count("way-silent");
-            ways.silent(this);
+            monitor.onProbeTimeout(this);
         }
         if (found) {
             return;
         }
         if (nowNs >= searchNs) {
-            if (search()) {
-                searchNs = nowNs + pauseNs;
-                pauseNs = Math.min(2 * pauseNs, LONGEST_PAUSE_NS);
+            if (dialSecondary()) {
+                searchNs = nowNs + backoffNs;
+                backoffNs = Math.min(2 * backoffNs, MAX_BACKOFF_NS);
             } else {
-                searchNs = nowNs + FIRST_PAUSE_NS;
+                searchNs = nowNs + INITIAL_BACKOFF_NS;
             }
         }
-        next.at(searchNs);
+        timer.at(searchNs);
     }
 
     /** Dials a second connection to the peer. Returns false if the dial limit requires waiting. */
-    private boolean search() {
-        List<Multiaddr> to = ways.waysTo(connection);
+    private boolean dialSecondary() {
+        List<Multiaddr> to = monitor.redialAddresses(connection);
         // A peer without a usable address has to reconnect on its own.
         if (to.isEmpty()) {
             return true;
         }
-        if (!ways.beginsSearch(connection)) {
+        if (!monitor.tryBeginRedial(connection)) {
             return false;
         }
         connect(to);
@@ -245,11 +245,11 @@ final class Doubt {
                 remote(),
                 to,
                 /* meeting= */ false,
-                FOUND_WITHIN,
+                DIAL_TIMEOUT,
                 new ProtocolHost.Answer() {
                     @Override
                     public void connected(HostConnection another) {
-                        ways.endsSearch(remote());
+                        monitor.endRedial(remote());
                         host.count("way-found-again");
                         if (over && !found) {
                             another.close();
@@ -260,22 +260,22 @@ final class Doubt {
 
                     @Override
                     public void failed(PeerException why) {
-                        ways.endsSearch(remote());
+                        monitor.endRedial(remote());
                         host.count("way-not-found-again");
                     }
                 });
     }
 
     /** Probes a second connection to the same peer. */
-    void beside(HostConnection other) {
-        if (over || asksBeside >= ASKED_BESIDE_MAX) {
+    void probeSecondary(HostConnection other) {
+        if (over || secondaryProbes >= SECONDARY_PROBES_MAX) {
             return;
         }
-        asksBeside++;
+        secondaryProbes++;
         long sinceNs = home.nowNs();
         other.loop()
                 .execute(() ->
-                        ask(other, new Question(Word.AWAKE, () -> answeredOn(other, sinceNs), () -> asksBeside--)));
+                        sendProbe(other, new ProbeStream(ProbeType.AWAKE, () -> answeredOn(other, sinceNs), () -> secondaryProbes--)));
     }
 
     /**
@@ -291,25 +291,25 @@ final class Doubt {
             // Open streams may still recover, but no new ones start on this connection.
             found = true;
             connection.close();
-            ways.found(other);
+            monitor.onResponsive(other);
             if (!connection.relayed()) {
-                ways.lostDirect(remote());
+                monitor.lostDirect(remote());
             }
         }
         if (proofNs > sinceNs) {
-            home.timer(() -> beside(other)).at(Math.clamp(proofNs, home.nowNs(), home.nowNs() + PROOF_NS));
+            home.timer(() -> probeSecondary(other)).at(Math.clamp(proofNs, home.nowNs(), home.nowNs() + PROOF_NS));
         } else if (home.nowNs() - sinceNs > SLOW_NS && sinceNs < slowNs) {
             // A peer that has just woken up responds on all connections at once, so the other response may still be in
             // flight.
             slowNs = Math.min(slowNs, home.nowNs());
-            home.timer(() -> beside(other)).at(home.nowNs() + LostWays.ROUND_NS);
+            home.timer(() -> probeSecondary(other)).at(home.nowNs() + PathMonitor.ROUND_NS);
         } else if (connection.relayed()) {
             // The relay may be the busy party. If it is silent too, its own probe handles that.
-            ways.relayOf(connection)
+            monitor.relayOf(connection)
                     .ifPresent(relay ->
-                            relay.loop().execute(() -> ask(relay, new Question(Word.AWAKE, this::giveUp, () -> {}))));
+                            relay.loop().execute(() -> sendProbe(relay, new ProbeStream(ProbeType.AWAKE, this::abortIfStillSilent, () -> {}))));
         } else {
-            giveUp();
+            abortIfStillSilent();
         }
     }
 
@@ -317,9 +317,9 @@ final class Doubt {
      * Aborts the connection if it is still silent after the local event loop has run. The peer is known to be
      * responsive at this point.
      */
-    private void giveUp() {
-        LostWays.afterRound(connection.loop(), () -> {
-            if (connection.traffic().signs() == signs) {
+    private void abortIfStillSilent() {
+        PathMonitor.afterLoopIteration(connection.loop(), () -> {
+            if (connection.traffic().signs() == receiveCount) {
                 host.count("way-lost");
                 connection.abort(
                         "way-lost", "its network path failed, and there is another connection to the same peer");

@@ -33,22 +33,22 @@ import org.jspecify.annotations.Nullable;
  * Helps a relay's clients to connect directly. It answers STUN on two UDP ports, and sends each end of a circuit the
  * observed address of the other end.
  */
-final class Witness {
+final class RelayAddressReflector {
     private static final int DATAGRAM_BYTES_MAX = 1500;
-    private static final int WAYS_MAX = 2;
-    private static final int TOLD_MAX = 16;
+    private static final int OBSERVED_MAX = 2;
+    private static final int ADVERTISED_MAX = 16;
 
     /** Tests whether the relay has a circuit between two peers. */
-    private final BiPredicate<PeerId, PeerId> joins;
+    private final BiPredicate<PeerId, PeerId> hasCircuit;
 
-    private final Map<PeerId, List<Multiaddr>> told = new HashMap<>();
+    private final Map<PeerId, List<Multiaddr>> advertised = new HashMap<>();
     private @Nullable ProtocolHost host;
     private @Nullable DatagramRun<Void> reflectors;
     private List<Integer> ports;
 
     /** @param ports the ports of a separate STUN server, or an empty list to open sockets */
-    Witness(BiPredicate<PeerId, PeerId> joins, List<Integer> ports) {
-        this.joins = joins;
+    RelayAddressReflector(BiPredicate<PeerId, PeerId> hasCircuit, List<Integer> ports) {
+        this.hasCircuit = hasCircuit;
         this.ports = List.copyOf(ports);
     }
 
@@ -91,32 +91,32 @@ final class Witness {
     }
 
     private synchronized ObservedAddressReply about(PeerId asker, Optional<PeerId> peer) {
-        List<Multiaddr> ways =
-                peer.filter(one -> joins.test(asker, one)).map(this::ways).orElse(List.of());
-        Optional<IpAddress> at = ways.stream()
-                .flatMap(way -> way.endpoint().stream())
+        List<Multiaddr> observed =
+                peer.filter(one -> hasCircuit.test(asker, one)).map(this::observedAddresses).orElse(List.of());
+        Optional<IpAddress> at = observed.stream()
+                .flatMap(address -> address.endpoint().stream())
                 .map(Endpoint::ip)
                 .findFirst();
-        return new ObservedAddressReply(ports, at, ways);
+        return new ObservedAddressReply(ports, at, observed);
     }
 
     /**
      * Returns a peer's observed addresses. An address that the peer advertises is preferred if it has the same IP
      * address, because the peer knows its port better. May be called from any thread.
      */
-    synchronized List<Multiaddr> ways(PeerId peer) {
+    synchronized List<Multiaddr> observedAddresses(PeerId peer) {
         ProtocolHost present = host;
         return present == null
                 ? List.of()
                 : present.connections().stream()
                         .filter(connection -> connection.remote().equals(peer) && !connection.relayed())
                         .map(HostConnection::remoteAddress)
-                        .map(seen -> told.getOrDefault(peer, List.of()).stream()
+                        .map(seen -> advertised.getOrDefault(peer, List.of()).stream()
                                 .filter(own -> alike(own, seen))
                                 .findFirst()
                                 .orElse(seen))
                         .distinct()
-                        .limit(WAYS_MAX)
+                        .limit(OBSERVED_MAX)
                         .toList();
     }
 
@@ -126,13 +126,13 @@ final class Witness {
     }
 
     /** Records the listen addresses of a connected peer. */
-    synchronized void listens(PeerId peer, List<Multiaddr> at) {
-        told.put(peer, at.stream().limit(TOLD_MAX).toList());
+    synchronized void recordListenAddresses(PeerId peer, List<Multiaddr> at) {
+        advertised.put(peer, at.stream().limit(ADVERTISED_MAX).toList());
     }
 
     /** Removes a disconnected peer. */
-    synchronized void gone(PeerId peer) {
-        told.remove(peer);
+    synchronized void disconnected(PeerId peer) {
+        advertised.remove(peer);
     }
 
     private synchronized LinkLoop home() {
@@ -140,7 +140,7 @@ final class Witness {
     }
 
     /** Serves a query stream. Runs on the connection's event loop. */
-    StreamUse<?> asked(HostConnection connection) {
+    StreamUse<?> serveStream(HostConnection connection) {
         return new StreamUse<>(new PathSignallingStream(), new StreamUse.Result<Boolean>() {
             private @Nullable OpenedStream stream;
 
@@ -151,22 +151,22 @@ final class Witness {
 
             @Override
             public void received(ByteBuffer data) {
-                byte[] question = new byte[data.remaining()];
-                data.get(question);
+                byte[] query = new byte[data.remaining()];
+                data.get(query);
                 // Go through the host's event loop, so that the client's earlier circuit request is handled first.
                 home().execute(() -> connection.loop().execute(() -> {
                     OpenedStream open = stream;
                     // One response ends the stream, however many queries arrive.
                     stream = null;
                     if (open != null) {
-                        answer(open, Bytes.wrap(question));
+                        answer(open, Bytes.wrap(query));
                     }
                 }));
             }
 
-            private void answer(OpenedStream open, Bytes question) {
+            private void answer(OpenedStream open, Bytes query) {
                 try {
-                    open.write(PathSignallingStream.framed(about(connection.remote(), ObservedAddressReply.requestedPeer(question))
+                    open.write(PathSignallingStream.framed(about(connection.remote(), ObservedAddressReply.requestedPeer(query))
                             .encoded()));
                     open.finish();
                 } catch (IllegalArgumentException malformed) {

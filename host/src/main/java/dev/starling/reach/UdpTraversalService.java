@@ -30,35 +30,35 @@ import org.jspecify.annotations.Nullable;
  * because it is not known in advance which will succeed first. Both peers must support this protocol. Runs on the
  * host's event loop unless a method states otherwise.
  */
-final class Ways implements HostProtocol {
+final class UdpTraversalService implements HostProtocol {
     private static final int REFLECTORS_MAX = 8;
-    private static final int SEARCHES_MAX = 4;
+    private static final int ATTEMPTS_MAX = 4;
     /** The interval between invitations. An invited peer has responded by then. */
     private static final long INVITATION_NS = 250_000_000L;
 
     private final Paths paths;
-    private final Sides sides;
+    private final NatDiagnostics diagnostics;
     private volatile @Nullable ProtocolHost host;
     /** The STUN endpoints of each relay. Also read on the connections' event loops. */
     private final Map<PeerId, List<Endpoint>> reflectors = new ConcurrentHashMap<>();
 
     /** The active attempts by peer. Also read on the event loops of connections that receive a traversal stream. */
-    private final Map<PeerId, WaySearch> searches = new ConcurrentHashMap<>();
+    private final Map<PeerId, UdpTraversalAttempt> attempts = new ConcurrentHashMap<>();
 
     /** The peers whose attempt could not start yet, longest waiting first. */
     private final Map<PeerId, HostConnection> waiting = new LinkedHashMap<>();
 
     /** The peers whose attempt was refused for lack of capacity. They are later invited to retry. */
-    private final Map<PeerId, HostConnection> turnedAway = new LinkedHashMap<>();
+    private final Map<PeerId, HostConnection> refused = new LinkedHashMap<>();
 
     private boolean inviting;
     private final Map<PeerId, LinkLoop.Timer> retries = new HashMap<>();
-    private final PunchFailures again = new PunchFailures(/* soon= */ true);
-    private final Bursts bursts = new Bursts();
+    private final PunchBackoff backoff = new PunchBackoff(/* soon= */ true);
+    private final SprayRateLimit sprayLimit = new SprayRateLimit();
 
-    Ways(Paths paths, Sides sides) {
+    UdpTraversalService(Paths paths, NatDiagnostics diagnostics) {
         this.paths = paths;
-        this.sides = sides;
+        this.diagnostics = diagnostics;
     }
 
     ProtocolHost host() {
@@ -73,12 +73,12 @@ final class Ways implements HostProtocol {
         return paths;
     }
 
-    Sides sides() {
-        return sides;
+    NatDiagnostics diagnostics() {
+        return diagnostics;
     }
 
-    Bursts bursts() {
-        return bursts;
+    SprayRateLimit sprayLimit() {
+        return sprayLimit;
     }
 
     @Override
@@ -88,7 +88,7 @@ final class Ways implements HostProtocol {
 
     @Override
     public Map<String, StreamService> serves() {
-        return Map.of(PathSignallingStream.PROTOCOL, this::asked);
+        return Map.of(PathSignallingStream.PROTOCOL, this::serveStream);
     }
 
     /**
@@ -99,10 +99,10 @@ final class Ways implements HostProtocol {
         List<List<Endpoint>> all = List.copyOf(reflectors.values());
         List<Endpoint> chosen = new ArrayList<>();
         for (int i = 0; i < REFLECTORS_MAX; i++) {
-            int place = i;
+            int index = i;
             all.stream()
-                    .filter(of -> of.size() > place && chosen.size() < REFLECTORS_MAX)
-                    .forEach(of -> chosen.add(of.get(place)));
+                    .filter(of -> of.size() > index && chosen.size() < REFLECTORS_MAX)
+                    .forEach(of -> chosen.add(of.get(index)));
         }
         return chosen;
     }
@@ -110,10 +110,10 @@ final class Ways implements HostProtocol {
     // ---- relays
 
     @Override
-    public void identified(HostConnection connection, Identified said) {
+    public void identified(HostConnection connection, Identified identified) {
         if (!connection.relayed()) {
             if (connection.speaks(PathSignallingStream.WITNESS) && !reflectors.containsKey(connection.remote())) {
-                learn(connection);
+                requestReflectors(connection);
             }
         } else if (!connection.speaks(PathSignallingStream.PROTOCOL)) {
             end(connection.remote(), "way-not-spoken");
@@ -122,16 +122,16 @@ final class Ways implements HostProtocol {
         }
     }
 
-    private void learn(HostConnection relay) {
+    private void requestReflectors(HostConnection relay) {
         Optional<IpAddress> ip =
                 relay.remoteAddress().endpoint().map(Endpoint::ip).filter(IpAddress::v4);
         if (ip.isPresent()) {
-            Question.ask(relay, Optional.empty(), testimony -> {
-                List<Endpoint> told = testimony.ports().stream()
+            ObservedAddressQuery.send(relay, Optional.empty(), reply -> {
+                List<Endpoint> endpoints = reply.ports().stream()
                         .map(port -> new Endpoint(ip.get(), port))
                         .toList();
-                if (!told.isEmpty()) {
-                    reflectors.put(relay.remote(), told);
+                if (!endpoints.isEmpty()) {
+                    reflectors.put(relay.remote(), endpoints);
                     host().home().execute(this::beginWaiting);
                 }
             });
@@ -139,20 +139,20 @@ final class Ways implements HostProtocol {
     }
 
     /** Asks the relay of a relayed connection for the remote peer's observed IP address. */
-    void witness(HostConnection connection, Consumer<IpAddress> answer) {
-        List<Multiaddr.Component> way = connection.remoteAddress().components();
-        for (int i = 1; i < way.size(); i++) {
-            if (way.get(i).protocol() == MultiaddrProtocol.P2P_CIRCUIT) {
-                Optional<PeerId> relay = Multiaddr.of(way.subList(0, i)).peerId();
+    void queryObservedAddress(HostConnection connection, Consumer<IpAddress> answer) {
+        List<Multiaddr.Component> components = connection.remoteAddress().components();
+        for (int i = 1; i < components.size(); i++) {
+            if (components.get(i).protocol() == MultiaddrProtocol.P2P_CIRCUIT) {
+                Optional<PeerId> relay = Multiaddr.of(components.subList(0, i)).peerId();
                 host().connections().stream()
                         .filter(one ->
                                 !one.relayed() && Optional.of(one.remote()).equals(relay))
                         .filter(one -> one.speaks(PathSignallingStream.WITNESS))
                         .findFirst()
-                        .ifPresent(one -> Question.ask(
+                        .ifPresent(one -> ObservedAddressQuery.send(
                                 one,
                                 Optional.of(connection.remote()),
-                                testimony -> testimony.observedIp().ifPresent(answer)));
+                                reply -> reply.observedIp().ifPresent(answer)));
                 return;
             }
         }
@@ -169,55 +169,55 @@ final class Ways implements HostProtocol {
             joined.home().execute(() -> {
                 if (!connection.relayed()) {
                     end(connection.remote(), "way-there");
-                } else if (isWorthIt(connection)) {
-                    search(connection).begin();
+                } else if (shouldAttempt(connection)) {
+                    newAttempt(connection).begin();
                 }
             });
         }
     }
 
     private void end(PeerId peer, String code) {
-        WaySearch search = searches.get(peer);
-        if (search != null) {
-            search.end(code);
+        UdpTraversalAttempt attempt = attempts.get(peer);
+        if (attempt != null) {
+            attempt.end(code);
         }
     }
 
     @Override
     public void disconnected(PeerId peer) {
         reflectors.remove(peer);
-        again.forget(peer);
+        backoff.forget(peer);
         waiting.remove(peer);
-        turnedAway.remove(peer);
+        refused.remove(peer);
         cancelRetry(peer);
         end(peer, "way-alone");
     }
 
     // ---- attempts
 
-    private boolean isWorthIt(HostConnection connection) {
+    private boolean shouldAttempt(HostConnection connection) {
         return connection.isOpen()
                 && hasRoom()
-                && !searches.containsKey(connection.remote())
+                && !attempts.containsKey(connection.remote())
                 && !isDirect(connection.remote());
     }
 
     private boolean hasRoom() {
-        return !reflectors.isEmpty() && searches.size() < SEARCHES_MAX;
+        return !reflectors.isEmpty() && attempts.size() < ATTEMPTS_MAX;
     }
 
     boolean isDirect(PeerId peer) {
-        return LostWays.isDirect(host(), peer);
+        return PathMonitor.isDirect(host(), peer);
     }
 
     /** Creates an attempt. The peer that accepted the relayed connection is the controlling side. */
-    private WaySearch search(HostConnection connection) {
+    private UdpTraversalAttempt newAttempt(HostConnection connection) {
         // Under load, the remote peer often has no capacity either, so starting eagerly would waste sockets and a
         // thread.
-        WaySearch search =
-                new WaySearch(this, connection, /* chooses= */ !connection.outbound(), /* eager= */ searches.isEmpty());
-        searches.put(connection.remote(), search);
-        return search;
+        UdpTraversalAttempt attempt =
+                new UdpTraversalAttempt(this, connection, /* chooses= */ !connection.outbound(), /* eager= */ attempts.isEmpty());
+        attempts.put(connection.remote(), attempt);
+        return attempt;
     }
 
     /** Starts or queues an attempt on an inbound relayed connection. */
@@ -225,16 +225,16 @@ final class Ways implements HostProtocol {
         if (!connection.speaks(PathSignallingStream.PROTOCOL)) {
             return;
         }
-        WaySearch prepared = searches.get(connection.remote());
-        WaySearch search = isWorthIt(connection) ? search(connection) : prepared;
-        if (search != null && search.takesStream(connection)) {
+        UdpTraversalAttempt prepared = attempts.get(connection.remote());
+        UdpTraversalAttempt attempt = shouldAttempt(connection) ? newAttempt(connection) : prepared;
+        if (attempt != null && attempt.claimStream(connection)) {
             connection
                     .loop()
                     .execute(
-                            () -> connection.open(List.of(PathSignallingStream.PROTOCOL), new StreamUse<>(new PathSignallingStream(), search)));
+                            () -> connection.open(List.of(PathSignallingStream.PROTOCOL), new StreamUse<>(new PathSignallingStream(), attempt)));
         } else if (connection.isOpen()
                 && !isDirect(connection.remote())
-                && (search == null || search.connection().number() != connection.number())) {
+                && (attempt == null || attempt.connection().number() != connection.number())) {
             waiting.put(connection.remote(), connection);
         }
     }
@@ -245,7 +245,7 @@ final class Ways implements HostProtocol {
         for (HostConnection next : all) {
             // Checking whether the peer still needs an attempt scans all connections, so do that only when it is its
             // turn.
-            if (hasRoom() || searches.containsKey(next.remote())) {
+            if (hasRoom() || attempts.containsKey(next.remote())) {
                 begin(next);
             } else {
                 waiting.put(next.remote(), next);
@@ -262,16 +262,16 @@ final class Ways implements HostProtocol {
         if (inviting || !hasRoom()) {
             return;
         }
-        turnedAway.values().removeIf(one -> !one.isOpen() || isDirect(one.remote()));
+        refused.values().removeIf(one -> !one.isOpen() || isDirect(one.remote()));
         Optional<HostConnection> next =
-                turnedAway.values().stream().filter(this::isWorthIt).findFirst();
+                refused.values().stream().filter(this::shouldAttempt).findFirst();
         if (next.isEmpty()) {
             return;
         }
         inviting = true;
         HostConnection connection = next.get();
-        turnedAway.remove(connection.remote());
-        connection.loop().execute(() -> connection.open(List.of(PathSignallingStream.PROTOCOL), withoutMessage()));
+        refused.remove(connection.remote());
+        connection.loop().execute(() -> connection.open(List.of(PathSignallingStream.PROTOCOL), emptyStream()));
         LinkLoop home = host().home();
         home.timer(() -> {
                     inviting = false;
@@ -281,7 +281,7 @@ final class Ways implements HostProtocol {
     }
 
     /** Returns an empty stream, whose opening is the whole signal. */
-    static StreamUse<Boolean> withoutMessage() {
+    static StreamUse<Boolean> emptyStream() {
         return new StreamUse<>(new PathSignallingStream(), new StreamUse.Result<Boolean>() {
             @Override
             public void opened(OpenedStream open) {
@@ -294,45 +294,45 @@ final class Ways implements HostProtocol {
     }
 
     /** Serves an inbound traversal stream. Runs on the connection's event loop. */
-    private StreamUse<?> asked(HostConnection connection) {
+    private StreamUse<?> serveStream(HostConnection connection) {
         if (connection.relayed() && !connection.outbound()) {
             host().home().execute(() -> {
-                again.forget(connection.remote());
+                backoff.forget(connection.remote());
                 begin(connection);
             });
-            return withoutMessage();
+            return emptyStream();
         }
-        WaySearch prepared = searches.get(connection.remote());
-        if (prepared != null && !prepared.chooses() && prepared.takesStream(connection)) {
+        UdpTraversalAttempt prepared = attempts.get(connection.remote());
+        if (prepared != null && !prepared.isControlling() && prepared.claimStream(connection)) {
             return new StreamUse<>(new PathSignallingStream(), prepared);
         }
-        WaySearch search = new WaySearch(this, connection, /* chooses= */ false, /* eager= */ false);
+        UdpTraversalAttempt attempt = new UdpTraversalAttempt(this, connection, /* chooses= */ false, /* eager= */ false);
         host().home().execute(() -> {
-            if (connection.relayed() && connection.outbound() && isWorthIt(connection)) {
-                searches.put(connection.remote(), search);
-                search.begin();
+            if (connection.relayed() && connection.outbound() && shouldAttempt(connection)) {
+                attempts.put(connection.remote(), attempt);
+                attempt.begin();
             } else {
-                search.refuse();
+                attempt.refuse();
                 if (connection.relayed() && connection.isOpen()) {
-                    turnedAway.put(connection.remote(), connection);
+                    refused.put(connection.remote(), connection);
                 }
             }
         });
-        return new StreamUse<>(new PathSignallingStream(), search);
+        return new StreamUse<>(new PathSignallingStream(), attempt);
     }
 
     /** Called when an attempt has ended. Retries with backoff while the connection is still relayed. */
-    void over(WaySearch search) {
-        HostConnection connection = search.connection();
+    void attemptEnded(UdpTraversalAttempt attempt) {
+        HostConnection connection = attempt.connection();
         PeerId peer = connection.remote();
-        boolean ran = searches.remove(peer, search);
+        boolean ran = attempts.remove(peer, attempt);
         if (ran) {
             beginWaiting();
         }
         if (!ran
                 || !connection.isOpen()
                 || isDirect(peer)
-                || !search.chooses()
+                || !attempt.isControlling()
                 || !connection.speaks(PathSignallingStream.PROTOCOL)) {
             return;
         }
@@ -340,7 +340,7 @@ final class Ways implements HostProtocol {
         cancelRetry(peer);
         LinkLoop.Timer retry = home.timer(() -> begin(connection));
         retries.put(peer, retry);
-        retry.at(home.nowNs() + again.failed(peer));
+        retry.at(home.nowNs() + backoff.failed(peer));
     }
 
     private void cancelRetry(PeerId peer) {

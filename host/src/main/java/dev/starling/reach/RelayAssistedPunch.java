@@ -19,24 +19,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * Starts a hole punch as soon as a relay introduces two peers. The relay sends each peer the other's observed address.
  * The caller dials it immediately while the callee opens its NAT, so the direct connection is ready about as soon as
- * the relayed one. If this fails, {@link HolePuncher} and {@link Ways} take over.
+ * the relayed one. If this fails, {@link HolePuncher} and {@link UdpTraversalService} take over.
  */
-final class Introductions implements HostProtocol {
+final class RelayAssistedPunch implements HostProtocol {
     /**
      * The time for which the callee sends UDP packets. It has only the relay's claim about the caller, and a few
      * datagrams open the NAT.
      */
-    private static final long OPENS_NS = 300_000_000L;
+    private static final long NAT_OPENING_NS = 300_000_000L;
 
     /**
      * The time within which the caller may still arrive. Both sides sustain a SYN for this long, because a Linux router
      * remembers the sequence number of an abandoned SYN and drops the listening socket's later response.
      */
-    private static final long COMES_NS = 2_900_000_000L;
+    private static final long ARRIVAL_WINDOW_NS = 2_900_000_000L;
 
     private static final int OPENS_MAX = 64;
     /**
-     * The maximum number of introductions within {@link #OPENS_NS}. More direct handshakes would displace the peers
+     * The maximum number of introductions within {@link #NAT_OPENING_NS}. More direct handshakes would displace the peers
      * that can only use the relay.
      */
     private static final int AT_ONCE_MAX = 14;
@@ -50,9 +50,9 @@ final class Introductions implements HostProtocol {
     private final Paths paths;
     private volatile @Nullable ProtocolHost host;
     private int opens;
-    private int young;
+    private int recentOpens;
 
-    Introductions(Paths paths) {
+    RelayAssistedPunch(Paths paths) {
         this.paths = paths;
     }
 
@@ -62,35 +62,35 @@ final class Introductions implements HostProtocol {
     }
 
     /** Called on the relay connection's event loop when this host has requested a circuit to a peer. */
-    void calls(HostConnection relay, PeerId wanted) {
+    void onOutboundCircuit(HostConnection relay, PeerId wanted) {
         ProtocolHost present = host;
         if (present == null || !relay.speaks(PathSignallingStream.WITNESS)) {
             return;
         }
         long askedNs = relay.loop().nowNs();
-        Question.ask(relay, Optional.of(wanted), testimony -> {
-            List<Multiaddr> to = HolePuncher.worthDialing(testimony.addresses(), relay);
-            long marginNs = to.stream().anyMatch(Introductions::isTcp) ? COMES_NS : MARGIN_NS;
-            Duration within = Duration.ofNanos(ROUND_TRIPS * (relay.loop().nowNs() - askedNs) + marginNs);
+        ObservedAddressQuery.send(relay, Optional.of(wanted), reply -> {
+            List<Multiaddr> to = HolePuncher.safeToDial(reply.addresses(), relay);
+            long marginNs = to.stream().anyMatch(RelayAssistedPunch::isTcp) ? ARRIVAL_WINDOW_NS : MARGIN_NS;
+            Duration timeout = Duration.ofNanos(ROUND_TRIPS * (relay.loop().nowNs() - askedNs) + marginNs);
             if (!to.isEmpty()) {
-                present.home().execute(() -> dial(present, wanted, to, within));
+                present.home().execute(() -> dial(present, wanted, to, timeout));
             }
         });
     }
 
-    private void dial(ProtocolHost present, PeerId wanted, List<Multiaddr> to, Duration within) {
-        if (LostWays.isDirect(present, wanted)) {
+    private void dial(ProtocolHost present, PeerId wanted, List<Multiaddr> to, Duration timeout) {
+        if (PathMonitor.isDirect(present, wanted)) {
             return;
         }
         present.connectDirectly(
                 wanted,
                 to,
                 /* meeting= */ true,
-                within,
+                timeout,
                 new ProtocolHost.Answer() {
                     @Override
                     public void connected(HostConnection connection) {
-                        paths.met(connection, /* sprayed= */ false);
+                        paths.punched(connection, /* sprayed= */ false);
                         present.count("introduced");
                     }
 
@@ -104,32 +104,32 @@ final class Introductions implements HostProtocol {
     /**
      * Called on the relay connection's event loop when a relay with this host's reservation opens an inbound circuit.
      */
-    void called(HostConnection relay, RelayMessage by) {
+    void onInboundCircuit(HostConnection relay, RelayMessage by) {
         ProtocolHost present = host;
-        List<Multiaddr> from = HolePuncher.worthDialing(by.addresses(), relay);
+        List<Multiaddr> from = HolePuncher.safeToDial(by.addresses(), relay);
         if (present != null && !from.isEmpty() && by.peer().isPresent()) {
             present.home().execute(() -> open(present, by.peer().get(), from));
         }
     }
 
     private void open(ProtocolHost present, PeerId caller, List<Multiaddr> from) {
-        if (opens >= OPENS_MAX || young >= AT_ONCE_MAX || LostWays.isDirect(present, caller)) {
+        if (opens >= OPENS_MAX || recentOpens >= AT_ONCE_MAX || PathMonitor.isDirect(present, caller)) {
             return;
         }
         opens++;
-        paths.expects(caller);
+        paths.punchExpected(caller);
         LinkLoop home = present.home();
-        young++;
-        home.timer(() -> young--).at(home.nowNs() + OPENS_NS);
+        recentOpens++;
+        home.timer(() -> recentOpens--).at(home.nowNs() + NAT_OPENING_NS);
         for (Multiaddr address : from) {
             Dialing dial = present.meet(address, (code, reason) -> {});
-            home.timer(dial::cancel).at(home.nowNs() + (isTcp(address) ? COMES_NS : OPENS_NS));
+            home.timer(dial::cancel).at(home.nowNs() + (isTcp(address) ? ARRIVAL_WINDOW_NS : NAT_OPENING_NS));
         }
         home.timer(() -> {
                     opens--;
-                    paths.meetsNot(caller);
+                    paths.punchEnded(caller);
                 })
-                .at(home.nowNs() + COMES_NS);
+                .at(home.nowNs() + ARRIVAL_WINDOW_NS);
     }
 
     private static boolean isTcp(Multiaddr address) {

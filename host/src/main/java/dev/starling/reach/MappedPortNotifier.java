@@ -13,14 +13,14 @@ import java.util.function.Supplier;
  * Notifies a dialer that it has connected through a mapped port, which it cannot distinguish from any other public
  * address.
  */
-final class MappedCallers implements HostProtocol {
+final class MappedPortNotifier implements HostProtocol {
     private static final String PROTOCOL = "/starling/mapped/1.0.0";
 
     private final Paths paths;
     private final Supplier<List<Multiaddr>> mapped;
 
     /** @param mapped returns the currently mapped addresses; called on the host's event loop */
-    MappedCallers(Paths paths, Supplier<List<Multiaddr>> mapped) {
+    MappedPortNotifier(Paths paths, Supplier<List<Multiaddr>> mapped) {
         this.paths = paths;
         this.mapped = mapped;
     }
@@ -31,15 +31,15 @@ final class MappedCallers implements HostProtocol {
             if (connection.outbound() && !connection.relayed()) {
                 paths.mapped(connection.remote());
             }
-            return Ways.withoutMessage();
+            return UdpTraversalService.emptyStream();
         });
     }
 
     @Override
-    public void identified(HostConnection connection, Identified said) {
+    public void identified(HostConnection connection, Identified identified) {
         if (connection.outbound()
                 || connection.relayed()
-                || said.message()
+                || identified.message()
                         .observedAddress()
                         .filter(mapped.get()::contains)
                         .isEmpty()) {
@@ -47,7 +47,7 @@ final class MappedCallers implements HostProtocol {
         }
         paths.mapped(connection.remote());
         if (connection.speaks(PROTOCOL)) {
-            connection.loop().execute(() -> connection.open(List.of(PROTOCOL), Ways.withoutMessage()));
+            connection.loop().execute(() -> connection.open(List.of(PROTOCOL), UdpTraversalService.emptyStream()));
         }
     }
 }

@@ -35,15 +35,15 @@ import org.jspecify.annotations.Nullable;
  * back, from several networks if possible. Reachable addresses are advertised, and unreachable ones are not relied on.
  * Runs on the host's event loop unless a method states otherwise.
  */
-final class OpenAddresses implements HostProtocol {
+final class AutoNatClient implements HostProtocol {
     private static final long SECOND = 1_000_000_000L;
     /** The delay before the first request, because a newly connected peer has other work to do. */
-    private static final long FIRST_NS = SECOND;
+    private static final long INITIAL_DELAY_NS = SECOND;
 
-    private static final long AGAIN_NS = 90 * SECOND;
+    private static final long RETRY_NS = 90 * SECOND;
     private static final long REFRESH_NS = 900 * SECOND;
     /** The number of networks that must agree, or fewer if fewer are available. */
-    private static final int AGREEING = 3;
+    private static final int QUORUM = 3;
 
     /**
      * The maximum number of servers in a round that decline to dial. It is possible that no server supports the
@@ -52,27 +52,27 @@ final class OpenAddresses implements HostProtocol {
     private static final int NOT_TRIED_MAX = 8;
 
     /** The number of uncontacted networks whose dial-back must fail, because a single server may lie. */
-    private static final int STRANGERS_MISSED = 2;
+    private static final int UNSOLICITED_FAILURES_MIN = 2;
 
     private static final int ADDRESSES_MAX = 4;
     private static final int SERVERS_MAX = 64;
 
     /** The test state of one address. */
-    private static final class Tried {
+    private static final class AddressState {
         /** The results of the current round, by the server's network. */
         final Set<IpAddress> reachedFrom = new HashSet<>();
 
         final Set<IpAddress> missedFrom = new HashSet<>();
         final Set<IpAddress> notTriedFrom = new HashSet<>();
-        boolean open;
-        boolean shut;
+        boolean reachable;
+        boolean unreachable;
         /**
          * Whether the address was only observed, and does not come from an interface, a port mapping or the
          * application.
          */
-        boolean onlySeen;
-        /** The networks that this host had not contacted and whose dial-back failed. See {@link Strangers}. */
-        final Set<IpAddress> strangersMissed = new HashSet<>();
+        boolean onlyObserved;
+        /** The networks that this host had not contacted and whose dial-back failed. See {@link InboundReachabilityCheck}. */
+        final Set<IpAddress> unsolicitedFailures = new HashSet<>();
         /** Whether the current round has a verdict. */
         boolean decided;
 
@@ -83,42 +83,42 @@ final class OpenAddresses implements HostProtocol {
             return reachedFrom.contains(network) || missedFrom.contains(network) || notTriedFrom.contains(network);
         }
 
-        boolean askedAnybody() {
+        boolean askedAny() {
             return !(reachedFrom.isEmpty() && missedFrom.isEmpty() && notTriedFrom.isEmpty());
         }
 
         void decided(boolean reached, long nowNs) {
-            open = reached;
-            shut = !reached;
+            reachable = reached;
+            unreachable = !reached;
             decided = true;
-            nextNs = nowNs + (open ? REFRESH_NS : AGAIN_NS);
+            nextNs = nowNs + (reachable ? REFRESH_NS : RETRY_NS);
         }
 
         void begin() {
             reachedFrom.clear();
             missedFrom.clear();
             notTriedFrom.clear();
-            strangersMissed.clear();
+            unsolicitedFailures.clear();
             decided = false;
             nextNs = Env.NEVER;
         }
     }
 
-    private final SeenAddresses seen;
+    private final ObservedAddresses observed;
     private final Supplier<List<Multiaddr>> mapped;
     private final Runnable changed;
     private volatile @Nullable ProtocolHost host;
-    private final Map<Multiaddr, Tried> tried = new LinkedHashMap<>();
+    private final Map<Multiaddr, AddressState> states = new LinkedHashMap<>();
     /** The AutoNAT servers, each with its newest connection. */
     private final Map<PeerId, HostConnection> servers = new LinkedHashMap<>();
 
     /** The observed addresses that are advertised because a dial-back has confirmed them. */
-    private List<Multiaddr> told = List.of();
+    private List<Multiaddr> advertised = List.of();
 
     /** The addresses that have accepted an unsolicited inbound connection. */
     private final Set<Multiaddr> proven = new HashSet<>();
 
-    private volatile List<Multiaddr> doubtful = List.of();
+    private volatile List<Multiaddr> unconfirmed = List.of();
     private volatile List<Multiaddr> reached = List.of();
     private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
 
@@ -135,8 +135,8 @@ final class OpenAddresses implements HostProtocol {
      * @param mapped returns the addresses that the router has mapped, which the port mapper advertises itself
      * @param changed called when an address is found reachable or unreachable
      */
-    OpenAddresses(SeenAddresses seen, Supplier<List<Multiaddr>> mapped, Runnable changed) {
-        this.seen = seen;
+    AutoNatClient(ObservedAddresses observed, Supplier<List<Multiaddr>> mapped, Runnable changed) {
+        this.observed = observed;
         this.mapped = mapped;
         this.changed = changed;
     }
@@ -178,12 +178,12 @@ final class OpenAddresses implements HostProtocol {
     }
 
     @Override
-    public void identified(HostConnection connection, Identified said) {
+    public void identified(HostConnection connection, Identified identified) {
         boolean serves = connection.speaks(DialRequestClient.PROTOCOL) || connection.speaks(AutoNatV1Stream.PROTOCOL);
         if (serves && !connection.relayed() && servers.size() < SERVERS_MAX) {
             servers.put(connection.remote(), connection);
         }
-        soon(FIRST_NS);
+        soon(INITIAL_DELAY_NS);
     }
 
     @Override
@@ -194,7 +194,7 @@ final class OpenAddresses implements HostProtocol {
     @Override
     public void hostChanged() {
         if (host != null) {
-            soon(FIRST_NS);
+            soon(INITIAL_DELAY_NS);
         }
     }
 
@@ -214,41 +214,41 @@ final class OpenAddresses implements HostProtocol {
     }
 
     /** Returns whether an address has been found unreachable. */
-    boolean isShut(Multiaddr address) {
-        Tried known = tried.get(address);
-        return known != null && known.shut;
+    boolean isUnreachable(Multiaddr address) {
+        AddressState state = states.get(address);
+        return state != null && state.unreachable;
     }
 
     /** Returns whether a dial-back to an address has succeeded. */
-    boolean isOpen(Multiaddr address) {
-        Tried known = tried.get(address);
-        return known != null && known.open;
+    boolean isReachable(Multiaddr address) {
+        AddressState state = states.get(address);
+        return state != null && state.reachable;
     }
 
     /**
      * Returns whether an address is only an observed NAT address without a port mapping. A successful dial-back to it
      * proves little, because an address-restricted NAT admits the servers that this host has contacted.
      */
-    boolean isOnlySeen(Multiaddr address) {
-        Tried known = tried.get(address);
-        return known != null && known.onlySeen && !mapped.get().contains(address);
+    boolean isOnlyObserved(Multiaddr address) {
+        AddressState state = states.get(address);
+        return state != null && state.onlyObserved && !mapped.get().contains(address);
     }
 
     /** Returns whether any address is reachable for peers that this host has not contacted. */
-    boolean anyOpen() {
-        return tried.keySet().stream().anyMatch(address -> isOpen(address) && !isDoubtful(address));
+    boolean anyReachable() {
+        return states.keySet().stream().anyMatch(address -> isReachable(address) && !isUnconfirmed(address));
     }
 
-    private boolean isDoubtful(Multiaddr address) {
-        return isOpen(address) && isOnlySeen(address) && !proven.contains(address);
+    private boolean isUnconfirmed(Multiaddr address) {
+        return isReachable(address) && isOnlyObserved(address) && !proven.contains(address);
     }
 
     /**
      * Returns the advertised addresses that only previously contacted peers have reached so far. May be called from any
      * thread.
      */
-    List<Multiaddr> doubtful() {
-        return doubtful;
+    List<Multiaddr> unconfirmed() {
+        return unconfirmed;
     }
 
     /** Returns the addresses at which a dial-back has succeeded. May be called from any thread. */
@@ -257,23 +257,23 @@ final class OpenAddresses implements HostProtocol {
     }
 
     /** Records an unsolicited inbound connection at an address. */
-    void strangerCame(Multiaddr address) {
+    void unsolicitedSucceeded(Multiaddr address) {
         if (proven.add(address)) {
-            tell();
+            publishVerdicts();
         }
     }
 
     /** Records a failed dial-back from a network that this host had not contacted. */
-    void strangerMissed(Multiaddr address, IpAddress network) {
-        Tried known = tried.get(address);
-        if (known != null
-                && isDoubtful(address)
-                && known.strangersMissed.add(network)
-                && known.strangersMissed.size() >= STRANGERS_MISSED) {
-            known.decided(false, host().home().nowNs());
+    void unsolicitedFailed(Multiaddr address, IpAddress network) {
+        AddressState state = states.get(address);
+        if (state != null
+                && isUnconfirmed(address)
+                && state.unsolicitedFailures.add(network)
+                && state.unsolicitedFailures.size() >= UNSOLICITED_FAILURES_MIN) {
+            state.decided(false, host().home().nowNs());
             // Postpone the next round, because the contacted servers would report the address as reachable again.
-            known.nextNs = host().home().nowNs() + REFRESH_NS;
-            tell();
+            state.nextNs = host().home().nowNs() + REFRESH_NS;
+            publishVerdicts();
             soon(0);
         }
     }
@@ -290,8 +290,8 @@ final class OpenAddresses implements HostProtocol {
     /** Returns the number of networks that must agree. */
     private int needed() {
         long networks =
-                servers.values().stream().map(OpenAddresses::network).distinct().count();
-        return (int) Math.min(AGREEING, Math.max(1, networks));
+                servers.values().stream().map(AutoNatClient::network).distinct().count();
+        return (int) Math.min(QUORUM, Math.max(1, networks));
     }
 
     private static Optional<IpAddress> network(HostConnection connection) {
@@ -300,11 +300,11 @@ final class OpenAddresses implements HostProtocol {
 
     private List<Multiaddr> candidates() {
         List<Multiaddr> all = new ArrayList<>(mapped.get());
-        seen.believed().stream().filter(address -> !all.contains(address)).forEach(all::add);
+        observed.confirmed().stream().filter(address -> !all.contains(address)).forEach(all::add);
         host().addressesFor(RelayClient.ANYWHERE).stream()
-                .filter(SeenAddresses::isPublic)
+                .filter(ObservedAddresses::isPublic)
                 // An address that is advertised only because it was observed is no candidate once the observations end.
-                .filter(address -> !told.contains(address))
+                .filter(address -> !advertised.contains(address))
                 .filter(address -> !all.contains(address))
                 .forEach(all::add);
         return all.subList(0, Math.min(all.size(), ADDRESSES_MAX));
@@ -313,29 +313,29 @@ final class OpenAddresses implements HostProtocol {
     private void ask() {
         plannedNs = Env.NEVER;
         List<Multiaddr> candidates = candidates();
-        proven.retainAll(seen.by(1));
-        if (tried.keySet().retainAll(candidates)) {
-            tell();
+        proven.retainAll(observed.observedByAtLeast(1));
+        if (states.keySet().retainAll(candidates)) {
+            publishVerdicts();
         }
         long nowNs = host().home().nowNs();
         long soonestNs = Env.NEVER;
         for (Multiaddr address : candidates) {
-            Tried known = tried.computeIfAbsent(address, none -> new Tried());
-            if (!told.contains(address)) {
-                known.onlySeen = !host().addressesFor(RelayClient.ANYWHERE).contains(address);
+            AddressState state = states.computeIfAbsent(address, none -> new AddressState());
+            if (!advertised.contains(address)) {
+                state.onlyObserved = !host().addressesFor(RelayClient.ANYWHERE).contains(address);
             }
-            if (known.nextNs <= nowNs) {
-                known.begin();
+            if (state.nextNs <= nowNs) {
+                state.begin();
             }
-            if (!known.decided) {
-                Optional<HostConnection> server = server(known);
+            if (!state.decided) {
+                Optional<HostConnection> server = server(state);
                 if (server.isPresent()) {
-                    ask(server.get(), address, known);
+                    ask(server.get(), address, state);
                     return;
                 }
-                nobodyLeft(known, nowNs);
+                noServersLeft(state, nowNs);
             }
-            soonestNs = Math.min(soonestNs, known.nextNs);
+            soonestNs = Math.min(soonestNs, state.nextNs);
         }
         plan(soonestNs);
     }
@@ -344,36 +344,36 @@ final class OpenAddresses implements HostProtocol {
      * Decides with the available results when no server is left. Without any result, the next server that connects is
      * asked immediately.
      */
-    private void nobodyLeft(Tried known, long nowNs) {
-        boolean before = known.shut;
-        if (known.reachedFrom.isEmpty() && !known.missedFrom.isEmpty()) {
-            known.decided(false, nowNs);
-        } else if (known.nextNs == Env.NEVER && known.askedAnybody()) {
-            known.nextNs = nowNs + (known.open ? REFRESH_NS : AGAIN_NS);
+    private void noServersLeft(AddressState state, long nowNs) {
+        boolean before = state.unreachable;
+        if (state.reachedFrom.isEmpty() && !state.missedFrom.isEmpty()) {
+            state.decided(false, nowNs);
+        } else if (state.nextNs == Env.NEVER && state.askedAny()) {
+            state.nextNs = nowNs + (state.reachable ? REFRESH_NS : RETRY_NS);
         }
-        if (known.shut != before) {
-            tell();
+        if (state.unreachable != before) {
+            publishVerdicts();
         }
     }
 
     /** Returns a server in a network that has not been asked about this address. */
-    private Optional<HostConnection> server(Tried known) {
-        if (known.notTriedFrom.size() >= NOT_TRIED_MAX) {
+    private Optional<HostConnection> server(AddressState state) {
+        if (state.notTriedFrom.size() >= NOT_TRIED_MAX) {
             return Optional.empty();
         }
         return servers.values().stream()
                 .filter(HostConnection::isOpen)
                 .filter(one -> {
                     Optional<IpAddress> network = network(one);
-                    return network.isPresent() && !known.asked(network.get());
+                    return network.isPresent() && !state.asked(network.get());
                 })
                 .findFirst();
     }
 
-    private void ask(HostConnection server, Multiaddr address, Tried known) {
+    private void ask(HostConnection server, Multiaddr address, AddressState state) {
         asking = true;
         boolean proves = server.speaks(DialRequestClient.PROTOCOL);
-        Answer answer = new Answer(network(server).orElseThrow(), address, known, proves);
+        VerdictHandler answer = new VerdictHandler(network(server).orElseThrow(), address, state, proves);
         dialedBackByUdp = null;
         nonce = host().home().random().nextLong();
         StreamUse<DialBackResult> use = proves
@@ -383,19 +383,19 @@ final class OpenAddresses implements HostProtocol {
         server.loop().execute(() -> server.open(List.of(protocol), use));
     }
 
-    private final class Answer implements StreamUse.Result<DialBackResult> {
+    private final class VerdictHandler implements StreamUse.Result<DialBackResult> {
         private final IpAddress network;
         private final Multiaddr address;
-        private final Tried known;
+        private final AddressState state;
         private final boolean proves;
         private DialBackResult.Outcome outcome = DialBackResult.Outcome.NOT_TRIED;
 
         /** @param proves whether the nonce must have come back on a separate connection (AutoNAT v2) */
-        Answer(IpAddress network, Multiaddr address, Tried known, boolean proves) {
+        VerdictHandler(IpAddress network, Multiaddr address, AddressState state, boolean proves) {
             this.address = address;
             this.proves = proves;
             this.network = network;
-            this.known = known;
+            this.state = state;
         }
 
         @Override
@@ -411,44 +411,44 @@ final class OpenAddresses implements HostProtocol {
             host().home().execute(() -> {
                 asking = false;
                 host().count("reach-" + outcome.name().toLowerCase(Locale.ROOT).replace('_', '-'));
-                boolean open = known.open;
-                boolean shut = known.shut;
+                boolean reachable = state.reachable;
+                boolean unreachable = state.unreachable;
                 long nowNs = host().home().nowNs();
                 switch (outcome) {
                     case REACHED -> {
-                        known.reachedFrom.add(network);
-                        if (proves || known.reachedFrom.size() >= needed()) {
-                            known.decided(true, nowNs);
+                        state.reachedFrom.add(network);
+                        if (proves || state.reachedFrom.size() >= needed()) {
+                            state.decided(true, nowNs);
                         }
                     }
                     case UNREACHABLE -> {
-                        known.missedFrom.add(network);
-                        if (known.missedFrom.size() >= needed()) {
+                        state.missedFrom.add(network);
+                        if (state.missedFrom.size() >= needed()) {
                             proven.remove(address);
-                            known.decided(false, nowNs);
+                            state.decided(false, nowNs);
                         }
                     }
                     // The server is busy or cannot dial the address, so try the next one.
-                    case NOT_TRIED -> known.notTriedFrom.add(network);
+                    case NOT_TRIED -> state.notTriedFrom.add(network);
                 }
-                if (known.open != open || known.shut != shut) {
-                    tell();
+                if (state.reachable != reachable || state.unreachable != unreachable) {
+                    publishVerdicts();
                 }
                 soon(0);
             });
         }
     }
 
-    private void tell() {
-        told = tried.entrySet().stream()
-                .filter(one -> one.getValue().open)
+    private void publishVerdicts() {
+        advertised = states.entrySet().stream()
+                .filter(one -> one.getValue().reachable)
                 .map(Map.Entry::getKey)
                 .filter(address -> !mapped.get().contains(address))
-                .filter(address -> seen.by(1).contains(address))
+                .filter(address -> observed.observedByAtLeast(1).contains(address))
                 .toList();
-        host().reachedAt("seen", told);
-        doubtful = tried.keySet().stream().filter(this::isDoubtful).toList();
-        reached = tried.keySet().stream().filter(this::isOpen).toList();
+        host().reachedAt("seen", advertised);
+        unconfirmed = states.keySet().stream().filter(this::isUnconfirmed).toList();
+        reached = states.keySet().stream().filter(this::isReachable).toList();
         changed.run();
         watchers.forEach(Runnable::run);
     }

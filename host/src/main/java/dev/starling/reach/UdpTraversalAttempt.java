@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
  * messages on a relayed stream, and hands the resulting port to QUIC. The machine, the stream and the host each have
  * their own event loop, and the comments state which state they share.
  */
-final class WaySearch implements StreamUse.Result<Boolean> {
+final class UdpTraversalAttempt implements StreamUse.Result<Boolean> {
     private static final Multiaddr ANY_QUIC = Multiaddr.parse("/ip4/192.0.2.1/udp/4001/quic-v1");
-    private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(10);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-    private final Ways ways;
+    private final UdpTraversalService service;
     private final HostConnection connection;
     private final boolean chooses;
     private final boolean eager;
@@ -42,20 +42,20 @@ final class WaySearch implements StreamUse.Result<Boolean> {
     /** Guarded by this, as are the commands that are queued until the machine runs. */
     private @Nullable DatagramRun<PathCommand> run;
 
-    private final List<PathCommand> early = new ArrayList<>();
+    private final List<PathCommand> queuedCommands = new ArrayList<>();
     private volatile @Nullable OpenedStream stream;
     private final AtomicBoolean begun = new AtomicBoolean();
     private final AtomicBoolean streamTaken = new AtomicBoolean();
     /** The messages that wait for the stream to open. Accessed on the connection's event loop. */
-    private final List<Bytes> unsaid = new ArrayList<>();
+    private final List<Bytes> queuedMessages = new ArrayList<>();
 
     /**
      * @param eager whether the attempt starts when its stream opens. Otherwise the controlling side starts at the
      *     peer's first message, and the other side when {@link #begin} is called
      */
-    WaySearch(Ways ways, HostConnection connection, boolean chooses, boolean eager) {
+    UdpTraversalAttempt(UdpTraversalService service, HostConnection connection, boolean chooses, boolean eager) {
         this.eager = eager;
-        this.ways = ways;
+        this.service = service;
         this.connection = connection;
         this.chooses = chooses;
     }
@@ -64,19 +64,19 @@ final class WaySearch implements StreamUse.Result<Boolean> {
         return connection;
     }
 
-    boolean chooses() {
+    boolean isControlling() {
         return chooses;
     }
 
     private ProtocolHost host() {
-        return ways.host();
+        return service.host();
     }
 
     /**
      * Claims this attempt for a stream of the given connection. Only the first claim succeeds. May be called from any
      * thread.
      */
-    boolean takesStream(HostConnection of) {
+    boolean claimStream(HostConnection of) {
         return of.number() == connection.number() && !over.get() && streamTaken.compareAndSet(false, true);
     }
 
@@ -85,7 +85,7 @@ final class WaySearch implements StreamUse.Result<Boolean> {
         if (!begun.compareAndSet(false, true)) {
             return;
         }
-        ways.witness(connection, address -> host().home().execute(() -> vouched(address)));
+        service.queryObservedAddress(connection, address -> host().home().execute(() -> onObservedAddress(address)));
         host().apart("starling-way", this::run);
     }
 
@@ -94,15 +94,15 @@ final class WaySearch implements StreamUse.Result<Boolean> {
     @Override
     public void opened(OpenedStream open) {
         stream = open;
-        unsaid.forEach(message -> open.write(PathSignallingStream.framed(message)));
-        unsaid.clear();
+        queuedMessages.forEach(message -> open.write(PathSignallingStream.framed(message)));
+        queuedMessages.clear();
         if (eager) {
             begin();
         }
     }
 
-    private void vouched(IpAddress address) {
-        if (ways.bursts().permits(address, host().home().nowNs())) {
+    private void onObservedAddress(IpAddress address) {
+        if (service.sprayLimit().permits(address, host().home().nowNs())) {
             command(new PathCommand.AddressConfirmed(address));
         } else {
             host().count("way-left-alone");
@@ -132,7 +132,7 @@ final class WaySearch implements StreamUse.Result<Boolean> {
     // ---- the machine
 
     private void run() {
-        PathMachine machine = new PathMachine(chooses, ways.reflectors(), PathConfig.DEFAULT);
+        PathMachine machine = new PathMachine(chooses, service.reflectors(), PathConfig.DEFAULT);
         DatagramRun<PathCommand> opened;
         try {
             opened = host().datagrams()
@@ -141,7 +141,7 @@ final class WaySearch implements StreamUse.Result<Boolean> {
                             machine,
                             List.of(new Endpoint(IpAddress.ANY, 0)),
                             PathMachine.DATAGRAM_BYTES_MAX,
-                            event -> told(machine, event),
+                            event -> onEvent(machine, event),
                             defect -> end("way-broken")));
         } catch (PeerException noSocket) {
             end("way-no-socket");
@@ -150,7 +150,7 @@ final class WaySearch implements StreamUse.Result<Boolean> {
         synchronized (this) {
             if (!over.get()) {
                 run = opened;
-                early.forEach(opened::command);
+                queuedCommands.forEach(opened::command);
             }
         }
         if (over.get()) {
@@ -171,59 +171,59 @@ final class WaySearch implements StreamUse.Result<Boolean> {
     private synchronized void command(PathCommand command) {
         DatagramRun<PathCommand> present = run;
         if (present == null) {
-            early.add(command);
+            queuedCommands.add(command);
         } else {
             present.command(command);
         }
     }
 
     /** Handles an event of the machine. Runs on the machine's event loop. */
-    private void told(PathMachine machine, PathEvent event) {
+    private void onEvent(PathMachine machine, PathEvent event) {
         if (event instanceof PathEvent.Found || event instanceof PathEvent.Failed) {
-            ways.sides().found(machine.ownSide(), connection.remote(), machine.otherSide());
+            service.diagnostics().found(machine.ownSide(), connection.remote(), machine.otherSide());
         }
         switch (event) {
-            case PathEvent.SendMessage(Bytes message) -> say(message);
+            case PathEvent.SendMessage(Bytes message) -> sendMessage(message);
             case PathEvent.SprayStarted(IpAddress to) ->
                 host().home()
-                        .execute(() -> ways.bursts().begins(to, host().home().nowNs()));
+                        .execute(() -> service.sprayLimit().recordSpray(to, host().home().nowNs()));
             case PathEvent.Failed(String code) -> {
-                machine.diagnosis().ifPresent(why -> ways.paths().obstructed(connection.remote(), why));
+                machine.diagnosis().ifPresent(why -> service.paths().obstructed(connection.remote(), why));
                 end("way-" + code);
             }
             case PathEvent.Found found -> {
                 host().home()
-                        .execute(() -> ways.bursts().answered(found.remote().ip()));
-                host().apart("starling-way", () -> take(found));
+                        .execute(() -> service.sprayLimit().answered(found.remote().ip()));
+                host().apart("starling-way", () -> usePath(found));
             }
         }
     }
 
-    private void say(Bytes message) {
+    private void sendMessage(Bytes message) {
         connection.loop().execute(() -> {
             OpenedStream open = stream;
             if (open != null) {
                 open.write(PathSignallingStream.framed(message));
-            } else if (unsaid.isEmpty()) {
-                unsaid.add(message);
+            } else if (queuedMessages.isEmpty()) {
+                queuedMessages.add(message);
             }
         });
     }
 
     // ---- QUIC
 
-    private void take(PathEvent.Found found) {
+    private void usePath(PathEvent.Found found) {
         closeSockets();
-        if (ways.isDirect(connection.remote())) {
+        if (service.isDirect(connection.remote())) {
             end("way-not-needed");
         } else if (chooses) {
             listen(found);
         } else {
             Multiaddr to = Multiaddr.of(found.remote(), "udp").encapsulate(Multiaddr.parse("/quic-v1"));
-            host().connectFrom(found.port(), connection.remote(), to, CONNECTED_WITHIN, new ProtocolHost.Answer() {
+            host().connectFrom(found.port(), connection.remote(), to, CONNECT_TIMEOUT, new ProtocolHost.Answer() {
                 @Override
                 public void connected(HostConnection direct) {
-                    ways.paths().met(direct, found.sprayed());
+                    service.paths().punched(direct, found.sprayed());
                     end("way-taken");
                 }
 
@@ -246,15 +246,15 @@ final class WaySearch implements StreamUse.Result<Boolean> {
         }
         LinkLoop home = host().home();
         home.execute(() -> {
-            ways.paths().meets(connection.remote(), found.sprayed());
+            service.paths().punchStarted(connection.remote(), found.sprayed());
             home.timer(() -> {
                         host().apart("starling-way", listening::close);
-                        ways.paths().meetsNot(connection.remote());
-                        end(ways.isDirect(connection.remote()) ? "way-taken" : "way-not-taken");
+                        service.paths().punchEnded(connection.remote());
+                        end(service.isDirect(connection.remote()) ? "way-taken" : "way-not-taken");
                     })
-                    .at(home.nowNs() + CONNECTED_WITHIN.toNanos());
+                    .at(home.nowNs() + CONNECT_TIMEOUT.toNanos());
         });
-        say(found.selection());
+        sendMessage(found.selection());
     }
 
     // ---- shutdown
@@ -293,7 +293,7 @@ final class WaySearch implements StreamUse.Result<Boolean> {
                     open.finish();
                 }
             });
-            host().home().execute(() -> ways.over(this));
+            host().home().execute(() -> service.attemptEnded(this));
         }
     }
 }

@@ -23,16 +23,16 @@ import org.jspecify.annotations.Nullable;
  * A reservation at one relay. It is renewed for as long as it is needed, and made again when the relay comes back. Runs
  * on the host's event loop unless a method states otherwise.
  */
-final class RelayPlace {
+final class RelayReservation {
     private static final String TAG = "relay";
-    private static final Duration RELAY_WITHIN = Duration.ofSeconds(15);
+    private static final Duration RELAY_DIAL_TIMEOUT = Duration.ofSeconds(15);
     private static final long SECOND = 1_000_000_000L;
     private static final int ADDRESSES_MAX = 8;
     /** The bounds for a reservation's assumed lifetime, because the relay's clock may be wrong. */
     private static final long SHORTEST_S = 60;
 
     private static final long LONGEST_S = 7200;
-    private static final long FIRST_PAUSE_NS = SECOND;
+    private static final long INITIAL_BACKOFF_NS = SECOND;
     /**
      * A reservation that has lasted this long is requested again without backoff when it is lost, because the local
      * router may have restarted.
@@ -43,10 +43,10 @@ final class RelayPlace {
      * The keep-alive interval, as in rust-libp2p's QUIC. Only outgoing traffic detects a lost NAT mapping, and the host
      * is unreachable until then.
      */
-    private static final long IDLE_NS = 5 * SECOND;
+    private static final long KEEP_ALIVE_NS = 5 * SECOND;
 
     private static final long SOON_NS = SECOND / 5;
-    private static final long LONGEST_PAUSE_NS = 60 * SECOND;
+    private static final long MAX_BACKOFF_NS = 60 * SECOND;
     /** The number of attempts after which a relay is abandoned, unless the application has configured it. */
     private static final int ATTEMPTS = 4;
 
@@ -54,7 +54,7 @@ final class RelayPlace {
     private final PeerId relay;
     private final List<Multiaddr> known;
     private final boolean named;
-    private final Runnable givenUp;
+    private final Runnable onAbandoned;
     private final LinkLoop.Timer next;
     private volatile List<Multiaddr> addresses = List.of();
     /** The connection on which the reservation was granted. */
@@ -64,19 +64,19 @@ final class RelayPlace {
     private long grantedNs;
     private boolean asking;
     private boolean ended;
-    private boolean told = true;
+    private boolean advertised = true;
 
     /**
      * @param known the relay's addresses, if they are known
      * @param named whether the application has configured this relay, in which case it is retried indefinitely
-     * @param givenUp called when the relay is abandoned
+     * @param onAbandoned called when the relay is abandoned
      */
-    RelayPlace(ProtocolHost host, PeerId relay, List<Multiaddr> known, boolean named, Runnable givenUp) {
+    RelayReservation(ProtocolHost host, PeerId relay, List<Multiaddr> known, boolean named, Runnable onAbandoned) {
         this.host = host;
         this.relay = relay;
         this.known = known;
         this.named = named;
-        this.givenUp = givenUp;
+        this.onAbandoned = onAbandoned;
         next = host.home().timer(this::begin);
     }
 
@@ -93,15 +93,15 @@ final class RelayPlace {
             return;
         }
         asking = true;
-        host.connect(relay, known, RELAY_WITHIN, new ProtocolHost.Answer() {
+        host.connect(relay, known, RELAY_DIAL_TIMEOUT, new ProtocolHost.Answer() {
             @Override
             public void connected(HostConnection connection) {
-                ask(connection);
+                requestReservation(connection);
             }
 
             @Override
             public void failed(PeerException why) {
-                RelayPlace.this.failed();
+                RelayReservation.this.failed();
             }
         });
     }
@@ -110,7 +110,7 @@ final class RelayPlace {
      * Renews the reservation on a new connection if the old one's path has failed. The relay may have seen a disconnect
      * that this host did not.
      */
-    void cameAgain(HostConnection connection) {
+    void onNewConnection(HostConnection connection) {
         HostConnection before = grantedOn;
         if (!ended
                 && !asking
@@ -118,25 +118,25 @@ final class RelayPlace {
                 && before != null
                 && (!before.isOpen() || before.traffic().isSilent())) {
             asking = true;
-            ask(connection);
+            requestReservation(connection);
         }
     }
 
-    private void ask(HostConnection connection) {
+    private void requestReservation(HostConnection connection) {
         connection
                 .loop()
                 .execute(() -> connection.open(
                         List.of(RelayCodec.HOP.protocol()),
                         new StreamUse<>(
-                                RelayTalk.asking(RelayCodec.HOP, RelayMessage.reserve()), new Answer(connection))));
+                                RelayTalk.asking(RelayCodec.HOP, RelayMessage.reserve()), new ResponseHandler(connection))));
     }
 
     /** Receives the relay's response. Runs on the connection's event loop. */
-    private final class Answer implements StreamUse.Result<RelayMessage> {
+    private final class ResponseHandler implements StreamUse.Result<RelayMessage> {
         private final HostConnection connection;
         private Optional<Reservation> granted = Optional.empty();
 
-        Answer(HostConnection connection) {
+        ResponseHandler(HostConnection connection) {
             this.connection = connection;
         }
 
@@ -173,7 +173,7 @@ final class RelayPlace {
         holdBy(connection);
         grantedNs = host.home().nowNs();
         host.protect(relay, TAG, true);
-        List<Multiaddr> ways = reservation.addresses().stream()
+        List<Multiaddr> circuitAddresses = reservation.addresses().stream()
                 .filter(address -> !address.has(MultiaddrProtocol.P2P_CIRCUIT))
                 .filter(address -> address.peerId().equals(Optional.of(relay))
                         && address.withoutPeerId().isPresent())
@@ -181,8 +181,8 @@ final class RelayPlace {
                 .map(address -> address.encapsulate(RelayClient.ANYWHERE))
                 .toList();
         // If the relay lists no address, use the address of this connection.
-        addresses = ways.isEmpty() ? List.of(RelayClient.circuit(connection)) : ways;
-        show();
+        addresses = circuitAddresses.isEmpty() ? List.of(RelayClient.circuit(connection)) : circuitAddresses;
+        publishAddresses();
         LinkLoop home = host.home();
         long seconds = Math.clamp(reservation.expiresAtS() - home.epochMs() / 1000, SHORTEST_S, LONGEST_S);
         next.at(home.nowNs() + seconds * SECOND / 2);
@@ -194,24 +194,24 @@ final class RelayPlace {
         if (before != null) {
             before.loop().execute(before.traffic()::neverIdle);
         }
-        if (connection != null && connection.speaks(LostWays.PROTOCOL)) {
-            connection.loop().execute(() -> connection.traffic().whenIdle(IDLE_NS, () -> Doubt.greet(connection)));
+        if (connection != null && connection.speaks(PathMonitor.PROTOCOL)) {
+            connection.loop().execute(() -> connection.traffic().whenIdle(KEEP_ALIVE_NS, () -> LivenessProbe.sendKeepAlive(connection)));
         }
     }
 
     /** Sets whether the circuit addresses are advertised. */
-    void tell(boolean wanted) {
-        if (told != wanted) {
-            told = wanted;
-            show();
+    void setAdvertised(boolean wanted) {
+        if (advertised != wanted) {
+            advertised = wanted;
+            publishAddresses();
         }
     }
 
-    private void show() {
-        host.reachedAt(way(), told ? addresses : List.of());
+    private void publishAddresses() {
+        host.reachedAt(addressSource(), advertised ? addresses : List.of());
     }
 
-    private String way() {
+    private String addressSource() {
         return TAG + " " + relay;
     }
 
@@ -223,18 +223,18 @@ final class RelayPlace {
         }
         if (!named && failures >= ATTEMPTS) {
             end();
-            givenUp.run();
+            onAbandoned.run();
             return;
         }
-        long pauseNs = Math.min(LONGEST_PAUSE_NS, FIRST_PAUSE_NS << Math.min(failures - 1, 10));
-        long spreadNs = host.home().random().nextLong(pauseNs / 4 + 1);
-        next.at(host.home().nowNs() + pauseNs + spreadNs);
+        long backoffNs = Math.min(MAX_BACKOFF_NS, INITIAL_BACKOFF_NS << Math.min(failures - 1, 10));
+        long jitterNs = host.home().random().nextLong(backoffNs / 4 + 1);
+        next.at(host.home().nowNs() + backoffNs + jitterNs);
     }
 
     /** Called when the last connection to the relay has closed, which ends the reservation. */
     void lost() {
         addresses = List.of();
-        show();
+        publishAddresses();
         if (asking || ended) {
             return;
         }
@@ -251,7 +251,7 @@ final class RelayPlace {
         holdBy(null);
         next.at(Env.NEVER);
         addresses = List.of();
-        show();
+        publishAddresses();
         host.protect(relay, TAG, false);
     }
 }
