@@ -30,20 +30,20 @@ public final class RelayBook {
      * The burst size for one peer's CONNECT requests, which are limited to one per second. A peer that joins a group
      * connects to all its members.
      */
-    private static final int CALLS_OF_PEER = 128;
+    private static final int CONNECT_BURST = 128;
     /** One network may send as many CONNECT requests as this number of peers. */
-    private static final int CALLERS_OF_IP = 32;
+    private static final int PEERS_PER_NETWORK = 32;
 
     /** A relayed connection, with the {@link #site} of its initiator. */
-    private record Call(PeerId from, Optional<IpAddress> site, PeerId to) {}
+    private record Circuit(PeerId from, Optional<IpAddress> site, PeerId to) {}
 
     private final RelayLimits limits;
     private final ExpiringMap<PeerId, Optional<IpAddress>> reservations;
     private final RateTable<PeerId> ratesOfPeers;
     private final RateTable<IpAddress> ratesOfIps;
-    private final RateTable<PeerId> callsOfPeers;
-    private final RateTable<IpAddress> callsOfIps;
-    private final List<Call> calls = new ArrayList<>();
+    private final RateTable<PeerId> connectRatesOfPeers;
+    private final RateTable<IpAddress> connectRatesOfIps;
+    private final List<Circuit> circuits = new ArrayList<>();
 
     /** Creates a table without reservations or circuits. */
     public RelayBook(RelayLimits limits) {
@@ -53,14 +53,14 @@ public final class RelayBook {
         // The rates must allow everything that the limits permit: short reservations, and a full office that reconnects
         // at once.
         long requestNs = Math.min(REQUEST_OF_PEER_NS, limits.reservationSeconds() * SECOND / 4);
-        long atOnce = Math.max(REQUESTS_OF_IP, 2L * Math.min(limits.reservationsOfIp(), capacity));
+        long burst = Math.max(REQUESTS_OF_IP, 2L * Math.min(limits.reservationsOfIp(), capacity));
         ratesOfPeers = new RateTable<>(1, requestNs, REQUESTS_OF_PEER, 4 * capacity);
-        ratesOfIps = new RateTable<>(1, REQUEST_OF_IP_NS, atOnce, 4 * capacity);
-        callsOfPeers = RateTable.perSecond(1, CALLS_OF_PEER, 4 * capacity);
-        callsOfIps = RateTable.perSecond(CALLERS_OF_IP, (long) CALLERS_OF_IP * CALLS_OF_PEER, 4 * capacity);
+        ratesOfIps = new RateTable<>(1, REQUEST_OF_IP_NS, burst, 4 * capacity);
+        connectRatesOfPeers = RateTable.perSecond(1, CONNECT_BURST, 4 * capacity);
+        connectRatesOfIps = RateTable.perSecond(PEERS_PER_NETWORK, (long) PEERS_PER_NETWORK * CONNECT_BURST, 4 * capacity);
     }
 
-    private static boolean tooOften(RateTable<IpAddress> rates, Optional<IpAddress> from, long nowNs) {
+    private static boolean exceedsRate(RateTable<IpAddress> rates, Optional<IpAddress> from, long nowNs) {
         return from.isPresent() && !rates.take(from.get().prefix(), 1, nowNs);
     }
 
@@ -81,18 +81,18 @@ public final class RelayBook {
         reservations.expire(nowNs);
         boolean renews = reservations.contains(peer, nowNs);
         Optional<IpAddress> site = site(from);
-        boolean stays = site.equals(reservations.get(peer, nowNs));
+        boolean sameSite = site.equals(reservations.get(peer, nowNs));
         if ((!renews && reservations.size() >= limits.reservations())
-                || (!stays && crowded(site, nowNs))
+                || (!sameSite && isAtReservationLimit(site, nowNs))
                 || !ratesOfPeers.take(peer, 1, nowNs)
-                || (!stays && tooOften(ratesOfIps, from, nowNs))) {
+                || (!sameSite && exceedsRate(ratesOfIps, from, nowNs))) {
             return RelayStatus.RESERVATION_REFUSED;
         }
         reservations.put(peer, site, nowNs + limits.reservationSeconds() * SECOND);
         return RelayStatus.OK;
     }
 
-    private boolean crowded(Optional<IpAddress> from, long nowNs) {
+    private boolean isAtReservationLimit(Optional<IpAddress> from, long nowNs) {
         int[] same = new int[1];
         reservations.forEach(nowNs, (peer, ip) -> same[0] += from.isPresent() && ip.equals(from) ? 1 : 0);
         return same[0] >= limits.reservationsOfIp();
@@ -119,22 +119,22 @@ public final class RelayBook {
         if (!reserved(to, nowNs)) {
             return RelayStatus.NO_RESERVATION;
         }
-        Call call = new Call(from, site(ip), to);
-        if (!callsOfPeers.take(from, 1, nowNs)
-                || tooOften(callsOfIps, ip, nowNs)
-                || calls.size() >= limits.circuits()
+        Circuit circuit = new Circuit(from, site(ip), to);
+        if (!connectRatesOfPeers.take(from, 1, nowNs)
+                || exceedsRate(connectRatesOfIps, ip, nowNs)
+                || circuits.size() >= limits.circuits()
                 || isBusy(from)
                 || isBusy(to)
-                || crowdsOut(call)) {
+                || exceedsShare(circuit)) {
             return RelayStatus.RESOURCE_LIMIT_EXCEEDED;
         }
-        calls.add(call);
+        circuits.add(circuit);
         return RelayStatus.OK;
     }
 
     private boolean isBusy(PeerId peer) {
-        return calls.stream()
-                        .filter(call -> call.from.equals(peer) || call.to.equals(peer))
+        return circuits.stream()
+                        .filter(circuit -> circuit.from.equals(peer) || circuit.to.equals(peer))
                         .count()
                 >= limits.circuitsOfPeer();
     }
@@ -143,12 +143,12 @@ public final class RelayBook {
      * Returns whether the initiator's address already has its maximum share of circuits, in total or to this target.
      * Peer ids are free to create, so the limit applies per address.
      */
-    private boolean crowdsOut(Call wanted) {
-        List<Call> same = calls.stream()
-                .filter(call -> call.site.isPresent() && call.site.equals(wanted.site))
+    private boolean exceedsShare(Circuit wanted) {
+        List<Circuit> same = circuits.stream()
+                .filter(circuit -> circuit.site.isPresent() && circuit.site.equals(wanted.site))
                 .toList();
         return same.size() >= share(limits.circuits())
-                || same.stream().filter(call -> call.to.equals(wanted.to)).count() >= share(limits.circuitsOfPeer());
+                || same.stream().filter(circuit -> circuit.to.equals(wanted.to)).count() >= share(limits.circuitsOfPeer());
     }
 
     private static int share(int all) {
@@ -157,14 +157,14 @@ public final class RelayBook {
 
     /** Releases a circuit that has ended. */
     public void closed(PeerId from, PeerId to) {
-        calls.stream()
-                .filter(call -> call.from.equals(from) && call.to.equals(to))
+        circuits.stream()
+                .filter(circuit -> circuit.from.equals(from) && circuit.to.equals(to))
                 .findFirst()
-                .ifPresent(calls::remove);
+                .ifPresent(circuits::remove);
     }
 
     /** Returns the number of open circuits. */
     public int circuits() {
-        return calls.size();
+        return circuits.size();
     }
 }

@@ -21,32 +21,32 @@ public final class RelayTalk implements Machine<LayerInput, LayerOutput<RelayMes
     private static final long REFUSED_NS = 5_000_000_000L;
 
     private final RelayCodec codec;
-    private final Optional<RelayMessage> question;
+    private final Optional<RelayMessage> request;
     /** The status that is sent immediately in response to a request, or empty if the owner decides. */
-    private final Optional<RelayStatus> answer;
+    private final Optional<RelayStatus> responseStatus;
 
     /** Whether data may be sent before the response has arrived. */
-    private final boolean early;
+    private final boolean optimistic;
 
     private final LengthPrefixed messages = new LengthPrefixed(RelayCodec.MESSAGE_BYTES_MAX);
     private CircuitLimit limit = CircuitLimit.NONE;
-    private boolean agreed;
+    private boolean established;
     private boolean refused;
     private long deadlineNs = Env.NEVER;
 
-    private RelayTalk(RelayCodec codec, Optional<RelayMessage> question, Optional<RelayStatus> answer, boolean early) {
-        this.early = early;
+    private RelayTalk(RelayCodec codec, Optional<RelayMessage> request, Optional<RelayStatus> responseStatus, boolean optimistic) {
+        this.optimistic = optimistic;
         this.codec = codec;
-        this.question = question;
-        this.answer = answer;
+        this.request = request;
+        this.responseStatus = responseStatus;
     }
 
     /**
      * Creates a requester that sends the message and waits for the response. A status other than OK fails the stream
      * with the code {@code relay-} followed by the status code.
      */
-    public static RelayTalk asking(RelayCodec codec, RelayMessage question) {
-        return new RelayTalk(codec, Optional.of(question), Optional.empty(), /* early= */ false);
+    public static RelayTalk asking(RelayCodec codec, RelayMessage request) {
+        return new RelayTalk(codec, Optional.of(request), Optional.empty(), /* early= */ false);
     }
 
     /**
@@ -54,8 +54,8 @@ public final class RelayTalk implements Machine<LayerInput, LayerOutput<RelayMes
      * first bytes follow the request without waiting, and the relay forwards them once the target has accepted. This
      * saves a round trip to the target.
      */
-    public static RelayTalk calling(RelayCodec codec, RelayMessage question) {
-        return new RelayTalk(codec, Optional.of(question), Optional.empty(), /* early= */ true);
+    public static RelayTalk calling(RelayCodec codec, RelayMessage request) {
+        return new RelayTalk(codec, Optional.of(request), Optional.empty(), /* early= */ true);
     }
 
     /**
@@ -70,8 +70,8 @@ public final class RelayTalk implements Machine<LayerInput, LayerOutput<RelayMes
      * Creates a responder that replies with a fixed status. OK in response to a CONNECT turns the stream into a
      * circuit.
      */
-    public static RelayTalk answering(RelayCodec codec, RelayStatus answer) {
-        return new RelayTalk(codec, Optional.empty(), Optional.of(answer), /* early= */ false);
+    public static RelayTalk answering(RelayCodec codec, RelayStatus responseStatus) {
+        return new RelayTalk(codec, Optional.empty(), Optional.of(responseStatus), /* early= */ false);
     }
 
     /** Encodes a message with its length prefix. */
@@ -94,19 +94,19 @@ public final class RelayTalk implements Machine<LayerInput, LayerOutput<RelayMes
         switch (input) {
             case LayerInput.Begin() -> {
                 deadlineNs = env.nowNs() + TIMEOUT_NS;
-                question.ifPresent(asked -> {
-                    env.out(new LayerOutput.Down<>(framed(codec, asked)));
-                    if (early) {
-                        env.out(new LayerOutput.Ready<>(asked));
+                request.ifPresent(outbound -> {
+                    env.out(new LayerOutput.Down<>(framed(codec, outbound)));
+                    if (optimistic) {
+                        env.out(new LayerOutput.Ready<>(outbound));
                     }
                 });
             }
-            case LayerInput.FromBelow(ByteBuffer data) -> below(data, env);
+            case LayerInput.FromBelow(ByteBuffer data) -> onData(data, env);
             case LayerInput.FromAbove(ByteBuffer data) -> env.out(new LayerOutput.Down<>(data));
             case LayerInput.EndAbove() -> env.out(new LayerOutput.End<>());
             case LayerInput.EndBelow() -> {
                 deadlineNs = Env.NEVER;
-                if (!agreed && !refused) {
+                if (!established && !refused) {
                     fail(
                             "relay-ended-early",
                             "the remote peer closed the relay stream before sending its message",
@@ -121,46 +121,46 @@ public final class RelayTalk implements Machine<LayerInput, LayerOutput<RelayMes
         }
     }
 
-    private void below(ByteBuffer data, Env<? super LayerOutput<RelayMessage>> env) {
-        if (!agreed && !refused) {
+    private void onData(ByteBuffer data, Env<? super LayerOutput<RelayMessage>> env) {
+        if (!established && !refused) {
             try {
                 Bytes whole = messages.read(data);
                 if (whole == null) {
                     return;
                 }
-                said(codec.decode(whole), env);
+                onMessage(codec.decode(whole), env);
             } catch (IllegalArgumentException e) {
                 malformed(String.valueOf(e.getMessage()), env);
             }
         }
         if (refused) {
             data.position(data.limit());
-        } else if (agreed && data.hasRemaining()) {
+        } else if (established && data.hasRemaining()) {
             env.out(new LayerOutput.Up<>(data));
         }
     }
 
-    private void said(RelayMessage said, Env<? super LayerOutput<RelayMessage>> env) {
-        if (question.isPresent() && said.status() != RelayStatus.OK) {
-            fail("relay-" + said.status().code(), said.status().text(), env);
-        } else if (question.isPresent() && said.kind() != RelayMessage.Kind.STATUS) {
-            fail("relay-no-answer", "expected a STATUS response but received " + said.kind(), env);
-        } else if (answer.isPresent() && said.kind() != RelayMessage.Kind.CONNECT) {
+    private void onMessage(RelayMessage received, Env<? super LayerOutput<RelayMessage>> env) {
+        if (request.isPresent() && received.status() != RelayStatus.OK) {
+            fail("relay-" + received.status().code(), received.status().text(), env);
+        } else if (request.isPresent() && received.kind() != RelayMessage.Kind.STATUS) {
+            fail("relay-no-answer", "expected a STATUS response but received " + received.kind(), env);
+        } else if (responseStatus.isPresent() && received.kind() != RelayMessage.Kind.CONNECT) {
             refuse(RelayStatus.UNEXPECTED_MESSAGE, env);
-        } else if (answer.isPresent() && answer.get() != RelayStatus.OK) {
-            refuse(answer.get(), env);
+        } else if (responseStatus.isPresent() && responseStatus.get() != RelayStatus.OK) {
+            refuse(responseStatus.get(), env);
         } else {
-            answer.ifPresent(ok -> say(ok, env));
+            responseStatus.ifPresent(ok -> sendStatus(ok, env));
             deadlineNs = Env.NEVER;
-            agreed = true;
-            limit = said.limit();
-            if (!early) {
-                env.out(new LayerOutput.Ready<>(said));
+            established = true;
+            limit = received.limit();
+            if (!optimistic) {
+                env.out(new LayerOutput.Ready<>(received));
             }
         }
     }
 
-    private void say(RelayStatus status, Env<? super LayerOutput<RelayMessage>> env) {
+    private void sendStatus(RelayStatus status, Env<? super LayerOutput<RelayMessage>> env) {
         env.out(new LayerOutput.Down<>(framed(codec, RelayMessage.answer(status, CircuitLimit.NONE))));
     }
 
@@ -168,13 +168,13 @@ public final class RelayTalk implements Machine<LayerInput, LayerOutput<RelayMes
     private void refuse(RelayStatus status, Env<? super LayerOutput<RelayMessage>> env) {
         refused = true;
         deadlineNs = env.nowNs() + REFUSED_NS;
-        say(status, env);
+        sendStatus(status, env);
         env.out(new LayerOutput.End<>());
     }
 
     /** Handles a malformed message. A malformed request gets an error status; a malformed response fails the stream. */
     private void malformed(String reason, Env<? super LayerOutput<RelayMessage>> env) {
-        if (question.isPresent()) {
+        if (request.isPresent()) {
             fail("relay-malformed", reason, env);
             return;
         }
