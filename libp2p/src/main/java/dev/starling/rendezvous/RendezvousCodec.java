@@ -93,34 +93,34 @@ public final class RendezvousCodec {
     public static RendezvousMessage decode(Bytes encoded) {
         ProtoReader in = ProtoReader.of(encoded);
         long type = -1;
-        RendezvousMessage said = null;
+        RendezvousMessage body = null;
         while (in.next()) {
             switch (in.field()) {
                 case 1 -> type = in.number();
-                case 2 -> said = register(in.message());
-                case 3 -> said = registered(in.message());
+                case 2 -> body = register(in.message());
+                case 3 -> body = registered(in.message());
                 case 4 ->
-                    said = new RendezvousMessage.Unregister(
+                    body = new RendezvousMessage.Unregister(
                             register(in.message()).namespace());
-                case 5 -> said = discover(in.message());
-                case 6 -> said = discovered(in.message());
+                case 5 -> body = discover(in.message());
+                case 6 -> body = discovered(in.message());
                 default -> in.skip();
             }
         }
-        boolean fits = said != null
+        boolean fits = body != null
                 && type
-                        == switch (said) {
+                        == switch (body) {
                             case RendezvousMessage.Register register -> REGISTER;
                             case RendezvousMessage.Registered registered -> REGISTERED;
                             case RendezvousMessage.Unregister unregister -> UNREGISTER;
                             case RendezvousMessage.Discover discover -> DISCOVER;
                             case RendezvousMessage.Discovered discovered -> DISCOVERED;
                         };
-        if (said == null || !fits) {
+        if (body == null || !fits) {
             throw new IllegalArgumentException(
-                    "the rendezvous message type " + type + " does not match its body " + said);
+                    "the rendezvous message type " + type + " does not match its body " + body);
         }
-        return said;
+        return body;
     }
 
     private static RendezvousMessage.Register register(ProtoReader in) {

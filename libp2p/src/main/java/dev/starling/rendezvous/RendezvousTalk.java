@@ -16,17 +16,17 @@ import java.util.Optional;
 public final class RendezvousTalk implements Machine<LayerInput, LayerOutput<Boolean>> {
     private static final long IDLE_NS = 30_000_000_000L;
 
-    private final Optional<RendezvousMessage> question;
+    private final Optional<RendezvousMessage> request;
     private final LengthPrefixed messages = new LengthPrefixed(RendezvousCodec.MESSAGE_BYTES_MAX);
     private long deadlineNs = Env.NEVER;
 
-    private RendezvousTalk(Optional<RendezvousMessage> question) {
-        this.question = question;
+    private RendezvousTalk(Optional<RendezvousMessage> request) {
+        this.request = request;
     }
 
     /** Creates the client side, which sends the request, passes the response up and closes the stream. */
-    public static RendezvousTalk asking(RendezvousMessage question) {
-        return new RendezvousTalk(Optional.of(question));
+    public static RendezvousTalk asking(RendezvousMessage request) {
+        return new RendezvousTalk(Optional.of(request));
     }
 
     /** Creates the server side, which passes up any number of requests. */
@@ -49,14 +49,14 @@ public final class RendezvousTalk implements Machine<LayerInput, LayerOutput<Boo
         switch (input) {
             case LayerInput.Begin() -> {
                 deadlineNs = env.nowNs() + IDLE_NS;
-                question.ifPresent(asked -> env.out(new LayerOutput.Down<>(framed(asked))));
+                request.ifPresent(outbound -> env.out(new LayerOutput.Down<>(framed(outbound))));
                 env.out(new LayerOutput.Ready<>(true));
-                if (question.filter(RendezvousMessage.Unregister.class::isInstance)
+                if (request.filter(RendezvousMessage.Unregister.class::isInstance)
                         .isPresent()) {
                     env.out(new LayerOutput.End<>());
                 }
             }
-            case LayerInput.FromBelow(ByteBuffer data) -> below(data, env);
+            case LayerInput.FromBelow(ByteBuffer data) -> onData(data, env);
             case LayerInput.FromAbove(ByteBuffer data) -> env.out(new LayerOutput.Down<>(data));
             case LayerInput.EndAbove() -> env.out(new LayerOutput.End<>());
             // The stream stays open, because the response may not have been written yet.
@@ -69,12 +69,12 @@ public final class RendezvousTalk implements Machine<LayerInput, LayerOutput<Boo
         }
     }
 
-    private void below(ByteBuffer data, Env<? super LayerOutput<Boolean>> env) {
+    private void onData(ByteBuffer data, Env<? super LayerOutput<Boolean>> env) {
         deadlineNs = env.nowNs() + IDLE_NS;
         try {
             for (Bytes whole = messages.read(data); whole != null; whole = messages.read(data)) {
                 env.out(new LayerOutput.Up<>(ByteBuffer.wrap(whole.shared())));
-                if (question.isPresent()) {
+                if (request.isPresent()) {
                     env.out(new LayerOutput.End<>());
                 }
             }
