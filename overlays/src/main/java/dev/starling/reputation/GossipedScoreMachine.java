@@ -26,7 +26,7 @@ public final class GossipedScoreMachine
     private final View view;
     private final Map<Integer, Counts> own = new TreeMap<>();
     /** The received reports, by subject and then by reporter. */
-    private final Map<Integer, Map<Integer, Counts>> heard = new TreeMap<>();
+    private final Map<Integer, Map<Integer, Counts>> reports = new TreeMap<>();
 
     /** Creates a peer without ratings. */
     public GossipedScoreMachine(TrustConfig config, int self, View view) {
@@ -43,7 +43,7 @@ public final class GossipedScoreMachine
         Counts mine = own.getOrDefault(peer, new Counts(0, 0));
         double good = mine.good() + 1.0;
         double all = mine.good() + mine.bad() + 2.0;
-        for (Counts counts : heard.getOrDefault(peer, Map.of()).values()) {
+        for (Counts counts : reports.getOrDefault(peer, Map.of()).values()) {
             good += counts.good();
             all += counts.good() + counts.bad();
         }
@@ -64,12 +64,12 @@ public final class GossipedScoreMachine
                                     (one, two) -> new Counts(one.good() + two.good(), one.bad() + two.bad()));
                         }
                     }
-                    case TrustCommand.Begin c -> tell(env);
+                    case TrustCommand.Begin c -> sendReports(env);
                 }
             }
             case OverlayInput.Received<TrustMessage, TrustCommand> in -> {
                 if (in.message() instanceof TrustMessage.Report report) {
-                    heard(report);
+                    onReport(report);
                 }
             }
             case OverlayInput.Tick<TrustMessage, TrustCommand> in -> {}
@@ -78,7 +78,7 @@ public final class GossipedScoreMachine
         }
     }
 
-    private void tell(Env<? super OverlayOutput<TrustMessage, TrustEvent>> env) {
+    private void sendReports(Env<? super OverlayOutput<TrustMessage, TrustEvent>> env) {
         for (int i = 0; i < FANOUT; i++) {
             int to = view.draw(env.random());
             own.forEach((subject, counts) -> {
@@ -90,12 +90,12 @@ public final class GossipedScoreMachine
         }
     }
 
-    private void heard(TrustMessage.Report report) {
-        boolean sensible = report.good() >= 0 && report.bad() >= 0 && report.reporter() != report.subject();
-        if (!sensible || (heard.size() >= config.ratedMax() && !heard.containsKey(report.subject()))) {
+    private void onReport(TrustMessage.Report report) {
+        boolean valid = report.good() >= 0 && report.bad() >= 0 && report.reporter() != report.subject();
+        if (!valid || (reports.size() >= config.ratedMax() && !reports.containsKey(report.subject()))) {
             return;
         }
-        Map<Integer, Counts> of = heard.computeIfAbsent(report.subject(), none -> new LinkedHashMap<>());
+        Map<Integer, Counts> of = reports.computeIfAbsent(report.subject(), none -> new LinkedHashMap<>());
         if (of.size() < config.peers() || of.containsKey(report.reporter())) {
             int good = Math.min(COUNT_MAX, report.good());
             of.put(report.reporter(), new Counts(good, Math.min(COUNT_MAX, report.bad())));
