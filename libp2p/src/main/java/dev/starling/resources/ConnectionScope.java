@@ -2,7 +2,7 @@ package dev.starling.resources;
 
 import dev.starling.encoding.PeerId;
 import dev.starling.resources.Resources.Priority;
-import dev.starling.resources.Scope.Kind;
+import dev.starling.resources.ResourceScope.Kind;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import org.jspecify.annotations.Nullable;
@@ -15,23 +15,23 @@ import org.jspecify.annotations.Nullable;
 public final class ConnectionScope implements AutoCloseable {
     /** The scopes in which the connection is counted. Without a peer, it counts as transient. */
     private record Parents(
-            Scope system, Scope transients, @Nullable Holder holder) {}
+            ResourceScope system, ResourceScope transients, @Nullable PeerScope peerScope) {}
 
     /** The peer's scope, with a reference held in its table. */
-    private record Holder(PeerId peer, Scope scope) {}
+    private record PeerScope(PeerId peer, ResourceScope scope) {}
 
     private static final AtomicReferenceFieldUpdater<ConnectionScope, @Nullable Parents> PARENTS =
             AtomicReferenceFieldUpdater.newUpdater(ConnectionScope.class, Parents.class, "parents");
 
     private final Resources resources;
     private final boolean inbound;
-    private final Scope own;
+    private final ResourceScope own;
     private volatile @Nullable Parents parents;
 
-    ConnectionScope(Resources resources, boolean inbound, Scope system, Scope transients) {
+    ConnectionScope(Resources resources, boolean inbound, ResourceScope system, ResourceScope transients) {
         this.resources = resources;
         this.inbound = inbound;
-        own = new Scope("connection", resources.limits().connection());
+        own = new ResourceScope("connection", resources.limits().connection());
         parents = new Parents(system, transients, null);
     }
 
@@ -48,18 +48,18 @@ public final class ConnectionScope implements AutoCloseable {
         if (before == null) {
             return Optional.of(released());
         }
-        if (before.holder != null) {
-            throw new IllegalStateException("the connection is already attributed to " + before.holder.peer);
+        if (before.peerScope != null) {
+            throw new IllegalStateException("the connection is already attributed to " + before.peerScope.peer);
         }
         boolean moves = before.system == resources.allowedSystem && !resources.allowed(peer);
-        Scope system = moves ? resources.system : before.system;
+        ResourceScope system = moves ? resources.system : before.system;
         Refusal refusal = moves ? system.add(Kind.CONNECTIONS, inbound) : null;
         if (refusal != null) {
             return Optional.of(resources.count(refusal));
         }
-        Scope scope = resources.peers.hold(peer);
+        ResourceScope scope = resources.peers.acquire(peer);
         refusal = scope.add(Kind.CONNECTIONS, inbound);
-        Parents after = new Parents(system, moves ? resources.transients : before.transients, new Holder(peer, scope));
+        Parents after = new Parents(system, moves ? resources.transients : before.transients, new PeerScope(peer, scope));
         if (refusal == null && PARENTS.compareAndSet(this, before, after)) {
             before.transients.remove(Kind.CONNECTIONS, inbound);
             if (moves) {
@@ -70,7 +70,7 @@ public final class ConnectionScope implements AutoCloseable {
         if (refusal == null) {
             scope.remove(Kind.CONNECTIONS, inbound);
         }
-        resources.peers.letGo(peer);
+        resources.peers.release(peer);
         if (moves) {
             system.remove(Kind.CONNECTIONS, inbound);
         }
@@ -91,22 +91,22 @@ public final class ConnectionScope implements AutoCloseable {
         if (now == null) {
             return new Reserved.Refused<>(released());
         }
-        if (now.holder == null) {
+        if (now.peerScope == null) {
             throw new IllegalStateException("cannot open a stream before the connection is attributed to a peer");
         }
-        Scope scope = resources.peers.hold(now.holder.peer);
-        Scope[] chain = {own, scope, now.system, now.transients};
+        ResourceScope scope = resources.peers.acquire(now.peerScope.peer);
+        ResourceScope[] chain = {own, scope, now.system, now.transients};
         for (int i = 0; i < chain.length; i++) {
             Refusal refusal = chain[i].add(Kind.STREAMS, inboundStream);
             if (refusal != null) {
                 for (int k = 0; k < i; k++) {
                     chain[k].remove(Kind.STREAMS, inboundStream);
                 }
-                resources.peers.letGo(now.holder.peer);
+                resources.peers.release(now.peerScope.peer);
                 return resources.refused(refusal);
             }
         }
-        return new Reserved.Granted<>(new StreamScope(resources, now.holder.peer, inboundStream, chain));
+        return new Reserved.Granted<>(new StreamScope(resources, now.peerScope.peer, inboundStream, chain));
     }
 
     /** Reserves memory for the connection itself, such as the buffers of its layers, in bytes. */
@@ -115,8 +115,8 @@ public final class ConnectionScope implements AutoCloseable {
         if (now == null) {
             return new Reserved.Refused<>(released());
         }
-        Scope owner = now.holder == null ? now.transients : now.holder.scope;
-        return Reservation.of(resources, new Scope[] {own, owner, now.system}, bytes, priority);
+        ResourceScope owner = now.peerScope == null ? now.transients : now.peerScope.scope;
+        return Reservation.of(resources, new ResourceScope[] {own, owner, now.system}, bytes, priority);
     }
 
     /** Releases the connection. This method is idempotent and thread-safe. */
@@ -126,11 +126,11 @@ public final class ConnectionScope implements AutoCloseable {
             return;
         }
         last.system.remove(Kind.CONNECTIONS, inbound);
-        if (last.holder == null) {
+        if (last.peerScope == null) {
             last.transients.remove(Kind.CONNECTIONS, inbound);
         } else {
-            last.holder.scope.remove(Kind.CONNECTIONS, inbound);
-            resources.peers.letGo(last.holder.peer);
+            last.peerScope.scope.remove(Kind.CONNECTIONS, inbound);
+            resources.peers.release(last.peerScope.peer);
         }
     }
 

@@ -9,16 +9,16 @@ public final class Reservation implements AutoCloseable {
     private static final long RELEASED = -1;
 
     private final Resources resources;
-    private final Scope[] chain;
+    private final ResourceScope[] chain;
     private final AtomicLong bytes;
 
-    private Reservation(Resources resources, Scope[] chain, long bytes) {
+    private Reservation(Resources resources, ResourceScope[] chain, long bytes) {
         this.resources = resources;
         this.chain = chain;
         this.bytes = new AtomicLong(bytes);
     }
 
-    static Reserved<Reservation> of(Resources resources, Scope[] chain, long bytes, Priority priority) {
+    static Reserved<Reservation> of(Resources resources, ResourceScope[] chain, long bytes, Priority priority) {
         requireSize(bytes);
         Refusal refusal = Resources.addMemory(chain, bytes, priority.share);
         return refusal == null

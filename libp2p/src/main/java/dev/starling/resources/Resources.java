@@ -2,7 +2,7 @@ package dev.starling.resources;
 
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.PeerId;
-import dev.starling.resources.Scope.Kind;
+import dev.starling.resources.ResourceScope.Kind;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -42,10 +42,10 @@ public final class Resources {
     private final ResourceLimits limits;
     private final Predicate<? super IpAddress> allowedAddress;
     private final Predicate<? super PeerId> allowedPeer;
-    final Scope system;
-    final Scope transients;
-    final Scope allowedSystem;
-    final Scope allowedTransients;
+    final ResourceScope system;
+    final ResourceScope transients;
+    final ResourceScope allowedSystem;
+    final ResourceScope allowedTransients;
     final ScopeTable<PeerId> peers;
     final ScopeTable<String> protocols;
     final ScopeTable<ProtocolOfPeer> protocolsOfPeers;
@@ -76,10 +76,10 @@ public final class Resources {
         this.limits = limits;
         this.allowedAddress = allowedAddress;
         this.allowedPeer = allowedPeer;
-        system = new Scope("system", limits.system());
-        transients = new Scope("transient", limits.transients());
-        allowedSystem = new Scope("allowed-system", limits.system());
-        allowedTransients = new Scope("allowed-transient", limits.transients());
+        system = new ResourceScope("system", limits.system());
+        transients = new ResourceScope("transient", limits.transients());
+        allowedSystem = new ResourceScope("allowed-system", limits.system());
+        allowedTransients = new ResourceScope("allowed-transient", limits.transients());
         peers = new ScopeTable<>("peer", peer -> limits.peer());
         protocols = new ScopeTable<>("protocol", protocol -> limits.protocol());
         protocolsOfPeers = new ScopeTable<>("protocol-of-peer", key -> limits.protocolOfPeer(key.protocol()));
@@ -100,15 +100,15 @@ public final class Resources {
      */
     public Reserved<ConnectionScope> openConnection(boolean inbound, Optional<IpAddress> remote) {
         boolean allowed = remote.isPresent() && allowedAddress.test(remote.get());
-        Scope all = allowed ? allowedSystem : system;
-        Scope few = allowed ? allowedTransients : transients;
-        Refusal refusal = all.add(Kind.CONNECTIONS, inbound);
+        ResourceScope systemScope = allowed ? allowedSystem : system;
+        ResourceScope transientScope = allowed ? allowedTransients : transients;
+        Refusal refusal = systemScope.add(Kind.CONNECTIONS, inbound);
         if (refusal == null) {
-            refusal = few.add(Kind.CONNECTIONS, inbound);
+            refusal = transientScope.add(Kind.CONNECTIONS, inbound);
             if (refusal == null) {
-                return new Reserved.Granted<>(new ConnectionScope(this, inbound, all, few));
+                return new Reserved.Granted<>(new ConnectionScope(this, inbound, systemScope, transientScope));
             }
-            all.remove(Kind.CONNECTIONS, inbound);
+            systemScope.remove(Kind.CONNECTIONS, inbound);
         }
         return refused(refusal);
     }
@@ -126,7 +126,7 @@ public final class Resources {
     }
 
     /** Reserves memory in every scope of a chain, or in none. */
-    static @Nullable Refusal addMemory(Scope[] chain, long bytes, int share) {
+    static @Nullable Refusal addMemory(ResourceScope[] chain, long bytes, int share) {
         for (int i = 0; i < chain.length; i++) {
             Refusal refusal = chain[i].addMemory(bytes, share);
             if (refusal != null) {
@@ -137,7 +137,7 @@ public final class Resources {
         return null;
     }
 
-    static void removeMemory(Scope[] chain, int count, long bytes) {
+    static void removeMemory(ResourceScope[] chain, int count, long bytes) {
         for (int i = 0; i < count; i++) {
             chain[i].removeMemory(bytes);
         }
@@ -149,7 +149,7 @@ public final class Resources {
      */
     public SortedMap<String, Long> use() {
         SortedMap<String, Long> all = new TreeMap<>();
-        for (Scope scope : new Scope[] {system, transients, allowedSystem, allowedTransients}) {
+        for (ResourceScope scope : new ResourceScope[] {system, transients, allowedSystem, allowedTransients}) {
             put(all, scope.name() + ".connections.in", scope.count(Kind.CONNECTIONS, true));
             put(all, scope.name() + ".connections.out", scope.count(Kind.CONNECTIONS, false));
             put(all, scope.name() + ".streams.in", scope.count(Kind.STREAMS, true));

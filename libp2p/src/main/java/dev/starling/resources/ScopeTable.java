@@ -10,7 +10,7 @@ import java.util.function.Function;
  * @param <K> the key type, which must have value equality
  */
 final class ScopeTable<K> {
-    private final ConcurrentHashMap<K, Scope> scopes = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<K, ResourceScope> scopes = new ConcurrentHashMap<>();
     private final String kind;
     private final Function<? super K, Limit> limit;
 
@@ -19,15 +19,15 @@ final class ScopeTable<K> {
         this.limit = limit;
     }
 
-    Scope hold(K key) {
+    ResourceScope acquire(K key) {
         return scopes.compute(key, (k, present) -> {
-            Scope scope = present == null ? new Scope(kind, k, limit.apply(k)) : present;
+            ResourceScope scope = present == null ? new ResourceScope(kind, k, limit.apply(k)) : present;
             scope.holders++;
             return scope;
         });
     }
 
-    void letGo(K key) {
+    void release(K key) {
         scopes.computeIfPresent(key, (k, scope) -> --scope.holders == 0 ? null : scope);
     }
 

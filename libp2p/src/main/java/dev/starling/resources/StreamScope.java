@@ -3,7 +3,7 @@ package dev.starling.resources;
 import dev.starling.encoding.PeerId;
 import dev.starling.resources.Resources.Priority;
 import dev.starling.resources.Resources.ProtocolOfPeer;
-import dev.starling.resources.Scope.Kind;
+import dev.starling.resources.ResourceScope.Kind;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -16,31 +16,31 @@ public final class StreamScope implements AutoCloseable {
     /**
      * The protocol's scopes, with references held in their tables. All components are null until the protocol is known.
      */
-    private record Place(
+    private record ProtocolScopes(
             @Nullable ProtocolOfPeer key,
-            @Nullable Scope protocol,
-            @Nullable Scope ofPeer) {}
+            @Nullable ResourceScope protocol,
+            @Nullable ResourceScope ofPeer) {}
 
     private final Resources resources;
     private final PeerId peer;
     private final boolean inbound;
-    private final Scope own;
-    private final Scope connection;
-    private final Scope peerScope;
-    private final Scope system;
-    private final Scope transients;
-    private final AtomicReference<@Nullable Place> place = new AtomicReference<>(new Place(null, null, null));
+    private final ResourceScope own;
+    private final ResourceScope connection;
+    private final ResourceScope peerScope;
+    private final ResourceScope system;
+    private final ResourceScope transients;
+    private final AtomicReference<@Nullable ProtocolScopes> protocolScopes = new AtomicReference<>(new ProtocolScopes(null, null, null));
 
     /**
      * Creates the scope of a stream that is already counted.
      *
      * @param chain the connection, peer, system and transient scopes that count it
      */
-    StreamScope(Resources resources, PeerId peer, boolean inbound, Scope[] chain) {
+    StreamScope(Resources resources, PeerId peer, boolean inbound, ResourceScope[] chain) {
         this.resources = resources;
         this.peer = peer;
         this.inbound = inbound;
-        own = new Scope("stream", resources.limits().stream());
+        own = new ResourceScope("stream", resources.limits().stream());
         connection = chain[0];
         peerScope = chain[1];
         system = chain[2];
@@ -54,7 +54,7 @@ public final class StreamScope implements AutoCloseable {
      * @throws IllegalStateException if the stream already has a protocol
      */
     public Optional<Refusal> attribute(String protocol) {
-        Place before = place.get();
+        ProtocolScopes before = protocolScopes.get();
         if (before == null) {
             return Optional.of(released());
         }
@@ -62,10 +62,10 @@ public final class StreamScope implements AutoCloseable {
             throw new IllegalStateException("the stream is already attributed to " + before.key.protocol());
         }
         ProtocolOfPeer key = new ProtocolOfPeer(protocol, peer);
-        Place after = new Place(key, resources.protocols.hold(protocol), resources.protocolsOfPeers.hold(key));
+        ProtocolScopes after = new ProtocolScopes(key, resources.protocols.acquire(protocol), resources.protocolsOfPeers.acquire(key));
         Refusal refusal = count(after);
         if (refusal == null) {
-            if (place.compareAndSet(before, after)) {
+            if (protocolScopes.compareAndSet(before, after)) {
                 transients.remove(Kind.STREAMS, inbound);
                 return Optional.empty();
             }
@@ -74,34 +74,34 @@ public final class StreamScope implements AutoCloseable {
         } else {
             resources.count(refusal);
         }
-        letGo(key);
+        releaseScopes(key);
         return Optional.of(refusal);
     }
 
-    private @Nullable Refusal count(Place where) {
-        if (where.protocol == null || where.ofPeer == null) {
+    private @Nullable Refusal count(ProtocolScopes scopes) {
+        if (scopes.protocol == null || scopes.ofPeer == null) {
             return null;
         }
-        Refusal refusal = where.protocol.add(Kind.STREAMS, inbound);
+        Refusal refusal = scopes.protocol.add(Kind.STREAMS, inbound);
         if (refusal == null) {
-            refusal = where.ofPeer.add(Kind.STREAMS, inbound);
+            refusal = scopes.ofPeer.add(Kind.STREAMS, inbound);
             if (refusal != null) {
-                where.protocol.remove(Kind.STREAMS, inbound);
+                scopes.protocol.remove(Kind.STREAMS, inbound);
             }
         }
         return refusal;
     }
 
-    private void uncount(Place where) {
-        if (where.protocol != null && where.ofPeer != null) {
-            where.protocol.remove(Kind.STREAMS, inbound);
-            where.ofPeer.remove(Kind.STREAMS, inbound);
+    private void uncount(ProtocolScopes scopes) {
+        if (scopes.protocol != null && scopes.ofPeer != null) {
+            scopes.protocol.remove(Kind.STREAMS, inbound);
+            scopes.ofPeer.remove(Kind.STREAMS, inbound);
         }
     }
 
-    private void letGo(ProtocolOfPeer key) {
-        resources.protocols.letGo(key.protocol());
-        resources.protocolsOfPeers.letGo(key);
+    private void releaseScopes(ProtocolOfPeer key) {
+        resources.protocols.release(key.protocol());
+        resources.protocolsOfPeers.release(key);
     }
 
     private static Refusal released() {
@@ -110,31 +110,31 @@ public final class StreamScope implements AutoCloseable {
 
     /** Reserves memory for the stream's buffers and receive window, in bytes. */
     public Reserved<Reservation> reserveMemory(long bytes, Priority priority) {
-        Place now = place.get();
+        ProtocolScopes now = protocolScopes.get();
         if (now == null) {
             return new Reserved.Refused<>(released());
         }
-        Scope[] chain = now.protocol == null || now.ofPeer == null
-                ? new Scope[] {own, connection, peerScope, system}
-                : new Scope[] {own, connection, peerScope, system, now.protocol, now.ofPeer};
+        ResourceScope[] chain = now.protocol == null || now.ofPeer == null
+                ? new ResourceScope[] {own, connection, peerScope, system}
+                : new ResourceScope[] {own, connection, peerScope, system, now.protocol, now.ofPeer};
         return Reservation.of(resources, chain, bytes, priority);
     }
 
     /** Releases the stream. This method is idempotent and thread-safe. The stream's memory is released separately. */
     public void release() {
-        Place last = place.getAndSet(null);
+        ProtocolScopes last = protocolScopes.getAndSet(null);
         if (last == null) {
             return;
         }
         connection.remove(Kind.STREAMS, inbound);
         peerScope.remove(Kind.STREAMS, inbound);
         system.remove(Kind.STREAMS, inbound);
-        resources.peers.letGo(peer);
+        resources.peers.release(peer);
         if (last.key == null) {
             transients.remove(Kind.STREAMS, inbound);
         } else {
             uncount(last);
-            letGo(last.key);
+            releaseScopes(last.key);
         }
     }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * One resource scope: usage counters and their limits. It is lock-free. Counters change by compare-and-set, with the
  * inbound and outbound counts packed into one word.
  */
-final class Scope {
+final class ResourceScope {
     /** A resource that is counted per direction. */
     enum Kind {
         CONNECTIONS,
@@ -19,12 +19,12 @@ final class Scope {
     private static final long IN = 1L << 32;
     private static final long OUT = 1;
 
-    private static final AtomicLongFieldUpdater<Scope> CONNECTIONS =
-            AtomicLongFieldUpdater.newUpdater(Scope.class, "connections");
-    private static final AtomicLongFieldUpdater<Scope> STREAMS =
-            AtomicLongFieldUpdater.newUpdater(Scope.class, "streams");
-    private static final AtomicLongFieldUpdater<Scope> MEMORY =
-            AtomicLongFieldUpdater.newUpdater(Scope.class, "memory");
+    private static final AtomicLongFieldUpdater<ResourceScope> CONNECTIONS =
+            AtomicLongFieldUpdater.newUpdater(ResourceScope.class, "connections");
+    private static final AtomicLongFieldUpdater<ResourceScope> STREAMS =
+            AtomicLongFieldUpdater.newUpdater(ResourceScope.class, "streams");
+    private static final AtomicLongFieldUpdater<ResourceScope> MEMORY =
+            AtomicLongFieldUpdater.newUpdater(ResourceScope.class, "memory");
 
     private final String kind;
     /**
@@ -45,11 +45,11 @@ final class Scope {
     /** The reference count of this scope in its table. It is guarded by the table. */
     int holders;
 
-    Scope(String kind, Limit limit) {
+    ResourceScope(String kind, Limit limit) {
         this(kind, null, limit);
     }
 
-    Scope(String kind, @Nullable Object key, Limit limit) {
+    ResourceScope(String kind, @Nullable Object key, Limit limit) {
         this.kind = kind;
         this.key = key;
         this.limit = limit;
@@ -60,7 +60,7 @@ final class Scope {
         return key == null ? kind : kind + " " + key;
     }
 
-    private static AtomicLongFieldUpdater<Scope> counter(Kind kind) {
+    private static AtomicLongFieldUpdater<ResourceScope> counter(Kind kind) {
         return kind == Kind.CONNECTIONS ? CONNECTIONS : STREAMS;
     }
 
@@ -71,17 +71,17 @@ final class Scope {
     /** Adds one connection or stream. Returns null on success, or the refusal. */
     @Nullable
     Refusal add(Kind kind, boolean inbound) {
-        AtomicLongFieldUpdater<Scope> counter = counter(kind);
-        Count most = limit(kind);
+        AtomicLongFieldUpdater<ResourceScope> counter = counter(kind);
+        Count max = limit(kind);
         while (true) {
             long now = counter.get(this);
             long in = now >>> 32;
             long out = now & 0xffffffffL;
-            if (inbound ? in >= most.in() : out >= most.out()) {
-                return refusal(kind, inbound ? ".in" : ".out", inbound ? in : out, inbound ? most.in() : most.out());
+            if (inbound ? in >= max.in() : out >= max.out()) {
+                return refusal(kind, inbound ? ".in" : ".out", inbound ? in : out, inbound ? max.in() : max.out());
             }
-            if (in + out >= most.all()) {
-                return refusal(kind, ".all", in + out, most.all());
+            if (in + out >= max.all()) {
+                return refusal(kind, ".all", in + out, max.all());
             }
             if (counter.compareAndSet(this, now, now + (inbound ? IN : OUT))) {
                 return null;
@@ -89,8 +89,8 @@ final class Scope {
         }
     }
 
-    private Refusal refusal(Kind kind, String direction, long used, long most) {
-        return new Refusal(name(), (kind == Kind.CONNECTIONS ? "connections" : "streams") + direction, used, 1, most);
+    private Refusal refusal(Kind kind, String direction, long used, long max) {
+        return new Refusal(name(), (kind == Kind.CONNECTIONS ? "connections" : "streams") + direction, used, 1, max);
     }
 
     void remove(Kind kind, boolean inbound) {
@@ -104,11 +104,11 @@ final class Scope {
      */
     @Nullable
     Refusal addMemory(long bytes, int share) {
-        long most = share >= 256 ? limit.memoryBytes() : (long) (limit.memoryBytes() / 256.0 * share);
+        long max = share >= 256 ? limit.memoryBytes() : (long) (limit.memoryBytes() / 256.0 * share);
         while (true) {
             long now = memory;
-            if (bytes > most - now) {
-                return new Refusal(name(), "memory", now, bytes, most);
+            if (bytes > max - now) {
+                return new Refusal(name(), "memory", now, bytes, max);
             }
             if (MEMORY.compareAndSet(this, now, now + bytes)) {
                 return null;
