@@ -1,6 +1,6 @@
 package dev.starling.rooms;
 
-import static dev.starling.rooms.Delivery.send;
+import static dev.starling.rooms.BrowserSender.send;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
@@ -12,9 +12,9 @@ import dev.starling.document.wire.ByteWriter;
 import dev.starling.document.wire.MalformedUpdate;
 import dev.starling.document.wire.MalformedUpdate.DocumentFull;
 import dev.starling.encoding.PeerId;
-import dev.starling.rooms.Voice.Member;
-import dev.starling.rooms.Voice.Own;
-import dev.starling.rooms.Voice.Visitor;
+import dev.starling.rooms.PresenceSource.Member;
+import dev.starling.rooms.PresenceSource.Own;
+import dev.starling.rooms.PresenceSource.Visitor;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -40,45 +40,45 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     static final int AWARENESS = 1;
     static final int QUERY = 3;
     /** An extension of {@code y-websocket}: a short ephemeral update, such as a cursor position. */
-    static final int GLIMPSE = 64;
+    static final int EPHEMERAL = 64;
     /** An extension: the URLs of the peers that serve this room. */
-    static final int DOORS = 65;
+    static final int URLS = 65;
     /** An extension: a fragment of a long message. */
     static final int PIECE = 66;
 
     /** The number of ephemeral messages that a receiver acknowledges at once. */
-    public static final int TAKEN_AT_ONCE = Taker.TAKEN_AT_ONCE;
+    public static final int TAKEN_AT_ONCE = EphemeralWindow.MESSAGES_PER_ACK;
 
     private static final int TRY_LATER = 1013;
     private static final int TOO_LONG = 4413;
-    private static final int WORD_BYTES_MAX = 32 << 10;
+    private static final int MESSAGE_BYTES_MAX = 32 << 10;
     /** In larger rooms, a new peer learns of the others only from their periodic messages. */
     private static final int ANSWERING_MEMBERS_MAX = 50;
 
     private static final int MEMBERS_MAX = 2_000;
-    private static final int DOORS_SEEN_MAX = 1_000;
+    private static final int URLS_SEEN_MAX = 1_000;
     private static final long RENEWAL_NS = 15_000_000_000L;
 
     private record Edit(byte[] update, @Nullable Object origin) {}
 
     private final Document document;
     private final RoomConfig config;
-    private final Presences presences;
-    private final LengthLimit limit;
+    private final PresenceTable presences;
+    private final DocumentSizeLimit limit;
     private final Map<Long, Visitor> visitors = new LinkedHashMap<>();
     private final SortedMap<PeerId, Member> members = new TreeMap<>();
-    private final SortedMap<PeerId, Taker> neighbours = new TreeMap<>();
+    private final SortedMap<PeerId, EphemeralWindow> neighbours = new TreeMap<>();
     private final List<Edit> edits = new ArrayList<>();
-    private List<String> doors = List.of();
-    private List<String> spareDoors = List.of();
-    private final SequencedSet<String> doorsSeen = new LinkedHashSet<>();
-    private boolean doorsChanged;
+    private List<String> urls = List.of();
+    private List<String> fallbackUrls = List.of();
+    private final SequencedSet<String> urlsSeen = new LinkedHashSet<>();
+    private boolean urlsChanged;
     private boolean greeting = true;
-    private long wordNs;
+    private long reportNs;
     private long renewalNs = Env.NEVER;
-    private final Set<Long> untold = new LinkedHashSet<>();
+    private final Set<Long> unpublished = new LinkedHashSet<>();
     private int publishing;
-    private boolean resting;
+    private boolean batching;
     /**
      * Whether the browser's update that is being applied may release pending updates of other clients, which that
      * browser also needs.
@@ -89,8 +89,8 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     public RoomMachine(Document document, RoomConfig config) {
         this.document = document;
         this.config = config;
-        presences = new Presences(config.clientsMax());
-        limit = new LengthLimit(document, config.documentBytesMax());
+        presences = new PresenceTable(config.clientsMax());
+        limit = new DocumentSizeLimit(document, config.documentBytesMax());
         document.onUpdate((update, origin) -> {
             if (!visitors.isEmpty()) {
                 edits.add(new Edit(update, releasing ? null : origin));
@@ -117,14 +117,14 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
      * it and may then connect here.
      */
     public boolean wasDoor(String origin) {
-        return doorsSeen.stream().anyMatch(door -> Door.isFrom(door, origin));
+        return urlsSeen.stream().anyMatch(door -> PeerUrl.matchesOrigin(door, origin));
     }
 
     /** Returns the URLs at which browsers can join the room, starting with this peer's. */
     public List<String> doors() {
-        Set<String> all = new LinkedHashSet<>(doors);
-        members.values().forEach(member -> all.addAll(member.doors));
-        all.addAll(spareDoors);
+        Set<String> all = new LinkedHashSet<>(urls);
+        members.values().forEach(member -> all.addAll(member.urls));
+        all.addAll(fallbackUrls);
         return List.copyOf(all);
     }
 
@@ -135,42 +135,42 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             case RoomInput.Said(long visitor, Bytes message) -> {
                 Visitor from = visitors.get(visitor);
                 if (from != null) {
-                    said(from, message, env);
+                    onBrowserMessage(from, message, env);
                 }
             }
             case RoomInput.Left(long visitor) -> left(visitor, env);
             case RoomInput.Shown shown -> show(shown.state().orElse(null), env);
             case RoomInput.Doors(List<String> own) -> {
-                doors = own.stream().filter(Door::isOne).toList();
-                doorsChanged = true;
-                wordNs = env.nowNs();
+                urls = own.stream().filter(PeerUrl::isValid).toList();
+                urlsChanged = true;
+                reportNs = env.nowNs();
             }
             case RoomInput.SpareDoors(List<String> others) -> {
-                doorsChanged |= !others.equals(spareDoors);
-                spareDoors = others;
+                urlsChanged |= !others.equals(fallbackUrls);
+                fallbackUrls = others;
             }
-            case RoomInput.Heard(PeerId from, Bytes word) -> heard(from, word, env);
+            case RoomInput.Heard(PeerId from, Bytes presence) -> onPeerMessage(from, presence, env);
             case RoomInput.Near(PeerId neighbour, boolean takes) -> {
                 neighbours.remove(neighbour);
                 if (takes) {
-                    Taker taker = new Taker();
-                    taker.owe(presences.ours());
-                    neighbours.put(neighbour, taker);
-                    tellGlimpses(neighbour, taker, env);
+                    EphemeralWindow window = new EphemeralWindow();
+                    window.markPending(presences.localClients());
+                    neighbours.put(neighbour, window);
+                    sendEphemeral(neighbour, window, env);
                 }
             }
             case RoomInput.Took(PeerId neighbour) -> {
-                Taker taker = neighbours.get(neighbour);
-                if (taker != null) {
-                    taker.took();
-                    tellGlimpses(neighbour, taker, env);
+                EphemeralWindow window = neighbours.get(neighbour);
+                if (window != null) {
+                    window.onAcknowledged();
+                    sendEphemeral(neighbour, window, env);
                 }
             }
-            case RoomInput.Glimpsed(PeerId from, Bytes glimpses) -> glimpsed(from, glimpses, env);
-            case RoomInput.Rested rested -> resting = false;
+            case RoomInput.Glimpsed(PeerId from, Bytes glimpses) -> onPeerEphemeral(from, glimpses, env);
+            case RoomInput.Rested rested -> batching = false;
             case RoomInput.Published published -> {
                 publishing--;
-                tellPeers(List.of(), env);
+                publishChanges(List.of(), env);
             }
             case RoomInput.Tick tick -> tick(env);
             case RoomInput.Closed closed -> {
@@ -178,15 +178,15 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                         .forEach(
                                 visitor -> env.out(new RoomOutput.Dismiss(visitor, 1001, "this peer leaves the room")));
                 visitors.clear();
-                env.out(new RoomOutput.Publish(new PeerWord(0, List.of(), List.of(), Map.of()).encoded()));
+                env.out(new RoomOutput.Publish(new PresenceMessage(0, List.of(), List.of(), Map.of()).encoded()));
             }
         }
     }
 
     @Override
     public long deadlineNs() {
-        boolean due = !edits.isEmpty() || presences.hasNews() || (presences.hasGlimpses() && !resting) || doorsChanged;
-        return due ? Long.MIN_VALUE : Math.min(wordNs, renewalNs);
+        boolean due = !edits.isEmpty() || presences.hasChanges() || (presences.hasEphemeralChanges() && !batching) || urlsChanged;
+        return due ? Long.MIN_VALUE : Math.min(reportNs, renewalNs);
     }
 
     // ---- browsers
@@ -197,7 +197,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             env.out(new RoomOutput.Dismiss(visitor.number, TRY_LATER, "the room is full"));
             return;
         }
-        settle(env);
+        flush(env);
         visitors.put(visitor.number, visitor);
         send(visitor, RoomMessages.message(SYNC, SyncMessages.hello(document)), env);
         List<Long> present = presences.present();
@@ -209,7 +209,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     private void left(long visitor, Env<? super RoomOutput> env) {
         Visitor gone = visitors.remove(visitor);
         if (gone != null) {
-            presences.gone(gone, env.nowNs());
+            presences.removeSource(gone, env.nowNs());
         }
     }
 
@@ -218,17 +218,17 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         env.out(new RoomOutput.Dismiss(visitor.number, code, why));
     }
 
-    private void said(Visitor from, Bytes message, Env<? super RoomOutput> env) {
+    private void onBrowserMessage(Visitor from, Bytes message, Env<? super RoomOutput> env) {
         ByteReader in = new ByteReader(message.shared());
         try {
             int type = (int) in.varUint();
             switch (type) {
                 case SYNC -> sync(from, message.slice(message.length() - in.left(), message.length()), env);
-                case AWARENESS -> shows(from, new ByteReader(in.block()), env);
+                case AWARENESS -> onAwareness(from, new ByteReader(in.block()), env);
                 case QUERY -> send(from, RoomMessages.awareness(presences.states(presences.present())), env);
-                case GLIMPSE -> glimpse(from, message.slice(message.length() - in.left(), message.length()), env);
-                case DOORS -> wantsDoors(from, env);
-                case PIECE -> from.takesPieces = true;
+                case EPHEMERAL -> onEphemeral(from, message.slice(message.length() - in.left(), message.length()), env);
+                case URLS -> subscribeToUrls(from, env);
+                case PIECE -> from.acceptsFragments = true;
                 // This is an unknown type, or an auth message, which only servers send.
                 default -> refuse(RoomRefusal.MALFORMED, env);
             }
@@ -244,7 +244,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     private void sync(Visitor from, Bytes message, Env<? super RoomOutput> env) {
         boolean writes = !message.isEmpty() && message.at(0) != 0;
         from.answered |= writes;
-        if (writes && !limit.takes(message)) {
+        if (writes && !limit.allows(message)) {
             refuse(RoomRefusal.DOCUMENT_TOO_LONG, env);
             dismiss(
                     from,
@@ -263,7 +263,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
     }
 
     /** Handles an awareness update, in which a browser sends its own state and echoes those of others. */
-    private void shows(Visitor from, ByteReader in, Env<? super RoomOutput> env) {
+    private void onAwareness(Visitor from, ByteReader in, Env<? super RoomOutput> env) {
         for (ClientState state : ClientState.read(in)) {
             boolean first = !from.clients.contains(state.client());
             if (state.json() != null && state.json().length() > config.stateBytesMax()) {
@@ -273,8 +273,8 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
                     refuse(RoomRefusal.TOO_MANY, env);
                 }
             } else {
-                Presences.Taken taken = presences.take(state, from, env.nowNs());
-                if (presences.voice(state.client()) == from) {
+                PresenceTable.Result taken = presences.apply(state, from, env.nowNs());
+                if (presences.sourceOf(state.client()) == from) {
                     from.clients.add(state.client());
                 }
                 answer(taken, state.client(), env, gone -> send(from, RoomMessages.awareness(List.of(gone)), env));
@@ -282,67 +282,67 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         }
     }
 
-    private interface Contradiction {
-        void say(ClientState gone);
+    private interface RemovalNotice {
+        void deliver(ClientState gone);
     }
 
     /**
      * Acts on the result of an update. A client that was wrongly removed is notified, so that it announces itself with
      * a higher clock.
      */
-    private void answer(Presences.Taken taken, long client, Env<? super RoomOutput> env, Contradiction contradiction) {
+    private void answer(PresenceTable.Result taken, long client, Env<? super RoomOutput> env, RemovalNotice contradiction) {
         switch (taken) {
             case NEWS, KNOWN -> {}
-            case GONE_SINCE -> contradiction.say(presences.state(client));
+            case GONE_SINCE -> contradiction.deliver(presences.state(client));
             case NOT_THEIRS -> refuse(RoomRefusal.NOT_THEIRS, env);
             case FULL -> refuse(RoomRefusal.TOO_MANY, env);
         }
     }
 
-    private void glimpse(Visitor from, Bytes glimpse, Env<? super RoomOutput> env) {
+    private void onEphemeral(Visitor from, Bytes glimpse, Env<? super RoomOutput> env) {
         if (glimpse.length() > config.glimpseBytesMax()) {
             refuse(RoomRefusal.STATE_TOO_LONG, env);
             return;
         }
-        Taker taker = from.taker;
-        if (taker == null) {
-            taker = new Taker();
-            taker.owe(presences.present());
-            from.taker = taker;
-            wantsDoors(from, env);
-            tellGlimpses(from, env);
+        EphemeralWindow window = from.window;
+        if (window == null) {
+            window = new EphemeralWindow();
+            window.markPending(presences.present());
+            from.window = window;
+            subscribeToUrls(from, env);
+            sendEphemeral(from, env);
         } else if (glimpse.isEmpty()) {
-            taker.took();
-            tellGlimpses(from, env);
+            window.onAcknowledged();
+            sendEphemeral(from, env);
         }
         if (!glimpse.isEmpty() && !from.clients.isEmpty()) {
             long client = from.clients.iterator().next();
-            if (presences.glimpse(client, from, glimpse)) {
+            if (presences.setEphemeral(client, from, glimpse)) {
                 // This is sent at once, because the neighbours batch updates for their own browsers.
-                tellNeighbours(List.of(client), env);
+                sendToNeighbours(List.of(client), env);
             }
         }
     }
 
-    private void wantsDoors(Visitor from, Env<? super RoomOutput> env) {
-        from.wantsDoors = true;
-        send(from, RoomMessages.doors(doors()), env);
+    private void subscribeToUrls(Visitor from, Env<? super RoomOutput> env) {
+        from.wantsUrls = true;
+        send(from, RoomMessages.urls(doors()), env);
     }
 
     // ---- the local application
 
     private void show(@Nullable String json, Env<? super RoomOutput> env) {
         long client = document.client();
-        presences.take(new ClientState(client, presences.clock(client) + 1, json), Own.APPLICATION, env.nowNs());
+        presences.apply(new ClientState(client, presences.clock(client) + 1, json), Own.APPLICATION, env.nowNs());
         renewalNs = json == null ? Env.NEVER : env.nowNs() + RENEWAL_NS;
     }
 
     // ---- other peers
 
-    private void heard(PeerId from, Bytes encoded, Env<? super RoomOutput> env) {
-        PeerWord word;
+    private void onPeerMessage(PeerId from, Bytes encoded, Env<? super RoomOutput> env) {
+        PresenceMessage presence;
         try {
-            word = PeerWord.read(encoded);
+            presence = PresenceMessage.read(encoded);
         } catch (MalformedUpdate wrong) {
             refuse(RoomRefusal.MALFORMED, env);
             return;
@@ -352,9 +352,9 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             if (members.size() < ANSWERING_MEMBERS_MAX) {
                 // A new peer learns of the local clients at once.
                 greeting = true;
-                wordNs = env.nowNs();
+                reportNs = env.nowNs();
             }
-            if (word.silenceMs() == 0) {
+            if (presence.silenceMs() == 0) {
                 return;
             }
             if (members.size() >= MEMBERS_MAX) {
@@ -364,51 +364,51 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             member = new Member(from);
             members.put(from, member);
         }
-        if (!word.doors().equals(member.doors)) {
-            member.doors = word.doors();
-            doorsSeen.addAll(word.doors());
-            while (doorsSeen.size() > DOORS_SEEN_MAX) {
-                doorsSeen.removeFirst();
+        if (!presence.urls().equals(member.urls)) {
+            member.urls = presence.urls();
+            urlsSeen.addAll(presence.urls());
+            while (urlsSeen.size() > URLS_SEEN_MAX) {
+                urlsSeen.removeFirst();
             }
-            doorsChanged = true;
+            urlsChanged = true;
         }
-        if (word.silenceMs() == 0) {
+        if (presence.silenceMs() == 0) {
             gone(member, env.nowNs());
             return;
         }
-        long silenceNs = Math.min(word.silenceMs(), 600_000) * 1_000_000;
+        long silenceNs = Math.min(presence.silenceMs(), 600_000) * 1_000_000;
         member.silentFromNs = env.nowNs() + silenceNs;
-        for (ClientState state : word.states()) {
-            if (state.json() == null && presences.isOurs(state.client()) && presences.voice(state.client()) != null) {
+        for (ClientState state : presence.states()) {
+            if (state.json() == null && presences.isLocal(state.client()) && presences.sourceOf(state.client()) != null) {
                 contradicted(state, env);
             } else {
-                Presences.Taken taken = presences.take(state, member, env.nowNs());
-                presences.vouched(state.client(), member, env.nowNs() + 2 * silenceNs);
+                PresenceTable.Result taken = presences.apply(state, member, env.nowNs());
+                presences.refresh(state.client(), member, env.nowNs() + 2 * silenceNs);
                 answer(taken, state.client(), env, gone -> publish(List.of(gone), Map.of(), env));
             }
         }
-        if (!member.beside) {
-            glimpsed(member, word.glimpses());
+        if (!member.direct) {
+            onPeerEphemeral(member, presence.ephemeral());
         }
     }
 
-    private void glimpsed(PeerId from, Bytes encoded, Env<? super RoomOutput> env) {
+    private void onPeerEphemeral(PeerId from, Bytes encoded, Env<? super RoomOutput> env) {
         Member member = members.get(from);
         // A peer that has sent no presence message may not know the room's secret. Its updates are repeated soon.
         if (member != null) {
-            member.beside = !encoded.isEmpty();
+            member.direct = !encoded.isEmpty();
             try {
-                glimpsed(member, member.beside ? PeerWord.readGlimpses(new ByteReader(encoded.shared())) : Map.of());
+                onPeerEphemeral(member, member.direct ? PresenceMessage.readEphemeral(new ByteReader(encoded.shared())) : Map.of());
             } catch (MalformedUpdate wrong) {
                 refuse(RoomRefusal.MALFORMED, env);
             }
         }
     }
 
-    private void glimpsed(Member by, Map<Long, Bytes> glimpses) {
+    private void onPeerEphemeral(Member by, Map<Long, Bytes> glimpses) {
         glimpses.forEach((client, glimpse) -> {
             if (glimpse.length() <= config.glimpseBytesMax()) {
-                presences.glimpse(client, by, glimpse);
+                presences.setEphemeral(client, by, glimpse);
             }
         });
     }
@@ -419,18 +419,18 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
         if (known.json() == null || gone.clock() < known.clock()) {
             return;
         }
-        if (presences.voice(gone.client()) instanceof Visitor visitor) {
+        if (presences.sourceOf(gone.client()) instanceof Visitor visitor) {
             send(visitor, RoomMessages.awareness(List.of(gone)), env);
         } else {
-            presences.take(
+            presences.apply(
                     new ClientState(gone.client(), gone.clock() + 1, known.json()), Own.APPLICATION, env.nowNs());
         }
     }
 
     private void gone(Member member, long nowNs) {
         members.remove(member.peer);
-        doorsChanged |= !member.doors.isEmpty();
-        presences.gone(member, nowNs);
+        urlsChanged |= !member.urls.isEmpty();
+        presences.removeSource(member, nowNs);
     }
 
     // ---- time
@@ -446,81 +446,81 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
             // Browsers remove a client that is silent for 30 seconds.
             show(presences.state(document.client()).json(), env);
         }
-        settle(env);
-        if (now >= wordNs) {
+        flush(env);
+        if (now >= reportNs) {
             publishing = 0;
             presences.expire(now);
             presences.forget(now);
-            List<Long> ours = presences.ours();
-            boolean somebody = !ours.isEmpty() || !doors.isEmpty();
-            if (somebody || greeting) {
-                publish(presences.states(ours), allNear() ? Map.of() : presences.glimpses(ours), env);
+            List<Long> ours = presences.localClients();
+            boolean active = !ours.isEmpty() || !urls.isEmpty();
+            if (active || greeting) {
+                publish(presences.states(ours), allDirect() ? Map.of() : presences.ephemeralOf(ours), env);
             }
             // This repeats ephemeral updates that were ignored because they overtook their client's first state.
-            tellNeighbours(ours, env);
-            Delivery.alive(visitors.values(), env);
+            sendToNeighbours(ours, env);
+            BrowserSender.sendKeepAlive(visitors.values(), env);
             greeting = false;
-            wordNs = now + config.wordNs();
+            reportNs = now + config.wordNs();
         }
     }
 
     /** Sends all pending changes to browsers and peers. */
-    private void settle(Env<? super RoomOutput> env) {
+    private void flush(Env<? super RoomOutput> env) {
         for (Edit edit : edits) {
             // The author of an update already has it.
             Bytes update = RoomMessages.message(SYNC, SyncMessages.update(edit.update));
             send(visitors.values(), visitor -> visitor != edit.origin, update, env);
         }
         edits.clear();
-        List<Long> news = presences.takeNews();
-        if (!news.isEmpty()) {
+        List<Long> changedClients = presences.drainChanged();
+        if (!changedClients.isEmpty()) {
             // A client also receives its own state, because y-websocket closes a connection on which nothing arrives.
-            send(visitors.values(), any -> true, RoomMessages.awareness(presences.states(news)), env);
+            send(visitors.values(), any -> true, RoomMessages.awareness(presences.states(changedClients)), env);
             env.out(new RoomOutput.Changed());
         }
-        if (presences.hasGlimpses() && !resting) {
-            tellGlimpses(presences.takeGlimpsed(), env);
-            resting = true;
+        if (presences.hasEphemeralChanges() && !batching) {
+            sendEphemeral(presences.drainEphemeralChanged(), env);
+            batching = true;
             env.out(new RoomOutput.Rest());
         }
-        tellPeers(news.stream().filter(presences::isOurs).toList(), env);
-        if (doorsChanged) {
-            doorsChanged = false;
-            send(visitors.values(), visitor -> visitor.wantsDoors, RoomMessages.doors(doors()), env);
+        publishChanges(changedClients.stream().filter(presences::isLocal).toList(), env);
+        if (urlsChanged) {
+            urlsChanged = false;
+            send(visitors.values(), visitor -> visitor.wantsUrls, RoomMessages.urls(doors()), env);
         }
     }
 
-    private void tellNeighbours(List<Long> of, Env<? super RoomOutput> env) {
+    private void sendToNeighbours(List<Long> of, Env<? super RoomOutput> env) {
         neighbours.forEach((neighbour, near) -> {
-            near.owe(of);
-            tellGlimpses(neighbour, near, env);
+            near.markPending(of);
+            sendEphemeral(neighbour, near, env);
         });
     }
 
-    private void tellGlimpses(List<Long> of, Env<? super RoomOutput> env) {
+    private void sendEphemeral(List<Long> of, Env<? super RoomOutput> env) {
         for (Visitor visitor : visitors.values()) {
-            if (visitor.taker != null) {
-                visitor.taker.owe(of);
-                tellGlimpses(visitor, env);
+            if (visitor.window != null) {
+                visitor.window.markPending(of);
+                sendEphemeral(visitor, env);
             }
         }
-        if (!allNear()) {
-            of.stream().filter(presences::isOurs).forEach(untold::add);
+        if (!allDirect()) {
+            of.stream().filter(presences::isLocal).forEach(unpublished::add);
         }
     }
 
-    private void tellGlimpses(Visitor to, Env<? super RoomOutput> env) {
-        Map<Long, Bytes> latest = to.taker == null ? Map.of() : to.taker.next(presences, to.clients);
+    private void sendEphemeral(Visitor to, Env<? super RoomOutput> env) {
+        Map<Long, Bytes> latest = to.window == null ? Map.of() : to.window.next(presences, to.clients);
         if (!latest.isEmpty()) {
-            send(to, RoomMessages.glimpses(latest), env);
+            send(to, RoomMessages.ephemeral(latest), env);
         }
     }
 
-    private void tellGlimpses(PeerId to, Taker taker, Env<? super RoomOutput> env) {
-        Map<Long, Bytes> latest = taker.next(presences, Set.of());
+    private void sendEphemeral(PeerId to, EphemeralWindow window, Env<? super RoomOutput> env) {
+        Map<Long, Bytes> latest = window.next(presences, Set.of());
         if (!latest.isEmpty()) {
             ByteWriter out = new ByteWriter();
-            PeerWord.writeGlimpses(out, latest);
+            PresenceMessage.writeEphemeral(out, latest);
             env.out(new RoomOutput.Glimpse(to, Bytes.wrap(out.toBytes())));
         }
     }
@@ -529,7 +529,7 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
      * Returns whether all peers receive ephemeral updates directly. In the topic, every peer would verify and forward
      * each one.
      */
-    private boolean allNear() {
+    private boolean allDirect() {
         return neighbours.keySet().containsAll(members.keySet());
     }
 
@@ -537,36 +537,36 @@ public final class RoomMachine implements Machine<RoomInput, RoomOutput> {
      * Publishes states at once, but ephemeral updates only after the previous message has been sent. A slow network
      * then carries only the latest ones.
      */
-    private void tellPeers(List<Long> news, Env<? super RoomOutput> env) {
-        if (!news.isEmpty() || (!untold.isEmpty() && publishing <= 0)) {
-            Map<Long, Bytes> latest = presences.glimpses(untold);
-            untold.clear();
-            publish(presences.states(news), latest, env);
+    private void publishChanges(List<Long> changedClients, Env<? super RoomOutput> env) {
+        if (!changedClients.isEmpty() || (!unpublished.isEmpty() && publishing <= 0)) {
+            Map<Long, Bytes> latest = presences.ephemeralOf(unpublished);
+            unpublished.clear();
+            publish(presences.states(changedClients), latest, env);
         }
     }
 
     /** Publishes states in as many messages as the topic's size limit requires. */
     private void publish(List<ClientState> states, Map<Long, Bytes> glimpses, Env<? super RoomOutput> env) {
-        boolean somebody = !doors.isEmpty() || !presences.ours().isEmpty() || !states.isEmpty();
-        long silenceMs = somebody ? config.wordNs() * 5 / 2 / 1_000_000 : 0;
+        boolean active = !urls.isEmpty() || !presences.localClients().isEmpty() || !states.isEmpty();
+        long silenceMs = active ? config.wordNs() * 5 / 2 / 1_000_000 : 0;
         List<ClientState> part = new ArrayList<>();
         int bytes = 0;
         for (ClientState state : states) {
             int length = state.json() == null ? 0 : 3 * state.json().length();
-            if (bytes + length > WORD_BYTES_MAX) {
-                publish(new PeerWord(silenceMs, doors, part, Map.of()), env);
+            if (bytes + length > MESSAGE_BYTES_MAX) {
+                publish(new PresenceMessage(silenceMs, urls, part, Map.of()), env);
                 part = new ArrayList<>();
                 bytes = 0;
             }
             part.add(state);
             bytes += length;
         }
-        publish(new PeerWord(silenceMs, doors, part, glimpses), env);
+        publish(new PresenceMessage(silenceMs, urls, part, glimpses), env);
     }
 
-    private void publish(PeerWord word, Env<? super RoomOutput> env) {
+    private void publish(PresenceMessage presence, Env<? super RoomOutput> env) {
         publishing++;
-        env.out(new RoomOutput.Publish(word.encoded()));
+        env.out(new RoomOutput.Publish(presence.encoded()));
     }
 
     private static void refuse(RoomRefusal why, Env<? super RoomOutput> env) {

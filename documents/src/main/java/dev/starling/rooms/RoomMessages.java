@@ -26,16 +26,16 @@ final class RoomMessages {
         return Bytes.wrap(out.toBytes());
     }
 
-    static Bytes glimpses(Map<Long, Bytes> glimpses) {
+    static Bytes ephemeral(Map<Long, Bytes> glimpses) {
         ByteWriter out = new ByteWriter();
-        out.varUint(RoomMachine.GLIMPSE);
-        PeerWord.writeGlimpses(out, glimpses);
+        out.varUint(RoomMachine.EPHEMERAL);
+        PresenceMessage.writeEphemeral(out, glimpses);
         return Bytes.wrap(out.toBytes());
     }
 
-    static Bytes doors(List<String> all) {
+    static Bytes urls(List<String> all) {
         ByteWriter out = new ByteWriter();
-        out.varUint(RoomMachine.DOORS);
+        out.varUint(RoomMachine.URLS);
         out.varUint(all.size());
         all.forEach(out::string);
         return Bytes.wrap(out.toBytes());

@@ -47,7 +47,7 @@ public final class SignalMachine implements Machine<SignalInput, SignalOutput> {
     @Override
     public void handle(SignalInput input, Env<? super SignalOutput> env) {
         switch (input) {
-            case SignalInput.Said(long visitor, String text) -> said(visitor, text, env);
+            case SignalInput.Said(long visitor, String text) -> onBrowserMessage(visitor, text, env);
             case SignalInput.Left(long visitor) ->
                 List.copyOf(rooms.keySet()).forEach(room -> leave(visitor, room, env));
             case SignalInput.Joined(String room) ->
@@ -56,7 +56,7 @@ public final class SignalMachine implements Machine<SignalInput, SignalOutput> {
                         .forEach(first -> env.out(new SignalOutput.Publish(room, first)));
             case SignalInput.Heard(String room, String text) -> {
                 if (parse(text) instanceof Map<?, ?> message) {
-                    spread(room, message, env);
+                    broadcast(room, message, env);
                 }
             }
         }
@@ -70,7 +70,7 @@ public final class SignalMachine implements Machine<SignalInput, SignalOutput> {
         }
     }
 
-    private void said(long visitor, String text, Env<? super SignalOutput> env) {
+    private void onBrowserMessage(long visitor, String text, Env<? super SignalOutput> env) {
         if (text.length() > TEXT_CHARS_MAX) {
             env.out(new SignalOutput.Refused(RoomRefusal.STATE_TOO_LONG));
             return;
@@ -88,7 +88,7 @@ public final class SignalMachine implements Machine<SignalInput, SignalOutput> {
                     if (text.length() <= FIRST_CHARS_MAX) {
                         rooms.get(room).replace(visitor, "", text);
                     }
-                    spread(room, message, env);
+                    broadcast(room, message, env);
                     env.out(new SignalOutput.Publish(room, text));
                 }
             }
@@ -135,12 +135,12 @@ public final class SignalMachine implements Machine<SignalInput, SignalOutput> {
     }
 
     /** Sends a message to all browsers in the room, including its author, with their number in the field "clients". */
-    private void spread(String room, Map<?, ?> message, Env<? super SignalOutput> env) {
+    private void broadcast(String room, Map<?, ?> message, Env<? super SignalOutput> env) {
         Map<Long, String> present = rooms.get(room);
         if (present != null) {
-            Map<Object, @Nullable Object> told = new LinkedHashMap<>(message);
-            told.put("clients", (long) present.size());
-            env.out(new SignalOutput.Send(List.copyOf(present.keySet()), Json.write(told)));
+            Map<Object, @Nullable Object> forwarded = new LinkedHashMap<>(message);
+            forwarded.put("clients", (long) present.size());
+            env.out(new SignalOutput.Send(List.copyOf(present.keySet()), Json.write(forwarded)));
         }
     }
 }

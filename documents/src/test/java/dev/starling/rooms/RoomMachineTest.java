@@ -97,10 +97,10 @@ class RoomMachineTest {
                 .toList();
     }
 
-    private List<PeerWord> published() {
+    private List<PresenceMessage> published() {
         return out.stream()
                 .filter(RoomOutput.Publish.class::isInstance)
-                .map(output -> PeerWord.read(((RoomOutput.Publish) output).word()))
+                .map(output -> PresenceMessage.read(((RoomOutput.Publish) output).word()))
                 .toList();
     }
 
@@ -112,7 +112,7 @@ class RoomMachineTest {
     }
 
     private void heard(long silenceMs, ClientState... states) {
-        give(new RoomInput.Heard(OTHER, new PeerWord(silenceMs, List.of(), List.of(states), Map.of()).encoded()));
+        give(new RoomInput.Heard(OTHER, new PresenceMessage(silenceMs, List.of(), List.of(states), Map.of()).encoded()));
     }
 
     private void writes(long visitor, byte[] update) {
@@ -299,7 +299,7 @@ class RoomMachineTest {
         assertThat(sentTo(3)).isEmpty();
         assertThat(published()).singleElement().satisfies(word -> {
             assertThat(word.states()).isEmpty();
-            assertThat(word.glimpses()).containsEntry(10L, Bytes.fromHex("0102030405"));
+            assertThat(word.ephemeral()).containsEntry(10L, Bytes.fromHex("0102030405"));
         });
         slow = true;
         say(1, "40 0102030406");
@@ -316,7 +316,7 @@ class RoomMachineTest {
         assertThat(published())
                 .singleElement()
                 .satisfies(word ->
-                        assertThat(word.glimpses()).containsExactly(Map.entry(10L, Bytes.fromHex("0102030408"))));
+                        assertThat(word.ephemeral()).containsExactly(Map.entry(10L, Bytes.fromHex("0102030408"))));
         say(1, "40" + "00".repeat(65));
         assertThat(refused()).containsExactly(RoomRefusal.STATE_TOO_LONG);
     }
@@ -325,7 +325,7 @@ class RoomMachineTest {
     private List<Map<Long, Bytes>> glimpsed() {
         return out.stream()
                 .filter(RoomOutput.Glimpse.class::isInstance)
-                .map(output -> PeerWord.readGlimpses(
+                .map(output -> PresenceMessage.readEphemeral(
                         new ByteReader(((RoomOutput.Glimpse) output).glimpses().toArray())))
                 .toList();
     }
@@ -350,7 +350,7 @@ class RoomMachineTest {
         say(1, "40 06");
         assertThat(published())
                 .singleElement()
-                .satisfies(word -> assertThat(word.glimpses()).containsEntry(10L, Bytes.fromHex("06")));
+                .satisfies(word -> assertThat(word.ephemeral()).containsEntry(10L, Bytes.fromHex("06")));
     }
 
     @Test
@@ -379,7 +379,7 @@ class RoomMachineTest {
         heard(5_000, new ClientState(30, 1, "{}"));
         give(new RoomInput.Glimpsed(OTHER, Bytes.fromHex("011e0102")));
         assertThat(sentTo(1)).containsExactly("40" + "01" + "1e" + "01" + "02");
-        Bytes late = new PeerWord(5_000, List.of(), List.of(), Map.of(30L, Bytes.fromHex("01"))).encoded();
+        Bytes late = new PresenceMessage(5_000, List.of(), List.of(), Map.of(30L, Bytes.fromHex("01"))).encoded();
         give(new RoomInput.Heard(OTHER, late));
         assertThat(sentTo(1)).isEmpty();
         give(new RoomInput.Glimpsed(OTHER, Bytes.EMPTY));
@@ -396,11 +396,11 @@ class RoomMachineTest {
         give(new RoomInput.Doors(List.of("http://127.0.0.1:8800")));
         give(new RoomInput.Heard(
                 OTHER,
-                new PeerWord(5_000, List.of("http://127.0.0.1:8801", "javascript:alert(1)"), List.of(), Map.of())
+                new PresenceMessage(5_000, List.of("http://127.0.0.1:8801", "javascript:alert(1)"), List.of(), Map.of())
                         .encoded()));
         assertThat(room.doors()).containsExactly("http://127.0.0.1:8800", "http://127.0.0.1:8801");
         ByteReader told = new ByteReader(Bytes.fromHex(sentTo(1).getLast()).toArray());
-        assertThat(told.varUint()).isEqualTo(RoomMachine.DOORS);
+        assertThat(told.varUint()).isEqualTo(RoomMachine.URLS);
         assertThat(told.count()).isEqualTo(2);
         assertThat(told.string()).isEqualTo("http://127.0.0.1:8800");
     }

@@ -12,28 +12,28 @@ import java.util.Map;
  * The message in which a peer reports its local clients to the other peers of a room.
  *
  * @param silenceMs the silence after which the sender counts as gone, or 0 if it has no clients
- * @param doors the URLs at which browsers reach the sender
+ * @param urls the URLs at which browsers reach the sender
  * @param states the awareness states of its clients
- * @param glimpses the ephemeral updates, by client
+ * @param ephemeral the ephemeral updates, by client
  */
-record PeerWord(long silenceMs, List<String> doors, List<ClientState> states, Map<Long, Bytes> glimpses) {
+record PresenceMessage(long silenceMs, List<String> urls, List<ClientState> states, Map<Long, Bytes> ephemeral) {
     private static final int VERSION = 1;
-    private static final int DOORS_MAX = 8;
+    private static final int URLS_MAX = 8;
 
     Bytes encoded() {
         ByteWriter out = new ByteWriter();
         out.varUint(VERSION);
         out.varUint(silenceMs);
-        out.varUint(doors.size());
-        doors.forEach(out::string);
+        out.varUint(urls.size());
+        urls.forEach(out::string);
         ClientState.write(out, states);
-        writeGlimpses(out, glimpses);
+        writeEphemeral(out, ephemeral);
         return Bytes.wrap(out.toBytes());
     }
 
-    static void writeGlimpses(ByteWriter out, Map<Long, Bytes> glimpses) {
-        out.varUint(glimpses.size());
-        glimpses.forEach((client, glimpse) -> {
+    static void writeEphemeral(ByteWriter out, Map<Long, Bytes> ephemeral) {
+        out.varUint(ephemeral.size());
+        ephemeral.forEach((client, glimpse) -> {
             out.varUint(client);
             out.block(glimpse.shared());
         });
@@ -44,22 +44,22 @@ record PeerWord(long silenceMs, List<String> doors, List<ClientState> states, Ma
      *
      * @throws dev.starling.document.wire.MalformedUpdate if it is invalid
      */
-    static PeerWord read(Bytes word) {
-        ByteReader in = new ByteReader(word.shared());
+    static PresenceMessage read(Bytes encoded) {
+        ByteReader in = new ByteReader(encoded.shared());
         if (in.varUint() != VERSION) {
             // A message of a newer version is treated as empty.
-            return new PeerWord(0, List.of(), List.of(), Map.of());
+            return new PresenceMessage(0, List.of(), List.of(), Map.of());
         }
         long silenceMs = in.varUint();
-        List<String> doors = new ArrayList<>();
+        List<String> urls = new ArrayList<>();
         for (int left = in.count(); left > 0; left--) {
-            String door = in.string();
-            if (doors.size() < DOORS_MAX && Door.isOne(door)) {
-                doors.add(door);
+            String url = in.string();
+            if (urls.size() < URLS_MAX && PeerUrl.isValid(url)) {
+                urls.add(url);
             }
         }
         List<ClientState> states = ClientState.read(in);
-        return new PeerWord(silenceMs, doors, states, readGlimpses(in));
+        return new PresenceMessage(silenceMs, urls, states, readEphemeral(in));
     }
 
     /**
@@ -67,11 +67,11 @@ record PeerWord(long silenceMs, List<String> doors, List<ClientState> states, Ma
      *
      * @throws dev.starling.document.wire.MalformedUpdate if they are invalid
      */
-    static Map<Long, Bytes> readGlimpses(ByteReader in) {
-        Map<Long, Bytes> glimpses = new LinkedHashMap<>();
+    static Map<Long, Bytes> readEphemeral(ByteReader in) {
+        Map<Long, Bytes> ephemeral = new LinkedHashMap<>();
         for (int left = in.count(); left > 0; left--) {
-            glimpses.put(in.varUint(), Bytes.wrap(in.block()));
+            ephemeral.put(in.varUint(), Bytes.wrap(in.block()));
         }
-        return glimpses;
+        return ephemeral;
     }
 }

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The table of a room's clients: each one's state, the source that may update it, and whether it has unsent changes.
  */
-final class Presences {
+final class PresenceTable {
     /** The time for which a departure is remembered, because older updates about that client may still be in flight. */
     private static final long REMEMBERED_NS = 60_000_000_000L;
 
     /** The result of applying an update about a client. */
-    enum Taken {
+    enum Result {
         NEWS,
         KNOWN,
         /** The client left at a later clock, so the sender must announce it again with a higher one. */
@@ -35,58 +35,58 @@ final class Presences {
         @Nullable
         String json;
 
-        Voice voice;
-        Bytes glimpse = Bytes.EMPTY;
+        PresenceSource source;
+        Bytes ephemeral = Bytes.EMPTY;
         long goneNs;
         /** The time until which another peer's report of this client is valid. */
-        long vouchedUntilNs;
+        long validUntilNs;
 
-        Presence(Voice voice) {
-            this.voice = voice;
+        Presence(PresenceSource source) {
+            this.source = source;
         }
     }
 
     private final int clientsMax;
     private final Map<Long, Presence> all = new LinkedHashMap<>();
-    private final Set<Long> news = new LinkedHashSet<>();
-    private final Set<Long> glimpsed = new LinkedHashSet<>();
+    private final Set<Long> changed = new LinkedHashSet<>();
+    private final Set<Long> ephemeralChanged = new LinkedHashSet<>();
 
-    Presences(int clientsMax) {
+    PresenceTable(int clientsMax) {
         this.clientsMax = clientsMax;
     }
 
     /** Applies a source's update about a client. */
-    Taken take(ClientState said, Voice by, long nowNs) {
-        Presence known = all.get(said.client());
+    Result apply(ClientState update, PresenceSource by, long nowNs) {
+        Presence known = all.get(update.client());
         if (known == null) {
-            if (said.json() == null) {
-                return Taken.KNOWN;
+            if (update.json() == null) {
+                return Result.KNOWN;
             }
             if (all.size() >= clientsMax) {
-                return Taken.FULL;
+                return Result.FULL;
             }
             known = new Presence(by);
-            all.put(said.client(), known);
+            all.put(update.client(), known);
         } else if (known.json == null) {
-            if (said.json() == null || said.clock() <= known.clock) {
-                return said.json() == null ? Taken.KNOWN : Taken.GONE_SINCE;
+            if (update.json() == null || update.clock() <= known.clock) {
+                return update.json() == null ? Result.KNOWN : Result.GONE_SINCE;
             }
-        } else if (known.voice != by && !mayTakeOver(known, said, by)) {
+        } else if (known.source != by && !mayTakeOver(known, update, by)) {
             // Browsers echo the states of other clients, which is not an error.
-            return said.clock() <= known.clock && said.json() != null ? Taken.KNOWN : Taken.NOT_THEIRS;
-        } else if (said.clock() < known.clock || (said.clock() == known.clock && said.json() != null)) {
-            known.voice = by;
-            return Taken.KNOWN;
+            return update.clock() <= known.clock && update.json() != null ? Result.KNOWN : Result.NOT_THEIRS;
+        } else if (update.clock() < known.clock || (update.clock() == known.clock && update.json() != null)) {
+            known.source = by;
+            return Result.KNOWN;
         }
-        known.voice = by;
-        known.clock = said.clock();
-        known.json = said.json();
-        if (said.json() == null) {
+        known.source = by;
+        known.clock = update.clock();
+        known.json = update.json();
+        if (update.json() == null) {
             known.goneNs = nowNs;
-            known.glimpse = Bytes.EMPTY;
+            known.ephemeral = Bytes.EMPTY;
         }
-        news.add(said.client());
-        return Taken.NEWS;
+        changed.add(update.client());
+        return Result.NEWS;
     }
 
     /**
@@ -94,33 +94,33 @@ final class Presences {
      * another peer, before the old connection is known to be dead. Its own state is then the first one that it sends;
      * any later one may be an echo. A remote peer needs a higher clock to take over a local client.
      */
-    private static boolean mayTakeOver(Presence known, ClientState said, Voice by) {
-        return said.json() != null
+    private static boolean mayTakeOver(Presence known, ClientState update, PresenceSource by) {
+        return update.json() != null
                 && switch (by) {
-                    case Voice.Own own -> true;
-                    case Voice.Visitor visitor ->
-                        visitor.clients.isEmpty() && said.clock() >= known.clock + (visitor.answered ? 1 : 0);
-                    case Voice.Member member ->
-                        known.voice instanceof Voice.Member ? said.clock() >= known.clock : said.clock() > known.clock;
+                    case PresenceSource.Own own -> true;
+                    case PresenceSource.Visitor visitor ->
+                        visitor.clients.isEmpty() && update.clock() >= known.clock + (visitor.answered ? 1 : 0);
+                    case PresenceSource.Member member ->
+                        known.source instanceof PresenceSource.Member ? update.clock() >= known.clock : update.clock() > known.clock;
                 };
     }
 
     /** Removes all clients of a source that has gone. */
-    void gone(Voice voice, long nowNs) {
-        end(presence -> presence.voice == voice, nowNs);
+    void removeSource(PresenceSource source, long nowNs) {
+        end(presence -> presence.source == source, nowNs);
     }
 
     /** Extends a client's lifetime, if the peer that reported it is its source. */
-    void vouched(long client, Voice.Member by, long untilNs) {
+    void refresh(long client, PresenceSource.Member by, long untilNs) {
         Presence presence = all.get(client);
-        if (presence != null && presence.voice == by) {
-            presence.vouchedUntilNs = untilNs;
+        if (presence != null && presence.source == by) {
+            presence.validUntilNs = untilNs;
         }
     }
 
     /** Removes remote clients that their peer no longer reports. A departure is sent only once and may be lost. */
     void expire(long nowNs) {
-        end(presence -> presence.voice instanceof Voice.Member && nowNs >= presence.vouchedUntilNs, nowNs);
+        end(presence -> presence.source instanceof PresenceSource.Member && nowNs >= presence.validUntilNs, nowNs);
     }
 
     private void end(Predicate<Presence> isGone, long nowNs) {
@@ -128,20 +128,20 @@ final class Presences {
             if (presence.json != null && isGone.test(presence)) {
                 presence.json = null;
                 presence.goneNs = nowNs;
-                presence.glimpse = Bytes.EMPTY;
-                news.add(client);
+                presence.ephemeral = Bytes.EMPTY;
+                changed.add(client);
             }
         });
     }
 
     /** Stores a client's ephemeral update, and returns whether it is new. */
-    boolean glimpse(long client, Voice by, Bytes glimpse) {
+    boolean setEphemeral(long client, PresenceSource by, Bytes ephemeral) {
         Presence presence = all.get(client);
-        if (presence == null || presence.voice != by || presence.json == null || presence.glimpse.equals(glimpse)) {
+        if (presence == null || presence.source != by || presence.json == null || presence.ephemeral.equals(ephemeral)) {
             return false;
         }
-        presence.glimpse = glimpse;
-        glimpsed.add(client);
+        presence.ephemeral = ephemeral;
+        ephemeralChanged.add(client);
         return true;
     }
 
@@ -149,32 +149,32 @@ final class Presences {
         all.values().removeIf(presence -> presence.json == null && nowNs - presence.goneNs > REMEMBERED_NS);
     }
 
-    boolean hasNews() {
-        return !news.isEmpty();
+    boolean hasChanges() {
+        return !changed.isEmpty();
     }
 
-    boolean hasGlimpses() {
-        return !glimpsed.isEmpty();
+    boolean hasEphemeralChanges() {
+        return !ephemeralChanged.isEmpty();
     }
 
     /** Returns and clears the clients whose state has changed. */
-    List<Long> takeNews() {
-        List<Long> taken = List.copyOf(news);
-        news.clear();
+    List<Long> drainChanged() {
+        List<Long> taken = List.copyOf(changed);
+        changed.clear();
         return taken;
     }
 
     /** Returns and clears the clients that have a new ephemeral update. */
-    List<Long> takeGlimpsed() {
-        List<Long> taken = glimpsed.stream().filter(all::containsKey).toList();
-        glimpsed.clear();
+    List<Long> drainEphemeralChanged() {
+        List<Long> taken = ephemeralChanged.stream().filter(all::containsKey).toList();
+        ephemeralChanged.clear();
         return taken;
     }
 
     @Nullable
-    Voice voice(long client) {
+    PresenceSource sourceOf(long client) {
         Presence presence = all.get(client);
-        return presence == null ? null : presence.voice;
+        return presence == null ? null : presence.source;
     }
 
     ClientState state(long client) {
@@ -191,12 +191,12 @@ final class Presences {
         return presence == null ? 0 : presence.clock;
     }
 
-    Map<Long, Bytes> glimpses(Collection<Long> clients) {
+    Map<Long, Bytes> ephemeralOf(Collection<Long> clients) {
         Map<Long, Bytes> glimpses = new LinkedHashMap<>();
         for (Long client : clients) {
             Presence presence = all.get(client);
-            if (presence != null && !presence.glimpse.isEmpty()) {
-                glimpses.put(client, presence.glimpse);
+            if (presence != null && !presence.ephemeral.isEmpty()) {
+                glimpses.put(client, presence.ephemeral);
             }
         }
         return glimpses;
@@ -214,11 +214,11 @@ final class Presences {
     }
 
     /** Returns the clients of this peer, which it reports to the other peers. */
-    List<Long> ours() {
-        return present().stream().filter(this::isOurs).toList();
+    List<Long> localClients() {
+        return present().stream().filter(this::isLocal).toList();
     }
 
-    boolean isOurs(long client) {
-        return !(voice(client) instanceof Voice.Member);
+    boolean isLocal(long client) {
+        return !(sourceOf(client) instanceof PresenceSource.Member);
     }
 }

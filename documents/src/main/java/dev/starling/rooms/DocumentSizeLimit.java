@@ -9,7 +9,7 @@ import dev.starling.document.wire.ByteReader;
  * Limits the size to which browsers may grow a document. It adds up the sizes of updates, and encodes the document to
  * measure it only when that sum exceeds the limit.
  */
-final class LengthLimit {
+final class DocumentSizeLimit {
     private static final long UNKNOWN = Integer.MAX_VALUE;
     /**
      * The document may exceed the limit by one part in this number, so that a nearly full room is not measured at every
@@ -22,14 +22,14 @@ final class LengthLimit {
     private long bytes = UNKNOWN;
     private long measured = UNKNOWN;
 
-    LengthLimit(Document document, int bytesMax) {
+    DocumentSizeLimit(Document document, int bytesMax) {
         this.document = document;
         this.bytesMax = bytesMax;
         document.onUpdate((update, origin) -> bytes += update.length);
     }
 
     /** Returns whether a sync message fits. Known content and deletions need no space. */
-    boolean takes(Bytes message) {
+    boolean allows(Bytes message) {
         if (bytes + message.length() <= bytesMax) {
             return true;
         }

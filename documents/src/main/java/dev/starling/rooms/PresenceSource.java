@@ -7,14 +7,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The source through which a client is in a room. Only that source may update the client's state. */
-sealed interface Voice {
+sealed interface PresenceSource {
     /** The local application. */
-    enum Own implements Voice {
+    enum Own implements PresenceSource {
         APPLICATION
     }
 
     /** A browser that is connected to this peer. */
-    final class Visitor implements Voice {
+    final class Visitor implements PresenceSource {
         final long number;
         final Set<Long> clients = new LinkedHashSet<>();
         /**
@@ -23,16 +23,16 @@ sealed interface Voice {
         boolean answered;
 
         /** Whether the browser receives the URLs of the room's peers. */
-        boolean wantsDoors;
+        boolean wantsUrls;
 
         /** Whether the browser receives long messages in fragments. */
-        boolean takesPieces;
+        boolean acceptsFragments;
 
         /**
          * Present once the browser has requested ephemeral updates, which plain {@code y-websocket} clients never do.
          */
         @Nullable
-        Taker taker;
+        EphemeralWindow window;
 
         Visitor(long number) {
             this.number = number;
@@ -40,14 +40,14 @@ sealed interface Voice {
     }
 
     /** A remote peer. */
-    final class Member implements Voice {
+    final class Member implements PresenceSource {
         final PeerId peer;
-        List<String> doors = List.of();
+        List<String> urls = List.of();
         long silentFromNs;
         /**
          * Whether its ephemeral updates arrive on a direct stream. Those in the topic are then older, and are ignored.
          */
-        boolean beside;
+        boolean direct;
 
         Member(PeerId peer) {
             this.peer = peer;

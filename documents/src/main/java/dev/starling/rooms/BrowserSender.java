@@ -3,7 +3,7 @@ package dev.starling.rooms;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.document.wire.ByteWriter;
-import dev.starling.rooms.Voice.Visitor;
+import dev.starling.rooms.PresenceSource.Visitor;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
@@ -12,10 +12,10 @@ import java.util.function.Predicate;
  * Sends messages to browsers. A page sees only complete WebSocket messages and cannot distinguish a long one from a
  * dead peer, so it may request fragments.
  */
-final class Delivery {
+final class BrowserSender {
     private static final int PIECE_BYTES = 16 << 10;
 
-    private Delivery() {}
+    private BrowserSender() {}
 
     static void send(Visitor to, Bytes message, Env<? super RoomOutput> env) {
         if (message.length() <= PIECE_BYTES) {
@@ -26,7 +26,7 @@ final class Delivery {
     }
 
     static void send(Collection<Visitor> all, Predicate<Visitor> which, Bytes message, Env<? super RoomOutput> env) {
-        Predicate<Visitor> inPieces = visitor -> visitor.takesPieces && message.length() > PIECE_BYTES;
+        Predicate<Visitor> inPieces = visitor -> visitor.acceptsFragments && message.length() > PIECE_BYTES;
         List<Long> whole = numbers(all, which.and(inPieces.negate()));
         if (!whole.isEmpty()) {
             env.out(new RoomOutput.Send(whole, message));
@@ -42,8 +42,8 @@ final class Delivery {
      * Sends an unsolicited keep-alive. A page cannot probe the peer itself, because its probe would wait behind any
      * long upload.
      */
-    static void alive(Collection<Visitor> all, Env<? super RoomOutput> env) {
-        send(all, visitor -> visitor.takesPieces, piece(Bytes.EMPTY, false), env);
+    static void sendKeepAlive(Collection<Visitor> all, Env<? super RoomOutput> env) {
+        send(all, visitor -> visitor.acceptsFragments, piece(Bytes.EMPTY, false), env);
     }
 
     private static List<Long> numbers(Collection<Visitor> all, Predicate<Visitor> which) {
