@@ -25,7 +25,7 @@ final class CipherState {
     }
 
     /** Encrypts {@code length} bytes of {@code in} into {@code out}, and returns the length including the tag. */
-    int encryptWithAd(byte[] ad, byte[] in, int from, int length, byte[] out, int to) throws NoiseFailure {
+    int encryptWithAd(byte[] ad, byte[] in, int from, int length, byte[] out, int to) throws NoiseException {
         return aead.seal(nextNonce(), ad, in, from, length, out, to);
     }
 
@@ -33,18 +33,18 @@ final class CipherState {
      * Decrypts {@code length} bytes of {@code in}, including the tag, into {@code out}, and returns the length of the
      * plaintext.
      */
-    int decryptWithAd(byte[] ad, byte[] in, int from, int length, byte[] out, int to) throws NoiseFailure {
+    int decryptWithAd(byte[] ad, byte[] in, int from, int length, byte[] out, int to) throws NoiseException {
         long nonce = nextNonce();
         int plain = aead.open(nonce, ad, in, from, length, out, to);
         if (plain < 0) {
-            throw new NoiseFailure("bad-mac", "message " + nonce + " of " + length + " bytes failed authentication");
+            throw new NoiseException("bad-mac", "message " + nonce + " of " + length + " bytes failed authentication");
         }
         return plain;
     }
 
-    private long nextNonce() throws NoiseFailure {
+    private long nextNonce() throws NoiseException {
         if (n >= messagesMax) {
-            throw new NoiseFailure("nonces-exhausted", "the key has reached its limit of " + n + " messages");
+            throw new NoiseException("nonces-exhausted", "the key has reached its limit of " + n + " messages");
         }
         return n++;
     }

@@ -12,7 +12,7 @@ import java.util.Arrays;
 final class FrameReader {
     private static final int CAPACITY_BYTES_MIN = 64;
     /** The buffer is retained between frames only if it is larger than this. */
-    private static final int KEPT_BYTES_MIN = 4096;
+    private static final int RETAINED_BYTES_MIN = 4096;
 
     private static final byte[] NOTHING = {};
 
@@ -21,7 +21,7 @@ final class FrameReader {
     private final int bodyAt;
 
     private byte[] partial = NOTHING;
-    private int have;
+    private int buffered;
     private boolean inBody;
     /** The body length of the frame whose header has been read. */
     private int announced;
@@ -53,35 +53,35 @@ final class FrameReader {
      *
      * @return false if {@code data} has been consumed and more bytes are needed
      */
-    boolean next(ByteBuffer data, int lengthMin, int lengthMax) throws ChannelFailure {
+    boolean next(ByteBuffer data, int lengthMin, int lengthMax) throws SecureChannelException {
         if (!midFrame() && !data.hasRemaining()) {
-            letGo();
+            releaseIfSmall();
             return false;
         }
         if (!inBody) {
-            if (have == 0 && shownInPlace(data, lengthMin, lengthMax)) {
+            if (buffered == 0 && exposeInPlace(data, lengthMin, lengthMax)) {
                 return true;
             }
-            take(data, headerBytes);
-            if (have < headerBytes) {
+            fill(data, headerBytes);
+            if (buffered < headerBytes) {
                 return false;
             }
             announced = checked(length(partial[headerBytes - 2], partial[headerBytes - 1]), lengthMin, lengthMax);
             inBody = true;
-            have = bodyAt;
+            buffered = bodyAt;
         }
-        take(data, bodyAt + announced);
-        if (have < bodyAt + announced) {
+        fill(data, bodyAt + announced);
+        if (buffered < bodyAt + announced) {
             return false;
         }
-        show(partial, bodyAt, announced);
-        have = 0;
+        expose(partial, bodyAt, announced);
+        buffered = 0;
         inBody = false;
         return true;
     }
 
     /** Exposes the next frame without copying, if it is complete in an array-backed buffer. */
-    private boolean shownInPlace(ByteBuffer data, int lengthMin, int lengthMax) throws ChannelFailure {
+    private boolean exposeInPlace(ByteBuffer data, int lengthMin, int lengthMax) throws SecureChannelException {
         if (bodyAt == 0 || !data.hasArray() || data.remaining() < headerBytes) {
             return false;
         }
@@ -90,7 +90,7 @@ final class FrameReader {
         if (data.remaining() - headerBytes < bytes) {
             return false;
         }
-        show(data.array(), data.arrayOffset() + data.position() + headerBytes, bytes);
+        expose(data.array(), data.arrayOffset() + data.position() + headerBytes, bytes);
         data.position(data.position() + headerBytes + bytes);
         return true;
     }
@@ -100,41 +100,41 @@ final class FrameReader {
         return (high & 0xff) << 8 | (low & 0xff);
     }
 
-    private static int checked(int announced, int lengthMin, int lengthMax) throws ChannelFailure {
+    private static int checked(int announced, int lengthMin, int lengthMax) throws SecureChannelException {
         if (announced < lengthMin) {
-            throw new ChannelFailure(
+            throw new SecureChannelException(
                     "frame-too-short", "received a frame of " + announced + " bytes; the minimum is " + lengthMin);
         }
         if (announced > lengthMax) {
-            throw new ChannelFailure(
+            throw new SecureChannelException(
                     "frame-too-long", "received a frame of " + announced + " bytes; the maximum is " + lengthMax);
         }
         return announced;
     }
 
-    private void take(ByteBuffer data, int wanted) {
-        int count = Math.min(wanted - have, data.remaining());
+    private void fill(ByteBuffer data, int wanted) {
+        int count = Math.min(wanted - buffered, data.remaining());
         if (count <= 0) {
             return;
         }
-        if (have + count > partial.length) {
-            int capacity = Math.max(CAPACITY_BYTES_MIN, Math.max(have + count, 2 * partial.length));
+        if (buffered + count > partial.length) {
+            int capacity = Math.max(CAPACITY_BYTES_MIN, Math.max(buffered + count, 2 * partial.length));
             partial = Arrays.copyOf(partial, Math.min(capacity, headerBytes + 0xffff));
         }
-        data.get(partial, have, count);
-        have += count;
+        data.get(partial, buffered, count);
+        buffered += count;
     }
 
     /**
      * Releases a small buffer, so that an idle connection holds no memory. A busy connection reuses its large buffer.
      */
-    private void letGo() {
-        if (partial.length <= KEPT_BYTES_MIN) {
-            rest();
+    private void releaseIfSmall() {
+        if (partial.length <= RETAINED_BYTES_MIN) {
+            releaseBuffer();
         }
     }
 
-    private void show(byte[] in, int at, int bytes) {
+    private void expose(byte[] in, int at, int bytes) {
         array = in;
         from = at;
         length = bytes;
@@ -142,7 +142,7 @@ final class FrameReader {
 
     /** Returns whether an incomplete frame has been received. */
     boolean midFrame() {
-        return inBody || have > 0;
+        return inBody || buffered > 0;
     }
 
     /**
@@ -162,7 +162,7 @@ final class FrameReader {
     }
 
     /** Releases the reassembly buffer, unless it holds an incomplete frame. */
-    void rest() {
+    void releaseBuffer() {
         if (!midFrame()) {
             partial = NOTHING;
             array = NOTHING;

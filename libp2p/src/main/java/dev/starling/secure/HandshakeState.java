@@ -56,7 +56,7 @@ final class HandshakeState {
     }
 
     /** Returns our next handshake message, with the given payload. */
-    byte[] writeMessage(byte[] payload) throws NoiseFailure {
+    byte[] writeMessage(byte[] payload) throws NoiseException {
         ByteArrayOutputStream out = new ByteArrayOutputStream(128 + payload.length);
         for (Token token : XX.get(messages)) {
             switch (token) {
@@ -75,7 +75,7 @@ final class HandshakeState {
     }
 
     /** Processes the remote peer's next handshake message, and returns its payload. */
-    byte[] readMessage(byte[] message) throws NoiseFailure {
+    byte[] readMessage(byte[] message) throws NoiseException {
         int at = 0;
         for (Token token : XX.get(messages)) {
             switch (token) {
@@ -97,9 +97,9 @@ final class HandshakeState {
         return payload;
     }
 
-    private static byte[] take(byte[] message, int at, int length) throws NoiseFailure {
+    private static byte[] take(byte[] message, int at, int length) throws NoiseException {
         if (length > message.length - at) {
-            throw new NoiseFailure(
+            throw new NoiseException(
                     "frame-too-short", "the handshake message of " + message.length + " bytes is too short");
         }
         return Arrays.copyOfRange(message, at, at + length);
@@ -109,7 +109,7 @@ final class HandshakeState {
      * Performs the Diffie-Hellman operation of a token. The token's first letter names the initiator's key, and the
      * second the responder's.
      */
-    private void mixDh(Token token) throws NoiseFailure {
+    private void mixDh(Token token) throws NoiseException {
         boolean localStatic = token == (initiator ? Token.SE : Token.ES);
         boolean remoteIsStatic = token == (initiator ? Token.ES : Token.SE);
         byte[] remote = remoteIsStatic ? remoteStatic : remoteEphemeral;
@@ -118,7 +118,7 @@ final class HandshakeState {
         }
         byte[] shared = new byte[X25519.KEY_BYTES];
         if (!X25519.agree(localStatic ? staticSecret : ephemeralSecret, remote, shared)) {
-            throw new NoiseFailure("zero-dh", "the remote peer sent a public key of small order");
+            throw new NoiseException("zero-dh", "the remote peer sent a public key of small order");
         }
         symmetric.mixKey(shared);
         Arrays.fill(shared, (byte) 0);

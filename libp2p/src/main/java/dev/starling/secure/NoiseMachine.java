@@ -58,7 +58,7 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
     private long deadlineNs = Env.NEVER;
     private @Nullable NoiseStaticKey staticKey;
     private @Nullable HandshakeState handshake;
-    private @Nullable Transport transport;
+    private @Nullable NoiseTransport transport;
 
     /** Creates the machine for one connection. */
     public NoiseMachine(NoiseSetup setup) {
@@ -84,14 +84,14 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
                 case LayerInput.EndAbove() -> {} // Noise has no close notification.
                 case LayerInput.Tick() -> tick(env);
             }
-        } catch (ChannelFailure failure) {
+        } catch (SecureChannelException failure) {
             fail(failure, env);
         }
     }
 
-    private void begin(Env<? super LayerOutput<Secured>> env) throws NoiseFailure {
+    private void begin(Env<? super LayerOutput<Secured>> env) throws NoiseException {
         if (stage != Stage.NEW) {
-            throw new NoiseFailure("out-of-order", "the handshake has already begun");
+            throw new NoiseException("out-of-order", "the handshake has already begun");
         }
         deadlineNs = env.nowNs() + setup.limits().handshakeNs();
         NoiseStaticKey key = setup.staticKey().orElseGet(() -> NoiseStaticKey.make(setup.identity(), env.random()));
@@ -111,15 +111,15 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
         return secret;
     }
 
-    private void fromBelow(ByteBuffer data, Env<? super LayerOutput<Secured>> env) throws ChannelFailure {
+    private void fromBelow(ByteBuffer data, Env<? super LayerOutput<Secured>> env) throws SecureChannelException {
         if (stage == Stage.NEW || ended) {
-            throw new NoiseFailure("out-of-order", "received data before Begin or after the end of the stream");
+            throw new NoiseException("out-of-order", "received data before Begin or after the end of the stream");
         }
         while (stage != Stage.FAILED && frames.next(data, lengthMin(), lengthMax())) {
             if (transport != null) {
                 transport.receive(frames, env);
             } else {
-                message(Arrays.copyOfRange(frames.array(), frames.from(), frames.from() + frames.length()), env);
+                onHandshakeMessage(Arrays.copyOfRange(frames.array(), frames.from(), frames.from() + frames.length()), env);
             }
         }
     }
@@ -143,7 +143,7 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
     }
 
     /** Handles one handshake message. */
-    private void message(byte[] message, Env<? super LayerOutput<Secured>> env) throws NoiseFailure {
+    private void onHandshakeMessage(byte[] message, Env<? super LayerOutput<Secured>> env) throws NoiseException {
         HandshakeState state = requireHandshake();
         byte[] payload = state.readMessage(message);
         if (stage == Stage.MESSAGE_1) {
@@ -153,22 +153,22 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
             down(second, env);
             return;
         }
-        HandshakePayload theirs =
-                HandshakePayload.decode(payload, setup.limits().muxersMax());
-        PublicKey remoteKey = theirs.verified(state.remoteStatic(), setup.verifier());
+        NoiseHandshakePayload remotePayload =
+                NoiseHandshakePayload.decode(payload, setup.limits().muxersMax());
+        PublicKey remoteKey = remotePayload.verified(state.remoteStatic(), setup.verifier());
         PeerId remoteId = remoteKey.peerId();
         if (setup.expected().isPresent() && !setup.expected().get().equals(remoteId)) {
-            throw new NoiseFailure(
+            throw new NoiseException(
                     "wrong-peer", "expected " + setup.expected().get() + " but the remote peer is " + remoteId);
         }
         Optional<String> muxer;
         if (setup.initiator()) {
-            muxer = firstOf(setup.muxers(), theirs.muxers());
+            muxer = firstOf(setup.muxers(), remotePayload.muxers());
             // Send only the selected multiplexer, because implementations disagree about whose order of preference
             // decides.
             down(state.writeMessage(ourPayload(muxer.stream().toList())), env);
         } else {
-            muxer = firstOf(theirs.muxers(), setup.muxers());
+            muxer = firstOf(remotePayload.muxers(), setup.muxers());
         }
         ready(state, new Secured(remoteKey, remoteId, muxer, PROTOCOL), env);
     }
@@ -198,10 +198,10 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
     private void ready(HandshakeState state, Secured secured, Env<? super LayerOutput<Secured>> env) {
         CipherState[] keys = state.split(setup.limits().framesMax());
         int sending = setup.initiator() ? 0 : 1;
-        transport = new Transport(keys[sending], keys[1 - sending]);
+        transport = new NoiseTransport(keys[sending], keys[1 - sending]);
         handshake = null;
         staticKey = null;
-        frames.rest();
+        frames.releaseBuffer();
         deadlineNs = Env.NEVER;
         stage = Stage.TRANSPORT;
         env.out(new LayerOutput.Ready<>(secured));
@@ -213,32 +213,32 @@ public final class NoiseMachine implements Machine<LayerInput, LayerOutput<Secur
                 frame.putShort((short) message.length).put(message).flip()));
     }
 
-    private void fromAbove(ByteBuffer data, Env<? super LayerOutput<Secured>> env) throws NoiseFailure {
+    private void fromAbove(ByteBuffer data, Env<? super LayerOutput<Secured>> env) throws NoiseException {
         if (transport == null) {
-            throw new NoiseFailure("out-of-order", "data was written before the handshake was complete");
+            throw new NoiseException("out-of-order", "data was written before the handshake was complete");
         }
         transport.send(data, env);
     }
 
-    private void endBelow(Env<? super LayerOutput<Secured>> env) throws NoiseFailure {
+    private void endBelow(Env<? super LayerOutput<Secured>> env) throws NoiseException {
         if (ended) {
             return;
         }
         if (transport == null || frames.midFrame()) {
-            throw new NoiseFailure(
+            throw new NoiseException(
                     "ended-early", "the remote peer closed the connection unexpectedly in Noise stage " + stage);
         }
         ended = true;
         env.out(new LayerOutput.End<>());
     }
 
-    private void tick(Env<? super LayerOutput<Secured>> env) throws NoiseFailure {
+    private void tick(Env<? super LayerOutput<Secured>> env) throws NoiseException {
         if (env.nowNs() >= deadlineNs) {
-            throw new NoiseFailure("timeout", "the Noise handshake timed out in stage " + stage);
+            throw new NoiseException("timeout", "the Noise handshake timed out in stage " + stage);
         }
     }
 
-    private void fail(ChannelFailure failure, Env<? super LayerOutput<Secured>> env) {
+    private void fail(SecureChannelException failure, Env<? super LayerOutput<Secured>> env) {
         stage = Stage.FAILED;
         deadlineNs = Env.NEVER;
         handshake = null;

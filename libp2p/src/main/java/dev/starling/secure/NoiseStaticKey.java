@@ -16,12 +16,12 @@ import java.util.random.RandomGenerator;
 public final class NoiseStaticKey {
     private final byte[] secret;
     private final byte[] publicKey;
-    private final HandshakePayload proof;
+    private final NoiseHandshakePayload proof;
 
     private NoiseStaticKey(byte[] secret, Identity identity) {
         this.secret = secret;
         publicKey = X25519.publicKey(secret);
-        proof = HandshakePayload.of(identity, publicKey, List.of());
+        proof = NoiseHandshakePayload.of(identity, publicKey, List.of());
     }
 
     /**
@@ -44,7 +44,7 @@ public final class NoiseStaticKey {
     }
 
     /** Returns the handshake payload that authenticates this key and lists the given multiplexers. */
-    HandshakePayload payload(List<String> muxers) {
+    NoiseHandshakePayload payload(List<String> muxers) {
         return proof.with(muxers);
     }
 

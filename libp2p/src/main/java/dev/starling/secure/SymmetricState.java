@@ -38,7 +38,7 @@ final class SymmetricState {
     }
 
     /** Encrypts and hashes {@code plaintext}. Before the first key is set, it is returned unchanged. */
-    byte[] encryptAndHash(byte[] plaintext) throws NoiseFailure {
+    byte[] encryptAndHash(byte[] plaintext) throws NoiseException {
         byte[] out = plaintext;
         if (cipher != null) {
             out = new byte[plaintext.length + CipherState.TAG_BYTES];
@@ -49,7 +49,7 @@ final class SymmetricState {
     }
 
     /** Decrypts and hashes {@code data}. Before the first key is set, it is returned unchanged. */
-    byte[] decryptAndHash(byte[] data) throws NoiseFailure {
+    byte[] decryptAndHash(byte[] data) throws NoiseException {
         byte[] out = data;
         if (cipher != null) {
             out = new byte[Math.max(0, data.length - CipherState.TAG_BYTES)];

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** The client side of the TLS handshake (RFC 8446 §2, appendix A.1). */
-final class TlsClient implements TlsHandshake.Side {
+final class TlsClient implements TlsHandshake.Role {
     private enum Stage {
         SERVER_HELLO,
         ENCRYPTED_EXTENSIONS,
@@ -33,7 +33,7 @@ final class TlsClient implements TlsHandshake.Side {
     public void begin(Env<?> env) {
         random = new byte[TlsHello.RANDOM_BYTES];
         env.random().nextBytes(random);
-        hello(TlsKeyShare.make(TlsKeyShare.GROUPS.getFirst(), env), null);
+        hello(TlsKeyShare.generate(TlsKeyShare.GROUPS.getFirst(), env), null);
     }
 
     private void hello(TlsKeyShare offered, byte @Nullable [] cookie) {
@@ -42,7 +42,7 @@ final class TlsClient implements TlsHandshake.Side {
     }
 
     @Override
-    public void message(byte[] message, Env<?> env) throws TlsFailure {
+    public void message(byte[] message, Env<?> env) throws TlsException {
         switch (stage) {
             case SERVER_HELLO -> serverHello(message, env);
             case ENCRYPTED_EXTENSIONS -> encryptedExtensions(message);
@@ -56,54 +56,54 @@ final class TlsClient implements TlsHandshake.Side {
                 stage = Stage.FINISHED;
             }
             case FINISHED -> finished(message);
-            case DONE -> throw TlsFailure.unexpected("received a handshake message after Finished");
+            case DONE -> throw TlsException.unexpected("received a handshake message after Finished");
         }
     }
 
-    private void serverHello(byte[] message, Env<?> env) throws TlsFailure {
-        TlsHandshake.require(message, TlsMessages.SERVER_HELLO);
-        TlsHello.Server hello = TlsHello.Server.read(message);
+    private void serverHello(byte[] message, Env<?> env) throws TlsException {
+        TlsHandshake.require(message, TlsHandshakeMessages.SERVER_HELLO);
+        TlsHello.ServerHello hello = TlsHello.ServerHello.read(message);
         TlsKeyShare offered = share;
         if (offered == null) {
             throw new IllegalStateException("received a ServerHello before the ClientHello was sent");
         }
         if (hello.retry()) {
             if (retried) {
-                throw TlsFailure.unexpected("received a second HelloRetryRequest");
+                throw TlsException.unexpected("received a second HelloRetryRequest");
             }
             if (hello.group() == offered.group || !TlsKeyShare.GROUPS.contains(hello.group())) {
-                throw TlsFailure.illegal(
+                throw TlsException.illegal(
                         "the HelloRetryRequest selects the invalid group 0x" + Integer.toHexString(hello.group()));
             }
             retried = true;
-            common.retried();
+            common.replaceFirstHello();
             common.received(message);
-            hello(TlsKeyShare.make(hello.group(), env), hello.cookie());
+            hello(TlsKeyShare.generate(hello.group(), env), hello.cookie());
             return;
         }
         if (hello.group() != offered.group) {
-            throw TlsFailure.illegal(
+            throw TlsException.illegal(
                     "the server's key share uses the wrong group 0x" + Integer.toHexString(hello.group()));
         }
-        byte[] shared = offered.agree(hello.exchanged());
+        byte[] shared = offered.agree(hello.keyExchange());
         share = null;
         common.received(message);
-        common.agreed(shared);
-        common.wire.openWith(common.secrets().serverHandshake);
-        common.wire.sealWith(common.secrets().clientHandshake);
+        common.deriveHandshakeSecrets(shared);
+        common.wire.setReadSecret(common.secrets().serverHandshake);
+        common.wire.setWriteSecret(common.secrets().clientHandshake);
         stage = Stage.ENCRYPTED_EXTENSIONS;
     }
 
-    private void encryptedExtensions(byte[] message) throws TlsFailure {
-        TlsHandshake.require(message, TlsMessages.ENCRYPTED_EXTENSIONS);
-        TlsReader in = TlsReader.body(message);
+    private void encryptedExtensions(byte[] message) throws TlsException {
+        TlsHandshake.require(message, TlsHandshakeMessages.ENCRYPTED_EXTENSIONS);
+        TlsStructReader in = TlsStructReader.body(message);
         SortedMap<Integer, byte[]> extensions = in.extensions();
         in.finish();
         byte[] alpn = extensions.remove(TlsHello.ALPN);
         if (alpn != null) {
             List<String> chosen = TlsHello.names(alpn);
             if (chosen.size() != 1 || !common.protocols().contains(chosen.getFirst())) {
-                throw TlsFailure.illegal("the server selected an ALPN protocol that was not offered");
+                throw TlsException.illegal("the server selected an ALPN protocol that was not offered");
             }
             protocol = Optional.of(chosen.getFirst());
         }
@@ -115,39 +115,39 @@ final class TlsClient implements TlsHandshake.Side {
         stage = Stage.CERTIFICATE_REQUEST;
     }
 
-    private void certificateRequest(byte[] message) throws TlsFailure {
-        if (TlsHandshake.type(message) == TlsMessages.CERTIFICATE) {
-            throw new TlsFailure(
+    private void certificateRequest(byte[] message) throws TlsException {
+        if (TlsHandshake.type(message) == TlsHandshakeMessages.CERTIFICATE) {
+            throw new TlsException(
                     TlsAlert.HANDSHAKE_FAILURE,
                     "no-client-auth",
                     "the server did not request a client certificate, which libp2p requires");
         }
-        TlsHandshake.require(message, TlsMessages.CERTIFICATE_REQUEST);
-        TlsReader in = TlsReader.body(message);
+        TlsHandshake.require(message, TlsHandshakeMessages.CERTIFICATE_REQUEST);
+        TlsStructReader in = TlsStructReader.body(message);
         if (in.opaque(1, 0).length != 0) {
-            throw TlsFailure.illegal("the CertificateRequest has a non-empty context");
+            throw TlsException.illegal("the CertificateRequest has a non-empty context");
         }
         byte[] schemes = in.extensions().get(TlsHello.SIGNATURE_ALGORITHMS);
         in.finish();
         if (schemes == null) {
-            throw new TlsFailure(
+            throw new TlsException(
                     TlsAlert.MISSING_EXTENSION,
                     "missing-extension",
                     "the CertificateRequest lacks the signature_algorithms extension");
         }
-        common.verifies(schemes);
+        common.selectCertificate(schemes);
         common.received(message);
         stage = Stage.CERTIFICATE;
     }
 
-    private void finished(byte[] message) throws TlsFailure {
-        TlsSecrets secrets = common.secrets();
+    private void finished(byte[] message) throws TlsException {
+        TlsKeySchedule secrets = common.secrets();
         common.finished(message, secrets.serverHandshake);
         byte[] hash = common.transcriptHash();
-        common.wire.openWith(secrets.serverTraffic(hash));
+        common.wire.setReadSecret(secrets.serverTraffic(hash));
         // The client reveals its identity only now, and under encryption.
         common.authenticate(secrets.clientHandshake);
-        common.wire.sealWith(secrets.clientTraffic(hash));
+        common.wire.setWriteSecret(secrets.clientTraffic(hash));
         stage = Stage.DONE;
         common.wire.complete(common.secured(protocol));
     }

@@ -24,20 +24,20 @@ final class TlsHandshake {
         void send(byte[] message);
 
         /** Encrypts all further outgoing records with keys derived from this secret. */
-        void sealWith(byte[] secret);
+        void setWriteSecret(byte[] secret);
 
         /** Decrypts all further incoming records with keys derived from this secret. */
-        void openWith(byte[] secret) throws TlsFailure;
+        void setReadSecret(byte[] secret) throws TlsException;
 
         void complete(Secured secured);
     }
 
     /** The client or server role. */
-    sealed interface Side permits TlsClient, TlsServer {
+    sealed interface Role permits TlsClient, TlsServer {
         void begin(Env<?> env);
 
         /** Handles the remote peer's next handshake message, which includes its header. */
-        void message(byte[] message, Env<?> env) throws TlsFailure;
+        void message(byte[] message, Env<?> env) throws TlsException;
     }
 
     /** The ALPN protocol name that means that the multiplexer is negotiated later. */
@@ -49,8 +49,8 @@ final class TlsHandshake {
     final TlsSetup setup;
     final Wire wire;
     private Sha256 transcript = new Sha256();
-    private @Nullable TlsSecrets secrets;
-    private @Nullable HostCertificate own;
+    private @Nullable TlsKeySchedule secrets;
+    private @Nullable HostCertificate localCertificate;
     private @Nullable RemoteCertificate remote;
     private @Nullable PeerId remoteId;
 
@@ -69,9 +69,9 @@ final class TlsHandshake {
         return message[0] & 0xff;
     }
 
-    static void require(byte[] message, int type) throws TlsFailure {
+    static void require(byte[] message, int type) throws TlsException {
         if (type(message) != type) {
-            throw TlsFailure.unexpected("expected handshake message type " + type + " but received " + type(message));
+            throw TlsException.unexpected("expected handshake message type " + type + " but received " + type(message));
         }
     }
 
@@ -83,12 +83,12 @@ final class TlsHandshake {
     }
 
     /** Selects our certificate according to the remote peer's signature_algorithms extension. */
-    void verifies(byte[] schemes) throws TlsFailure {
-        TlsReader in = TlsReader.of(schemes);
-        own = setup.certificates().preferred(in.numbers(2));
+    void selectCertificate(byte[] schemes) throws TlsException {
+        TlsStructReader in = TlsStructReader.of(schemes);
+        localCertificate = setup.certificates().preferred(in.numbers(2));
         in.finish();
-        if (own == null) {
-            throw new TlsFailure(
+        if (localCertificate == null) {
+            throw new TlsException(
                     TlsAlert.HANDSHAKE_FAILURE,
                     "no-common-signature",
                     "the remote peer accepts neither ECDSA P-256 nor Ed25519 signatures");
@@ -109,18 +109,18 @@ final class TlsHandshake {
      * Replaces the first ClientHello in the transcript with its hash, as a HelloRetryRequest requires (RFC 8446
      * §4.4.1).
      */
-    void retried() {
+    void replaceFirstHello() {
         byte[] hash = transcript.soFar();
         transcript = new Sha256();
-        transcript.update(TlsWriter.message(TlsMessages.MESSAGE_HASH, body -> body.bytes(hash)));
+        transcript.update(TlsStructWriter.message(TlsHandshakeMessages.MESSAGE_HASH, body -> body.bytes(hash)));
     }
 
     /** Derives the handshake secrets. Both hello messages must be in the transcript. */
-    void agreed(byte[] shared) {
-        secrets = new TlsSecrets(shared, transcript.soFar());
+    void deriveHandshakeSecrets(byte[] shared) {
+        secrets = new TlsKeySchedule(shared, transcript.soFar());
     }
 
-    TlsSecrets secrets() {
+    TlsKeySchedule secrets() {
         if (secrets == null) {
             throw new IllegalStateException("the key exchange has not happened yet");
         }
@@ -133,20 +133,20 @@ final class TlsHandshake {
 
     /** Sends our Certificate, CertificateVerify and Finished. */
     void authenticate(byte[] handshakeSecret) {
-        HostCertificate ours = own;
+        HostCertificate ours = localCertificate;
         if (ours == null) {
             throw new IllegalStateException("the remote peer's signature algorithms are not known yet");
         }
-        send(TlsWriter.message(
-                TlsMessages.CERTIFICATE,
-                body -> body.opaque(1, TlsSecrets.NO_CONTEXT)
-                        .vector(3, list -> list.opaque(3, ours.der().shared()).opaque(2, TlsSecrets.NO_CONTEXT))));
+        send(TlsStructWriter.message(
+                TlsHandshakeMessages.CERTIFICATE,
+                body -> body.opaque(1, TlsKeySchedule.NO_CONTEXT)
+                        .vector(3, list -> list.opaque(3, ours.der().shared()).opaque(2, TlsKeySchedule.NO_CONTEXT))));
         byte[] content = concat(setup.initiator() ? CLIENT_SIGNS : SERVER_SIGNS, transcript.soFar());
-        send(TlsWriter.message(
-                TlsMessages.CERTIFICATE_VERIFY,
+        send(TlsStructWriter.message(
+                TlsHandshakeMessages.CERTIFICATE_VERIFY,
                 body -> body.number(2, ours.scheme().number()).opaque(2, ours.sign(content))));
-        byte[] verifyData = TlsSecrets.verifyData(handshakeSecret, transcript.soFar());
-        send(TlsWriter.message(TlsMessages.FINISHED, body -> body.bytes(verifyData)));
+        byte[] verifyData = TlsKeySchedule.verifyData(handshakeSecret, transcript.soFar());
+        send(TlsStructWriter.message(TlsHandshakeMessages.FINISHED, body -> body.bytes(verifyData)));
     }
 
     private static byte[] concat(byte[] first, byte[] second) {
@@ -156,34 +156,34 @@ final class TlsHandshake {
     /**
      * Handles the remote Certificate message. It must contain exactly one certificate, with the expected identity key.
      */
-    void certificate(byte[] message, Env<?> env) throws TlsFailure {
-        require(message, TlsMessages.CERTIFICATE);
-        TlsReader in = TlsReader.body(message);
+    void certificate(byte[] message, Env<?> env) throws TlsException {
+        require(message, TlsHandshakeMessages.CERTIFICATE);
+        TlsStructReader in = TlsStructReader.body(message);
         if (in.opaque(1, 0).length != 0) {
-            throw TlsFailure.illegal("the Certificate message has a non-empty request context");
+            throw TlsException.illegal("the Certificate message has a non-empty request context");
         }
-        TlsReader list = in.vector(3, 0);
+        TlsStructReader list = in.vector(3, 0);
         in.finish();
         if (!list.hasMore()) {
-            throw new TlsFailure(
+            throw new TlsException(
                     TlsAlert.CERTIFICATE_REQUIRED, "no-certificate", "the remote peer sent no certificate");
         }
         Bytes der = Bytes.wrap(list.opaque(3, 1));
         if (!list.extensions().isEmpty()) {
-            throw new TlsFailure(
+            throw new TlsException(
                     TlsAlert.UNSUPPORTED_EXTENSION,
                     "unsupported-extension",
                     "the certificate entry has an extension that was not requested");
         }
         if (list.hasMore()) {
-            throw new TlsFailure(
+            throw new TlsException(
                     TlsAlert.BAD_CERTIFICATE, "certificate-chain", "the remote peer sent more than one certificate");
         }
         check(der, env.epochMs());
         received(message);
     }
 
-    private void check(Bytes der, long epochMs) throws TlsFailure {
+    private void check(Bytes der, long epochMs) throws TlsException {
         RemoteCertificate certificate;
         try {
             certificate = setup.verifier().certificate(der, epochMs);
@@ -191,11 +191,11 @@ final class TlsHandshake {
             TlsAlert alert = refused.code().equals("certificate-expired")
                     ? TlsAlert.CERTIFICATE_EXPIRED
                     : TlsAlert.BAD_CERTIFICATE;
-            throw new TlsFailure(alert, refused.code(), String.valueOf(refused.getMessage()));
+            throw new TlsException(alert, refused.code(), String.valueOf(refused.getMessage()));
         }
         PeerId id = certificate.hostKey().peerId();
         if (setup.expected().isPresent() && !setup.expected().get().equals(id)) {
-            throw new TlsFailure(
+            throw new TlsException(
                     TlsAlert.BAD_CERTIFICATE,
                     "wrong-peer",
                     "expected " + setup.expected().get() + " but the remote peer is " + id);
@@ -205,20 +205,20 @@ final class TlsHandshake {
     }
 
     /** Handles the remote CertificateVerify, which proves that the certificate's key has signed this handshake. */
-    void certificateVerify(byte[] message) throws TlsFailure {
-        require(message, TlsMessages.CERTIFICATE_VERIFY);
-        TlsReader in = TlsReader.body(message);
+    void certificateVerify(byte[] message) throws TlsException {
+        require(message, TlsHandshakeMessages.CERTIFICATE_VERIFY);
+        TlsStructReader in = TlsStructReader.body(message);
         int number = in.number(2);
         byte[] signature = in.opaque(2, 0);
         in.finish();
         SignatureScheme scheme = SignatureScheme.ofNumber(number);
         if (scheme == null || !scheme.signsHandshakes()) {
-            throw TlsFailure.illegal(
+            throw TlsException.illegal(
                     "the CertificateVerify uses the unsupported signature scheme 0x" + Integer.toHexString(number));
         }
         byte[] content = concat(setup.initiator() ? SERVER_SIGNS : CLIENT_SIGNS, transcript.soFar());
         if (remote == null || !remote.verify(scheme, content, signature)) {
-            throw new TlsFailure(
+            throw new TlsException(
                     TlsAlert.DECRYPT_ERROR,
                     "bad-certificate-verify",
                     "the handshake is not signed by the key of the certificate");
@@ -227,12 +227,12 @@ final class TlsHandshake {
     }
 
     /** Handles the remote Finished, which proves that both sides have the same transcript. */
-    void finished(byte[] message, byte[] handshakeSecret) throws TlsFailure {
-        require(message, TlsMessages.FINISHED);
-        byte[] expected = TlsWriter.message(
-                TlsMessages.FINISHED, body -> body.bytes(TlsSecrets.verifyData(handshakeSecret, transcript.soFar())));
+    void finished(byte[] message, byte[] handshakeSecret) throws TlsException {
+        require(message, TlsHandshakeMessages.FINISHED);
+        byte[] expected = TlsStructWriter.message(
+                TlsHandshakeMessages.FINISHED, body -> body.bytes(TlsKeySchedule.verifyData(handshakeSecret, transcript.soFar())));
         if (!MessageDigest.isEqual(expected, message)) {
-            throw new TlsFailure(
+            throw new TlsException(
                     TlsAlert.DECRYPT_ERROR,
                     "bad-finished",
                     "the Finished message does not match the handshake transcript");

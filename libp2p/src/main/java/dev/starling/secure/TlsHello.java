@@ -37,11 +37,11 @@ final class TlsHello {
 
     /** Encodes a ClientHello. The session id is empty, because middlebox compatibility mode is not needed. */
     static byte[] client(byte[] random, TlsKeyShare share, List<String> protocols, byte @Nullable [] cookie) {
-        return TlsWriter.message(
-                TlsMessages.CLIENT_HELLO,
+        return TlsStructWriter.message(
+                TlsHandshakeMessages.CLIENT_HELLO,
                 hello -> hello.number(2, TLS_1_2)
                         .bytes(random)
-                        .opaque(1, TlsSecrets.NO_CONTEXT)
+                        .opaque(1, TlsKeySchedule.NO_CONTEXT)
                         .vector(2, suites -> suites.number(2, TLS_AES_128_GCM_SHA256))
                         .vector(1, compressions -> compressions.number(1, 0))
                         .vector(2, extensions -> {
@@ -60,16 +60,16 @@ final class TlsHello {
                         }));
     }
 
-    static void signatureAlgorithms(TlsWriter out) {
+    static void signatureAlgorithms(TlsStructWriter out) {
         out.vector(2, list -> Arrays.stream(SignatureScheme.values()).forEach(one -> list.number(2, one.number())));
     }
 
-    private static void share(TlsWriter out, TlsKeyShare share) {
-        out.number(2, share.group).opaque(2, share.exchanged);
+    private static void share(TlsStructWriter out, TlsKeyShare share) {
+        out.number(2, share.group).opaque(2, share.keyExchange);
     }
 
     /** Writes a ProtocolNameList (RFC 7301 §3.1). */
-    static void names(TlsWriter out, List<String> protocols) {
+    static void names(TlsStructWriter out, List<String> protocols) {
         out.vector(
                 2,
                 list -> protocols.forEach(
@@ -77,9 +77,9 @@ final class TlsHello {
     }
 
     /** Reads a ProtocolNameList. An excessively long list is truncated. */
-    static List<String> names(byte[] extension) throws TlsFailure {
-        TlsReader in = TlsReader.of(extension);
-        TlsReader list = in.vector(2, 2);
+    static List<String> names(byte[] extension) throws TlsException {
+        TlsStructReader in = TlsStructReader.of(extension);
+        TlsStructReader list = in.vector(2, 2);
         in.finish();
         List<String> names = new ArrayList<>();
         while (list.hasMore()) {
@@ -101,9 +101,9 @@ final class TlsHello {
         return server(RETRY_RANDOM, sessionId, in -> in.number(2, group));
     }
 
-    private static byte[] server(byte[] random, byte[] sessionId, Consumer<TlsWriter> keyShare) {
-        return TlsWriter.message(
-                TlsMessages.SERVER_HELLO,
+    private static byte[] server(byte[] random, byte[] sessionId, Consumer<TlsStructWriter> keyShare) {
+        return TlsStructWriter.message(
+                TlsHandshakeMessages.SERVER_HELLO,
                 hello -> hello.number(2, TLS_1_2)
                         .bytes(random)
                         .opaque(1, sessionId)
@@ -117,10 +117,10 @@ final class TlsHello {
     }
 
     /** A decoded ClientHello. */
-    record Client(byte[] sessionId, SortedMap<Integer, byte[]> extensions) {
+    record ClientHello(byte[] sessionId, SortedMap<Integer, byte[]> extensions) {
         /** Decodes a ClientHello, and performs the checks that do not depend on our configuration. */
-        static Client read(byte[] message) throws TlsFailure {
-            TlsReader in = TlsReader.body(message);
+        static ClientHello read(byte[] message) throws TlsException {
+            TlsStructReader in = TlsStructReader.body(message);
             in.number(2);
             in.bytes(RANDOM_BYTES);
             byte[] sessionId = readSessionId(in);
@@ -129,53 +129,53 @@ final class TlsHello {
             SortedMap<Integer, byte[]> extensions = in.hasMore() ? in.extensions() : new TreeMap<>();
             in.finish();
             byte[] versions = extensions.get(SUPPORTED_VERSIONS);
-            if (versions == null || !TlsReader.of(versions).listHas(1, TLS_1_3)) {
-                throw new TlsFailure(TlsAlert.PROTOCOL_VERSION, "tls-version", "the client does not offer TLS 1.3");
+            if (versions == null || !TlsStructReader.of(versions).listHas(1, TLS_1_3)) {
+                throw new TlsException(TlsAlert.PROTOCOL_VERSION, "tls-version", "the client does not offer TLS 1.3");
             }
             if (compressions.length != 1 || compressions[0] != 0) {
-                throw TlsFailure.illegal("the client offers compression, which TLS 1.3 forbids");
+                throw TlsException.illegal("the client offers compression, which TLS 1.3 forbids");
             }
             if (!suite) {
-                throw new TlsFailure(
+                throw new TlsException(
                         TlsAlert.HANDSHAKE_FAILURE,
                         "no-common-cipher",
                         "the client does not offer TLS_AES_128_GCM_SHA256");
             }
-            return new Client(sessionId, extensions);
+            return new ClientHello(sessionId, extensions);
         }
 
         /** Returns a mandatory extension, and fails the handshake if it is missing. */
-        byte[] required(int type) throws TlsFailure {
+        byte[] required(int type) throws TlsException {
             return TlsHello.required(extensions, type);
         }
 
-        boolean hasGroup(int group) throws TlsFailure {
-            return TlsReader.of(required(SUPPORTED_GROUPS)).listHas(2, group);
+        boolean hasGroup(int group) throws TlsException {
+            return TlsStructReader.of(required(SUPPORTED_GROUPS)).listHas(2, group);
         }
 
         /** Returns the client's key share for the group, or null. */
-        byte @Nullable [] share(int group) throws TlsFailure {
-            TlsReader in = TlsReader.of(required(KEY_SHARE));
-            TlsReader list = in.vector(2, 0);
+        byte @Nullable [] share(int group) throws TlsException {
+            TlsStructReader in = TlsStructReader.of(required(KEY_SHARE));
+            TlsStructReader list = in.vector(2, 0);
             in.finish();
             byte[] found = null;
             while (list.hasMore()) {
                 int offered = list.number(2);
-                byte[] exchanged = list.opaque(2, 1);
+                byte[] keyExchange = list.opaque(2, 1);
                 if (offered == group && found != null) {
-                    throw TlsFailure.illegal(
+                    throw TlsException.illegal(
                             "the client sent two key shares for group 0x" + Integer.toHexString(group));
                 }
-                found = offered == group ? exchanged : found;
+                found = offered == group ? keyExchange : found;
             }
             return found;
         }
     }
 
     /** A decoded ServerHello with its key share, or a HelloRetryRequest with only the requested group. */
-    record Server(boolean retry, int group, byte[] exchanged, byte @Nullable [] cookie) {
-        static Server read(byte[] message) throws TlsFailure {
-            TlsReader in = TlsReader.body(message);
+    record ServerHello(boolean retry, int group, byte[] keyExchange, byte @Nullable [] cookie) {
+        static ServerHello read(byte[] message) throws TlsException {
+            TlsStructReader in = TlsStructReader.body(message);
             in.number(2);
             boolean retry = Arrays.equals(in.bytes(RANDOM_BYTES), RETRY_RANDOM);
             byte[] sessionId = readSessionId(in);
@@ -184,45 +184,45 @@ final class TlsHello {
             SortedMap<Integer, byte[]> extensions = in.hasMore() ? in.extensions() : new TreeMap<>();
             in.finish();
             byte[] version = extensions.remove(SUPPORTED_VERSIONS);
-            if (version == null || TlsReader.of(version).number(2) != TLS_1_3 || version.length != 2) {
-                throw new TlsFailure(TlsAlert.PROTOCOL_VERSION, "tls-version", "the server did not select TLS 1.3");
+            if (version == null || TlsStructReader.of(version).number(2) != TLS_1_3 || version.length != 2) {
+                throw new TlsException(TlsAlert.PROTOCOL_VERSION, "tls-version", "the server did not select TLS 1.3");
             }
             if (sessionId.length != 0 || suite != TLS_AES_128_GCM_SHA256 || compression != 0) {
-                throw TlsFailure.illegal(
+                throw TlsException.illegal(
                         "the server selected a session id, cipher suite or compression method that was not offered");
             }
-            TlsReader share = TlsReader.of(required(extensions, KEY_SHARE));
+            TlsStructReader share = TlsStructReader.of(required(extensions, KEY_SHARE));
             extensions.remove(KEY_SHARE);
             int group = share.number(2);
-            byte[] exchanged = retry ? TlsSecrets.NO_CONTEXT : share.opaque(2, 1);
+            byte[] keyExchange = retry ? TlsKeySchedule.NO_CONTEXT : share.opaque(2, 1);
             share.finish();
             byte[] cookie = retry ? extensions.remove(COOKIE) : null;
             if (!extensions.isEmpty()) {
                 throw unsupported(extensions.firstKey());
             }
-            return new Server(retry, group, exchanged, cookie);
+            return new ServerHello(retry, group, keyExchange, cookie);
         }
     }
 
-    static TlsFailure unsupported(int extension) {
-        return new TlsFailure(
+    static TlsException unsupported(int extension) {
+        return new TlsException(
                 TlsAlert.UNSUPPORTED_EXTENSION,
                 "unsupported-extension",
                 "the server sent extension " + extension + ", which was not offered");
     }
 
-    private static byte[] readSessionId(TlsReader in) throws TlsFailure {
+    private static byte[] readSessionId(TlsStructReader in) throws TlsException {
         byte[] sessionId = in.opaque(1, 0);
         if (sessionId.length > SESSION_ID_BYTES_MAX) {
-            throw TlsFailure.malformed("the session id of " + sessionId.length + " bytes is too long");
+            throw TlsException.malformed("the session id of " + sessionId.length + " bytes is too long");
         }
         return sessionId;
     }
 
-    private static byte[] required(SortedMap<Integer, byte[]> extensions, int type) throws TlsFailure {
+    private static byte[] required(SortedMap<Integer, byte[]> extensions, int type) throws TlsException {
         byte[] found = extensions.get(type);
         if (found == null) {
-            throw new TlsFailure(
+            throw new TlsException(
                     TlsAlert.MISSING_EXTENSION,
                     "missing-extension",
                     "the hello message lacks the required extension " + type);

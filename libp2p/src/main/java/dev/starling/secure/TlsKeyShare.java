@@ -16,23 +16,23 @@ final class TlsKeyShare {
 
     final int group;
     /** The public key that is sent to the remote peer. */
-    final byte[] exchanged;
+    final byte[] keyExchange;
 
     private final byte[] x25519;
     private final @Nullable P256 p256;
 
-    private TlsKeyShare(int group, byte[] exchanged, byte[] x25519, @Nullable P256 p256) {
+    private TlsKeyShare(int group, byte[] keyExchange, byte[] x25519, @Nullable P256 p256) {
         this.group = group;
-        this.exchanged = exchanged;
+        this.keyExchange = keyExchange;
         this.x25519 = x25519;
         this.p256 = p256;
     }
 
     /** Generates a key share. */
-    static TlsKeyShare make(int group, Env<?> env) {
+    static TlsKeyShare generate(int group, Env<?> env) {
         if (group == P256_GROUP) {
             P256 pair = P256.generate(env.random());
-            return new TlsKeyShare(group, pair.point().toArray(), TlsSecrets.NO_CONTEXT, pair);
+            return new TlsKeyShare(group, pair.point().toArray(), TlsKeySchedule.NO_CONTEXT, pair);
         }
         byte[] secret = new byte[X25519.KEY_BYTES];
         env.random().nextBytes(secret);
@@ -40,10 +40,10 @@ final class TlsKeyShare {
     }
 
     /** Returns the shared secret. */
-    byte[] agree(byte[] theirs) throws TlsFailure {
-        byte[] shared = p256 == null ? x25519(theirs) : p256.agree(theirs);
+    byte[] agree(byte[] remoteKey) throws TlsException {
+        byte[] shared = p256 == null ? x25519(remoteKey) : p256.agree(remoteKey);
         if (shared == null) {
-            throw new TlsFailure(
+            throw new TlsException(
                     TlsAlert.ILLEGAL_PARAMETER,
                     "bad-key-share",
                     "the remote peer sent an invalid key share for group 0x" + Integer.toHexString(group));
@@ -51,8 +51,8 @@ final class TlsKeyShare {
         return shared;
     }
 
-    private byte @Nullable [] x25519(byte[] theirs) {
+    private byte @Nullable [] x25519(byte[] remoteKey) {
         byte[] shared = new byte[X25519.KEY_BYTES];
-        return X25519.agree(x25519, theirs, shared) ? shared : null;
+        return X25519.agree(x25519, remoteKey, shared) ? shared : null;
     }
 }

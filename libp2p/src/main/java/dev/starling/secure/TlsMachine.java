@@ -37,39 +37,39 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
     }
 
     private final TlsSetup setup;
-    private final TlsInlet inlet;
-    final TlsOutlet outlet;
-    private TlsHandshake.@Nullable Side side;
+    private final TlsRecordReader reader;
+    final TlsRecordWriter writer;
+    private TlsHandshake.@Nullable Role role;
     private @Nullable Secured secured;
     private Stage stage = Stage.NEW;
     private boolean endedAbove;
     private int handshakeBytes;
     private int recordsWithoutData;
     private long usedNs;
-    private long restNs = Env.NEVER;
+    private long idleDeadlineNs = Env.NEVER;
 
     /** Creates the machine for one connection. */
     public TlsMachine(TlsSetup setup) {
         this.setup = setup;
-        inlet = new TlsInlet(setup.limits().handshakeBytesMax());
-        outlet = new TlsOutlet(setup.limits().recordsPerKeyMax());
+        reader = new TlsRecordReader(setup.limits().handshakeBytesMax());
+        writer = new TlsRecordWriter(setup.limits().recordsPerKeyMax());
     }
 
     /** Connects the handshake to the record layer. */
     private final class Wire implements TlsHandshake.Wire {
         @Override
         public void send(byte[] message) {
-            outlet.message(message);
+            writer.message(message);
         }
 
         @Override
-        public void sealWith(byte[] secret) {
-            outlet.sealWith(new TlsKeys(secret));
+        public void setWriteSecret(byte[] secret) {
+            writer.setKeys(new TlsTrafficKeys(secret));
         }
 
         @Override
-        public void openWith(byte[] secret) throws TlsFailure {
-            inlet.openWith(new TlsKeys(secret));
+        public void setReadSecret(byte[] secret) throws TlsException {
+            reader.setKeys(new TlsTrafficKeys(secret));
         }
 
         @Override
@@ -80,7 +80,7 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
 
     @Override
     public long deadlineNs() {
-        return restNs;
+        return idleDeadlineNs;
     }
 
     @Override
@@ -97,196 +97,196 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
                 case LayerInput.EndAbove() -> endAbove(env);
                 case LayerInput.Tick() -> tick(env);
             }
-        } catch (ChannelFailure failure) {
+        } catch (SecureChannelException failure) {
             fail(failure, env);
         }
     }
 
-    private void begin(Env<? super LayerOutput<Secured>> env) throws ChannelFailure {
+    private void begin(Env<? super LayerOutput<Secured>> env) throws SecureChannelException {
         if (stage != Stage.NEW) {
-            throw new ChannelFailure("out-of-order", "the handshake has already begun");
+            throw new SecureChannelException("out-of-order", "the handshake has already begun");
         }
         stage = Stage.HANDSHAKE;
         TlsHandshake common = new TlsHandshake(setup, new Wire());
-        side = setup.initiator() ? new TlsClient(common) : new TlsServer(common);
-        side.begin(env);
-        outlet.flush(env);
+        role = setup.initiator() ? new TlsClient(common) : new TlsServer(common);
+        role.begin(env);
+        writer.flush(env);
     }
 
-    private void fromBelow(ByteBuffer data, Env<? super LayerOutput<Secured>> env) throws ChannelFailure {
+    private void fromBelow(ByteBuffer data, Env<? super LayerOutput<Secured>> env) throws SecureChannelException {
         if (stage == Stage.NEW) {
-            throw new ChannelFailure("out-of-order", "received data before Begin");
+            throw new SecureChannelException("out-of-order", "received data before Begin");
         }
-        used(env);
+        markActive(env);
         try {
-            while (stage != Stage.FAILED && stage != Stage.ENDED && inlet.next(data)) {
-                record(env);
+            while (stage != Stage.FAILED && stage != Stage.ENDED && reader.next(data)) {
+                onRecord(env);
             }
         } finally {
             // Authenticated data is delivered even if a later record fails.
-            handUp(env);
+            deliver(env);
         }
         if (stage == Stage.ENDED) {
             data.position(data.limit()); // Data after close_notify is ignored (RFC 8446 §6.1).
         }
     }
 
-    private void record(Env<? super LayerOutput<Secured>> env) throws ChannelFailure {
+    private void onRecord(Env<? super LayerOutput<Secured>> env) throws SecureChannelException {
         if (stage == Stage.HANDSHAKE) {
-            handshakeBytes += inlet.recordBytes();
+            handshakeBytes += reader.recordBytes();
             if (handshakeBytes > setup.limits().handshakeBytesMax()) {
-                throw new TlsFailure(
+                throw new TlsException(
                         TlsAlert.HANDSHAKE_FAILURE,
                         "handshake-too-long",
                         "received more than " + setup.limits().handshakeBytesMax()
                                 + " bytes before the handshake was complete");
             }
-            if (inlet.isCompatibilityRecord()) {
+            if (reader.isCompatibilityRecord()) {
                 return;
             }
         }
-        if (!inlet.hasRoom()) {
-            handUp(env);
+        if (!reader.hasRoom()) {
+            deliver(env);
         }
-        int type = inlet.open(stage == Stage.HANDSHAKE);
-        if (type != TlsOutlet.APPLICATION_DATA) {
-            handUp(env);
+        int type = reader.open(stage == Stage.HANDSHAKE);
+        if (type != TlsRecordWriter.APPLICATION_DATA) {
+            deliver(env);
         }
         if (stage == Stage.FAILED) {
             return;
         }
         switch (type) {
-            case TlsOutlet.APPLICATION_DATA -> data(env);
-            case TlsOutlet.HANDSHAKE -> messages(env);
-            case TlsOutlet.ALERT -> alert(env);
-            default -> throw TlsFailure.unexpected("received a record of the unexpected type " + type);
+            case TlsRecordWriter.APPLICATION_DATA -> onApplicationData(env);
+            case TlsRecordWriter.HANDSHAKE -> onHandshakeRecord(env);
+            case TlsRecordWriter.ALERT -> onAlert(env);
+            default -> throw TlsException.unexpected("received a record of the unexpected type " + type);
         }
     }
 
-    private void data(Env<? super LayerOutput<Secured>> env) throws TlsFailure {
+    private void onApplicationData(Env<? super LayerOutput<Secured>> env) throws TlsException {
         if (stage == Stage.HANDSHAKE) {
-            throw TlsFailure.unexpected("received application data before the handshake was complete");
+            throw TlsException.unexpected("received application data before the handshake was complete");
         }
-        if (!inlet.gather()) {
-            withoutData();
+        if (!reader.gather()) {
+            countRecordWithoutData();
             return;
         }
         recordsWithoutData = 0;
-        if (inlet.plaintext().remaining() < TlsOutlet.PLAINTEXT_BYTES_MAX) {
+        if (reader.plaintext().remaining() < TlsRecordWriter.PLAINTEXT_BYTES_MAX) {
             // Only full records are batched, so that a connection with small records needs little memory.
-            handUp(env);
+            deliver(env);
         }
     }
 
-    private void handUp(Env<? super LayerOutput<Secured>> env) {
-        if (inlet.hasGathered()) {
-            env.out(new LayerOutput.Up<>(inlet.takeGathered()));
+    private void deliver(Env<? super LayerOutput<Secured>> env) {
+        if (reader.hasGathered()) {
+            env.out(new LayerOutput.Up<>(reader.takeGathered()));
         }
     }
 
-    private void withoutData() throws TlsFailure {
+    private void countRecordWithoutData() throws TlsException {
         recordsWithoutData++;
         if (recordsWithoutData > setup.limits().recordsWithoutDataMax()) {
-            throw TlsFailure.unexpected(recordsWithoutData + " consecutive records contained no application data");
+            throw TlsException.unexpected(recordsWithoutData + " consecutive records contained no application data");
         }
     }
 
-    private void messages(Env<? super LayerOutput<Secured>> env) throws TlsFailure {
+    private void onHandshakeRecord(Env<? super LayerOutput<Secured>> env) throws TlsException {
         if (stage != Stage.HANDSHAKE) {
-            withoutData();
+            countRecordWithoutData();
         }
-        for (byte[] message = inlet.message(); message != null; message = inlet.message()) {
-            TlsHandshake.Side present = side;
-            if (present == null) {
-                laterMessage(message);
+        for (byte[] message = reader.message(); message != null; message = reader.message()) {
+            TlsHandshake.Role current = role;
+            if (current == null) {
+                onPostHandshakeMessage(message);
             } else {
-                present.message(message, env);
+                current.message(message, env);
                 complete(env);
             }
         }
-        outlet.flush(env);
+        writer.flush(env);
     }
 
     private void complete(Env<? super LayerOutput<Secured>> env) {
         Secured result = secured;
         if (result != null) {
-            side = null;
+            role = null;
             secured = null;
             stage = Stage.TRANSPORT;
             // The last flight is flushed first, because the handler of Ready may send immediately.
-            outlet.flush(env);
+            writer.flush(env);
             env.out(new LayerOutput.Ready<>(result));
         }
     }
 
     /** Handles a post-handshake message (RFC 8446 §4.6). */
-    private void laterMessage(byte[] message) throws TlsFailure {
+    private void onPostHandshakeMessage(byte[] message) throws TlsException {
         int type = TlsHandshake.type(message);
-        if (type == TlsMessages.NEW_SESSION_TICKET && setup.initiator()) {
+        if (type == TlsHandshakeMessages.NEW_SESSION_TICKET && setup.initiator()) {
             return; // Sessions are never resumed.
         }
-        if (type != TlsMessages.KEY_UPDATE) {
-            throw TlsFailure.unexpected("received message type " + type + " after the handshake");
+        if (type != TlsHandshakeMessages.KEY_UPDATE) {
+            throw TlsException.unexpected("received message type " + type + " after the handshake");
         }
-        TlsReader in = TlsReader.body(message);
+        TlsStructReader in = TlsStructReader.body(message);
         int requested = in.number(1);
         in.finish();
         if (requested > 1) {
-            throw TlsFailure.illegal("the KeyUpdate has the invalid request value " + requested);
+            throw TlsException.illegal("the KeyUpdate has the invalid request value " + requested);
         }
-        inlet.keyUpdated();
+        reader.keyUpdated();
         if (requested == 1 && !endedAbove) {
-            outlet.updateKey();
+            writer.updateKey();
         }
     }
 
-    private void alert(Env<? super LayerOutput<Secured>> env) throws ChannelFailure {
-        ByteBuffer content = inlet.plaintext();
+    private void onAlert(Env<? super LayerOutput<Secured>> env) throws SecureChannelException {
+        ByteBuffer content = reader.plaintext();
         if (content.remaining() != 2) {
-            throw TlsFailure.malformed("the alert has " + content.remaining() + " bytes instead of 2");
+            throw TlsException.malformed("the alert has " + content.remaining() + " bytes instead of 2");
         }
         int number = content.get(content.position() + 1) & 0xff;
         if (number == TlsAlert.USER_CANCELED.number) {
-            withoutData();
+            countRecordWithoutData();
         } else if (number == TlsAlert.CLOSE_NOTIFY.number && stage == Stage.TRANSPORT) {
             stage = Stage.ENDED;
             env.out(new LayerOutput.End<>());
         } else if (number == TlsAlert.CLOSE_NOTIFY.number) {
-            throw new ChannelFailure("ended-early", "the remote peer closed the connection during the TLS handshake");
+            throw new SecureChannelException("ended-early", "the remote peer closed the connection during the TLS handshake");
         } else {
             String code = TlsAlert.code(number);
             // A peer sends a certificate alert if its clock is outside our certificate's validity period.
             String advice = code.contains("certificate") ? "; check that the clocks of both peers are correct" : "";
-            throw new ChannelFailure(
+            throw new SecureChannelException(
                     code, "the remote peer sent a fatal TLS alert: " + code + " (" + number + ")" + advice);
         }
     }
 
-    private void fromAbove(ByteBuffer data, Env<? super LayerOutput<Secured>> env) throws ChannelFailure {
+    private void fromAbove(ByteBuffer data, Env<? super LayerOutput<Secured>> env) throws SecureChannelException {
         if ((stage != Stage.TRANSPORT && stage != Stage.ENDED) || endedAbove) {
-            throw new ChannelFailure(
+            throw new SecureChannelException(
                     "out-of-order", "data was written before the handshake was complete or after closing");
         }
-        used(env);
-        outlet.data(data, env);
+        markActive(env);
+        writer.data(data, env);
     }
 
-    private void endAbove(Env<? super LayerOutput<Secured>> env) throws ChannelFailure {
+    private void endAbove(Env<? super LayerOutput<Secured>> env) throws SecureChannelException {
         if (stage != Stage.TRANSPORT && stage != Stage.ENDED) {
-            throw new ChannelFailure("out-of-order", "the channel was closed before the handshake was complete");
+            throw new SecureChannelException("out-of-order", "the channel was closed before the handshake was complete");
         }
         if (!endedAbove) {
             endedAbove = true;
-            outlet.alert(TlsAlert.CLOSE_NOTIFY, env);
+            writer.alert(TlsAlert.CLOSE_NOTIFY, env);
         }
     }
 
-    private void endBelow() throws ChannelFailure {
+    private void endBelow() throws SecureChannelException {
         if (stage == Stage.TRANSPORT) {
-            throw new ChannelFailure("truncated", "the connection ended without a TLS close_notify");
+            throw new SecureChannelException("truncated", "the connection ended without a TLS close_notify");
         }
         if (stage != Stage.ENDED) {
-            throw new ChannelFailure("ended-early", "the remote peer closed the connection during the TLS handshake");
+            throw new SecureChannelException("ended-early", "the remote peer closed the connection during the TLS handshake");
         }
     }
 
@@ -294,24 +294,24 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
      * Records activity. The idle deadline is set once and rechecked when it expires, so that traffic causes no timer
      * updates.
      */
-    private void used(Env<?> env) {
+    private void markActive(Env<?> env) {
         usedNs = env.nowNs();
-        if (restNs == Env.NEVER) {
-            restNs = usedNs + setup.limits().idleNs();
+        if (idleDeadlineNs == Env.NEVER) {
+            idleDeadlineNs = usedNs + setup.limits().idleNs();
         }
     }
 
     private void tick(Env<?> env) {
-        if (env.nowNs() < restNs) {
+        if (env.nowNs() < idleDeadlineNs) {
             return;
         }
         long due = usedNs + setup.limits().idleNs();
         if (env.nowNs() < due) {
-            restNs = due;
+            idleDeadlineNs = due;
         } else {
-            restNs = Env.NEVER;
-            inlet.rest();
-            outlet.rest();
+            idleDeadlineNs = Env.NEVER;
+            reader.releaseBuffers();
+            writer.releaseBuffers();
         }
     }
 
@@ -321,26 +321,26 @@ public final class TlsMachine implements Machine<LayerInput, LayerOutput<Secured
 
     /** Returns the total size of the buffers. */
     int bufferBytes() {
-        return inlet.capacity() + outlet.capacity();
+        return reader.capacity() + writer.capacity();
     }
 
-    private void fail(ChannelFailure failure, Env<? super LayerOutput<Secured>> env) {
+    private void fail(SecureChannelException failure, Env<? super LayerOutput<Secured>> env) {
         TlsAlert alert = alertFor(failure);
-        boolean heard = stage != Stage.NEW && !endedAbove;
+        boolean canSendAlert = stage != Stage.NEW && !endedAbove;
         stage = Stage.FAILED;
-        restNs = Env.NEVER;
-        side = null;
-        if (alert != null && heard) {
-            outlet.alert(alert, env);
+        idleDeadlineNs = Env.NEVER;
+        role = null;
+        if (alert != null && canSendAlert) {
+            writer.alert(alert, env);
         }
-        inlet.rest();
-        outlet.rest();
+        reader.releaseBuffers();
+        writer.releaseBuffers();
         env.out(new LayerOutput.Fail<>(failure.code, failure.reason()));
     }
 
     /** Returns the alert to send for a failure, or null if the remote peer has already closed or failed. */
-    private static @Nullable TlsAlert alertFor(ChannelFailure failure) {
-        if (failure instanceof TlsFailure tls) {
+    private static @Nullable TlsAlert alertFor(SecureChannelException failure) {
+        if (failure instanceof TlsException tls) {
             return tls.alert;
         }
         return failure.code.equals("frame-too-long") ? TlsAlert.RECORD_OVERFLOW : null;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The server side of the TLS handshake (RFC 8446 §2, appendix A.2). */
-final class TlsServer implements TlsHandshake.Side {
+final class TlsServer implements TlsHandshake.Role {
     private enum Stage {
         CLIENT_HELLO,
         CERTIFICATE,
@@ -32,7 +32,7 @@ final class TlsServer implements TlsHandshake.Side {
     public void begin(Env<?> env) {}
 
     @Override
-    public void message(byte[] message, Env<?> env) throws TlsFailure {
+    public void message(byte[] message, Env<?> env) throws TlsException {
         switch (stage) {
             case CLIENT_HELLO -> clientHello(message, env);
             case CERTIFICATE -> {
@@ -44,20 +44,20 @@ final class TlsServer implements TlsHandshake.Side {
                 stage = Stage.FINISHED;
             }
             case FINISHED -> finished(message);
-            case DONE -> throw TlsFailure.unexpected("received a handshake message after Finished");
+            case DONE -> throw TlsException.unexpected("received a handshake message after Finished");
         }
     }
 
-    private void clientHello(byte[] message, Env<?> env) throws TlsFailure {
-        TlsHandshake.require(message, TlsMessages.CLIENT_HELLO);
-        TlsHello.Client hello = TlsHello.Client.read(message);
-        common.verifies(hello.required(TlsHello.SIGNATURE_ALGORITHMS));
-        protocol = chosen(hello);
+    private void clientHello(byte[] message, Env<?> env) throws TlsException {
+        TlsHandshake.require(message, TlsHandshakeMessages.CLIENT_HELLO);
+        TlsHello.ClientHello hello = TlsHello.ClientHello.read(message);
+        common.selectCertificate(hello.required(TlsHello.SIGNATURE_ALGORITHMS));
+        protocol = selectProtocol(hello);
         common.received(message);
         for (int group : TlsKeyShare.GROUPS) {
-            byte[] theirs = hello.share(group);
-            if (theirs != null && (wantedGroup == NO_GROUP || wantedGroup == group)) {
-                answer(hello, group, theirs, env);
+            byte[] clientKey = hello.share(group);
+            if (clientKey != null && (wantedGroup == NO_GROUP || wantedGroup == group)) {
+                sendServerFlight(hello, group, clientKey, env);
                 return;
             }
         }
@@ -68,7 +68,7 @@ final class TlsServer implements TlsHandshake.Side {
      * Selects the first ALPN protocol in the client's list that we support. Without a list, the multiplexer is
      * negotiated later.
      */
-    private Optional<String> chosen(TlsHello.Client hello) throws TlsFailure {
+    private Optional<String> selectProtocol(TlsHello.ClientHello hello) throws TlsException {
         byte[] alpn = hello.extensions().get(TlsHello.ALPN);
         if (alpn == null) {
             return Optional.empty();
@@ -78,55 +78,55 @@ final class TlsServer implements TlsHandshake.Side {
         return Optional.of(offered.stream()
                 .filter(ours::contains)
                 .findFirst()
-                .orElseThrow(() -> new TlsFailure(
+                .orElseThrow(() -> new TlsException(
                         TlsAlert.NO_APPLICATION_PROTOCOL,
                         "no-common-protocol",
                         "none of the " + offered.size() + " ALPN protocols that the client offers is supported")));
     }
 
-    private void retry(TlsHello.Client hello) throws TlsFailure {
+    private void retry(TlsHello.ClientHello hello) throws TlsException {
         for (int group : TlsKeyShare.GROUPS) {
             if (wantedGroup == NO_GROUP && hello.hasGroup(group)) {
                 wantedGroup = group;
-                common.retried();
+                common.replaceFirstHello();
                 common.send(TlsHello.retry(hello.sessionId(), group));
                 return;
             }
         }
-        throw new TlsFailure(
+        throw new TlsException(
                 TlsAlert.HANDSHAKE_FAILURE, "no-common-group", "the client offers no usable X25519 or P-256 key share");
     }
 
-    private void answer(TlsHello.Client hello, int group, byte[] theirs, Env<?> env) throws TlsFailure {
-        TlsKeyShare share = TlsKeyShare.make(group, env);
-        byte[] shared = share.agree(theirs);
+    private void sendServerFlight(TlsHello.ClientHello hello, int group, byte[] clientKey, Env<?> env) throws TlsException {
+        TlsKeyShare share = TlsKeyShare.generate(group, env);
+        byte[] shared = share.agree(clientKey);
         byte[] random = new byte[TlsHello.RANDOM_BYTES];
         env.random().nextBytes(random);
         common.send(TlsHello.server(random, hello.sessionId(), share));
-        common.agreed(shared);
-        TlsSecrets secrets = common.secrets();
-        common.wire.openWith(secrets.clientHandshake);
-        common.wire.sealWith(secrets.serverHandshake);
-        common.send(TlsWriter.message(
-                TlsMessages.ENCRYPTED_EXTENSIONS,
+        common.deriveHandshakeSecrets(shared);
+        TlsKeySchedule secrets = common.secrets();
+        common.wire.setReadSecret(secrets.clientHandshake);
+        common.wire.setWriteSecret(secrets.serverHandshake);
+        common.send(TlsStructWriter.message(
+                TlsHandshakeMessages.ENCRYPTED_EXTENSIONS,
                 body -> body.vector(
                         2,
                         extensions -> protocol.ifPresent(name ->
                                 extensions.extension(TlsHello.ALPN, in -> TlsHello.names(in, List.of(name)))))));
-        common.send(TlsWriter.message(
-                TlsMessages.CERTIFICATE_REQUEST,
-                body -> body.opaque(1, TlsSecrets.NO_CONTEXT)
+        common.send(TlsStructWriter.message(
+                TlsHandshakeMessages.CERTIFICATE_REQUEST,
+                body -> body.opaque(1, TlsKeySchedule.NO_CONTEXT)
                         .vector(2, in -> in.extension(TlsHello.SIGNATURE_ALGORITHMS, TlsHello::signatureAlgorithms))));
         common.authenticate(secrets.serverHandshake);
         byte[] hash = common.transcriptHash();
-        common.wire.sealWith(secrets.serverTraffic(hash));
+        common.wire.setWriteSecret(secrets.serverTraffic(hash));
         clientTraffic = secrets.clientTraffic(hash);
         stage = Stage.CERTIFICATE;
     }
 
-    private void finished(byte[] message) throws TlsFailure {
+    private void finished(byte[] message) throws TlsException {
         common.finished(message, common.secrets().clientHandshake);
-        common.wire.openWith(clientTraffic);
+        common.wire.setReadSecret(clientTraffic);
         stage = Stage.DONE;
         common.wire.complete(common.secured(protocol));
     }

@@ -23,7 +23,7 @@ class ForgedPayloadTest {
     private static final byte[] STATIC = secret(5);
     private static final byte[] STATIC_PUBLIC = X25519.publicKey(STATIC);
     private static final Bytes KEY = PublicKey.ed25519(Side.ALICE.publicKey()).encoded();
-    private static final Bytes SIGNATURE = Bytes.wrap(Side.ALICE.sign(HandshakePayload.signed(STATIC_PUBLIC)));
+    private static final Bytes SIGNATURE = Bytes.wrap(Side.ALICE.sign(NoiseHandshakePayload.signed(STATIC_PUBLIC)));
 
     private static byte[] secret(int seed) {
         byte[] secret = new byte[32];
@@ -45,7 +45,7 @@ class ForgedPayloadTest {
             mallory.readMessage(second.slice(2, second.length()).toArray());
             bob.receive(framed(mallory.writeMessage(payload)));
             return bob;
-        } catch (NoiseFailure unexpected) {
+        } catch (NoiseException unexpected) {
             throw new AssertionError(unexpected);
         }
     }
@@ -78,7 +78,7 @@ class ForgedPayloadTest {
 
     @Test
     void a_signature_for_another_static_key_is_refused() {
-        Bytes other = Bytes.wrap(Side.ALICE.sign(HandshakePayload.signed(new byte[32])));
+        Bytes other = Bytes.wrap(Side.ALICE.sign(NoiseHandshakePayload.signed(new byte[32])));
         refused(new ProtoWriter().bytes(1, KEY).bytes(2, other).toArray(), "bad-signature");
         refused(new ProtoWriter().bytes(1, KEY).toArray(), "bad-signature");
     }
@@ -123,7 +123,7 @@ class ForgedPayloadTest {
         KeyPair pair = generator.generateKeyPair();
         Signature signer = Signature.getInstance("SHA256withRSA");
         signer.initSign(pair.getPrivate());
-        signer.update(HandshakePayload.signed(STATIC_PUBLIC));
+        signer.update(NoiseHandshakePayload.signed(STATIC_PUBLIC));
         PublicKey key = new PublicKey(KeyType.RSA, Bytes.of(pair.getPublic().getEncoded()));
         byte[] payload = new ProtoWriter()
                 .bytes(1, key.encoded())

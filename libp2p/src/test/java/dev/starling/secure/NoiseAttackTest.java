@@ -115,7 +115,7 @@ final class NoiseAttackTest {
             Bytes before = victimInitiates ? Bytes.wrap(ephemeral) : Bytes.EMPTY;
             victim.receive(framed(Bytes.concat(before, sealed, payload).toArray()));
             return victim;
-        } catch (NoiseFailure unexpected) {
+        } catch (NoiseException unexpected) {
             throw new AssertionError(unexpected);
         }
     }
@@ -243,7 +243,7 @@ final class NoiseAttackTest {
             mallory.readMessage(unframed(bob.takeSent()));
             bob.receive(framed(mallory.writeMessage(payload)));
             return bob;
-        } catch (NoiseFailure unexpected) {
+        } catch (NoiseException unexpected) {
             throw new AssertionError(unexpected);
         }
     }
@@ -339,7 +339,7 @@ final class NoiseAttackTest {
             Side victim = Side.bob().begin();
             victim.receive(framed(mallory.writeMessage(new byte[0])));
             mallory.readMessage(unframed(victim.takeSent()));
-            byte[] payload = HandshakePayload.of(Side.ALICE, X25519.publicKey(STATIC), List.of())
+            byte[] payload = NoiseHandshakePayload.of(Side.ALICE, X25519.publicKey(STATIC), List.of())
                     .encoded();
             victim.receive(framed(mallory.writeMessage(payload)));
             CipherState sending = mallory.split(Long.MAX_VALUE)[0];
@@ -351,7 +351,7 @@ final class NoiseAttackTest {
             assertThat(victim.fails).isEmpty();
             assertThat(victim.plaintext.size()).isZero();
             assertThat(Held.bytes(victim.machine)).isLessThan(before + 1000);
-        } catch (NoiseFailure unexpected) {
+        } catch (NoiseException unexpected) {
             throw new AssertionError(unexpected);
         }
     }
@@ -362,7 +362,7 @@ final class NoiseAttackTest {
         Collections.nCopies(2600, "").forEach(name -> extensions.text(2, name));
         byte[] payload = new ProtoWriter()
                 .bytes(1, PublicKey.ed25519(Side.ALICE.publicKey()).encoded())
-                .bytes(2, Side.ALICE.sign(HandshakePayload.signed(X25519.publicKey(STATIC))))
+                .bytes(2, Side.ALICE.sign(NoiseHandshakePayload.signed(X25519.publicKey(STATIC))))
                 .message(4, extensions)
                 .toArray();
         Side victim = responderAfter(payload);

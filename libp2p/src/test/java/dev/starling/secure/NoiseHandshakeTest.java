@@ -73,7 +73,7 @@ class NoiseHandshakeTest {
     void a_static_key_is_signed_as_other_implementations_sign_it() {
         Identity identity =
                 Identity.ofSeed(Bytes.fromHex("7e0830617c4a7de83925dfb2694556b12936c477a0e1feb2e148ec9da60fee7d"));
-        HandshakePayload payload = HandshakePayload.of(identity, new byte[32], List.of());
+        NoiseHandshakePayload payload = NoiseHandshakePayload.of(identity, new byte[32], List.of());
         assertThat(payload.identityKey().hex())
                 .isEqualTo("080112201ed1e8fae2c4a144b8be8fd4b47bf3d3b34b871c3cacf6010f0e42d474fce27e");
         assertThat(payload.identitySig().hex())

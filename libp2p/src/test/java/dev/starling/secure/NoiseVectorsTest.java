@@ -51,7 +51,7 @@ class NoiseVectorsTest {
 
     @ParameterizedTest
     @MethodSource("vectors")
-    void every_message_has_the_published_bytes(Vector vector) throws NoiseFailure {
+    void every_message_has_the_published_bytes(Vector vector) throws NoiseException {
         HandshakeState initiator = new HandshakeState(
                 true, vector.get("prologue"), vector.get("init_static"), vector.get("init_ephemeral"));
         HandshakeState responder = new HandshakeState(
@@ -73,7 +73,7 @@ class NoiseVectorsTest {
         transport(vector, initiator.split(100), responder.split(100));
     }
 
-    private static void transport(Vector vector, CipherState[] initiator, CipherState[] responder) throws NoiseFailure {
+    private static void transport(Vector vector, CipherState[] initiator, CipherState[] responder) throws NoiseException {
         for (int i = 3; i < vector.messages().size(); i++) {
             Message message = vector.messages().get(i);
             boolean fromResponder = i % 2 == 1;

@@ -351,7 +351,7 @@ class TlsAttackTest {
     @Test
     void a_flood_of_records_without_bytes_ends_the_connection() {
         Pair pair = Pair.ready();
-        TlsOutlet flood = ((TlsMachine) pair.alice.machine).outlet;
+        TlsRecordWriter flood = ((TlsMachine) pair.alice.machine).writer;
         for (int i = 0; i < 31; i++) {
             flood.updateKey();
         }

@@ -13,11 +13,11 @@ import java.util.random.RandomGenerator;
 
 /** A side that knows all keys and follows the protocol, but for what a test changes in its messages and records. */
 final class TlsForger implements TlsHandshake.Wire, Env<LayerOutput<Secured>> {
-    final TlsOutlet outlet = new TlsOutlet(Long.MAX_VALUE);
+    final TlsRecordWriter outlet = new TlsRecordWriter(Long.MAX_VALUE);
     boolean complete;
     private final UnaryOperator<byte[]> tamper;
-    private final TlsInlet inlet = new TlsInlet(100_000);
-    private final TlsHandshake.Side side;
+    private final TlsRecordReader inlet = new TlsRecordReader(100_000);
+    private final TlsHandshake.Role side;
     private final ByteArrayOutputStream sent = new ByteArrayOutputStream();
     private final RandomGenerator random = new SplittableRandom(99);
 
@@ -48,13 +48,13 @@ final class TlsForger implements TlsHandshake.Wire, Env<LayerOutput<Secured>> {
         try {
             ByteBuffer data = ByteBuffer.wrap(bytes.toArray());
             while (inlet.next(data)) {
-                if (inlet.open(true) == TlsOutlet.HANDSHAKE && !complete) {
+                if (inlet.open(true) == TlsRecordWriter.HANDSHAKE && !complete) {
                     for (byte[] message = inlet.message(); message != null; message = inlet.message()) {
                         side.message(message, this);
                     }
                 }
             }
-        } catch (ChannelFailure ignored) {
+        } catch (SecureChannelException ignored) {
             // What it makes of the answers is of no interest.
         }
     }
@@ -78,13 +78,13 @@ final class TlsForger implements TlsHandshake.Wire, Env<LayerOutput<Secured>> {
     }
 
     @Override
-    public void sealWith(byte[] secret) {
-        outlet.sealWith(new TlsKeys(secret));
+    public void setWriteSecret(byte[] secret) {
+        outlet.setKeys(new TlsTrafficKeys(secret));
     }
 
     @Override
-    public void openWith(byte[] secret) throws TlsFailure {
-        inlet.openWith(new TlsKeys(secret));
+    public void setReadSecret(byte[] secret) throws TlsException {
+        inlet.setKeys(new TlsTrafficKeys(secret));
     }
 
     @Override

@@ -41,8 +41,8 @@ class TlsForgeryTest {
         };
     }
 
-    private static UnaryOperator<byte[]> instead(int type, Consumer<TlsWriter> body) {
-        return message -> TlsWriter.message(type, body);
+    private static UnaryOperator<byte[]> instead(int type, Consumer<TlsStructWriter> body) {
+        return message -> TlsStructWriter.message(type, body);
     }
 
     private static UnaryOperator<byte[]> replace(String hex, String by) {
@@ -62,10 +62,10 @@ class TlsForgeryTest {
 
     @Test
     void finished_must_be_over_the_same_messages() {
-        assertThat(server(TlsMessages.FINISHED, flip(1))).isEqualTo("bad-finished");
-        assertThat(client(TlsMessages.FINISHED, flip(1))).isEqualTo("bad-finished");
-        UnaryOperator<byte[]> empty = instead(TlsMessages.FINISHED, body -> {});
-        assertThat(server(TlsMessages.FINISHED, empty)).isEqualTo("bad-finished");
+        assertThat(server(TlsHandshakeMessages.FINISHED, flip(1))).isEqualTo("bad-finished");
+        assertThat(client(TlsHandshakeMessages.FINISHED, flip(1))).isEqualTo("bad-finished");
+        UnaryOperator<byte[]> empty = instead(TlsHandshakeMessages.FINISHED, body -> {});
+        assertThat(server(TlsHandshakeMessages.FINISHED, empty)).isEqualTo("bad-finished");
     }
 
     @Test
@@ -82,7 +82,7 @@ class TlsForgeryTest {
     }
 
     private static String verify(boolean toServer, UnaryOperator<byte[]> change) {
-        int type = TlsMessages.CERTIFICATE_VERIFY;
+        int type = TlsHandshakeMessages.CERTIFICATE_VERIFY;
         return toServer ? server(type, change) : client(type, change);
     }
 
@@ -96,30 +96,30 @@ class TlsForgeryTest {
     @Test
     void a_message_left_out_is_noticed() {
         UnaryOperator<byte[]> nothing = message -> new byte[0];
-        for (int type : new int[] {TlsMessages.CERTIFICATE, TlsMessages.CERTIFICATE_VERIFY}) {
+        for (int type : new int[] {TlsHandshakeMessages.CERTIFICATE, TlsHandshakeMessages.CERTIFICATE_VERIFY}) {
             assertThat(server(type, nothing)).isEqualTo("unexpected-message");
             assertThat(client(type, nothing)).isEqualTo("unexpected-message");
         }
-        assertThat(client(TlsMessages.ENCRYPTED_EXTENSIONS, nothing)).isEqualTo("unexpected-message");
-        assertThat(client(TlsMessages.CERTIFICATE_REQUEST, nothing)).isEqualTo("no-client-auth");
+        assertThat(client(TlsHandshakeMessages.ENCRYPTED_EXTENSIONS, nothing)).isEqualTo("unexpected-message");
+        assertThat(client(TlsHandshakeMessages.CERTIFICATE_REQUEST, nothing)).isEqualTo("no-client-auth");
     }
 
     @Test
     void no_message_goes_on_behind_a_change_of_keys() {
         UnaryOperator<byte[]> more = message ->
                 Bytes.concat(Bytes.of(message), Bytes.fromHex("080000020000")).toArray();
-        assertThat(client(TlsMessages.SERVER_HELLO, more)).isEqualTo("unexpected-message");
-        assertThat(server(TlsMessages.CLIENT_HELLO, more)).isEqualTo("unexpected-message");
-        assertThat(server(TlsMessages.FINISHED, more)).isEqualTo("unexpected-message");
-        assertThat(client(TlsMessages.FINISHED, more)).isEqualTo("unexpected-message");
+        assertThat(client(TlsHandshakeMessages.SERVER_HELLO, more)).isEqualTo("unexpected-message");
+        assertThat(server(TlsHandshakeMessages.CLIENT_HELLO, more)).isEqualTo("unexpected-message");
+        assertThat(server(TlsHandshakeMessages.FINISHED, more)).isEqualTo("unexpected-message");
+        assertThat(client(TlsHandshakeMessages.FINISHED, more)).isEqualTo("unexpected-message");
     }
 
     @Test
     void certificates_come_without_context_and_extensions() {
         UnaryOperator<byte[]> context = instead(
-                TlsMessages.CERTIFICATE, body -> body.opaque(1, new byte[1]).opaque(3, new byte[0]));
+                TlsHandshakeMessages.CERTIFICATE, body -> body.opaque(1, new byte[1]).opaque(3, new byte[0]));
         UnaryOperator<byte[]> extension = instead(
-                TlsMessages.CERTIFICATE,
+                TlsHandshakeMessages.CERTIFICATE,
                 body -> body.opaque(1, new byte[0])
                         .vector(
                                 3,
@@ -131,19 +131,19 @@ class TlsForgeryTest {
                                                         .toArray())
                                         .vector(2, extensions -> extensions.extension(5, in -> {}))));
         UnaryOperator<byte[]> none = instead(
-                TlsMessages.CERTIFICATE, body -> body.opaque(1, new byte[0]).opaque(3, new byte[0]));
-        UnaryOperator<byte[]> longer = message -> TlsWriter.message(
-                TlsMessages.CERTIFICATE,
+                TlsHandshakeMessages.CERTIFICATE, body -> body.opaque(1, new byte[0]).opaque(3, new byte[0]));
+        UnaryOperator<byte[]> longer = message -> TlsStructWriter.message(
+                TlsHandshakeMessages.CERTIFICATE,
                 body -> body.opaque(1, new byte[0]).opaque(3, new byte[0]).number(1, 0));
-        assertThat(server(TlsMessages.CERTIFICATE, context)).isEqualTo("illegal-parameter");
-        assertThat(client(TlsMessages.CERTIFICATE, extension)).isEqualTo("unsupported-extension");
-        assertThat(client(TlsMessages.CERTIFICATE, none)).isEqualTo("no-certificate");
-        assertThat(server(TlsMessages.CERTIFICATE, longer)).isEqualTo("bad-message");
+        assertThat(server(TlsHandshakeMessages.CERTIFICATE, context)).isEqualTo("illegal-parameter");
+        assertThat(client(TlsHandshakeMessages.CERTIFICATE, extension)).isEqualTo("unsupported-extension");
+        assertThat(client(TlsHandshakeMessages.CERTIFICATE, none)).isEqualTo("no-certificate");
+        assertThat(server(TlsHandshakeMessages.CERTIFICATE, longer)).isEqualTo("bad-message");
     }
 
     @Test
     void a_server_answers_only_what_was_offered() {
-        int type = TlsMessages.ENCRYPTED_EXTENSIONS;
+        int type = TlsHandshakeMessages.ENCRYPTED_EXTENSIONS;
         assertThat(client(type, instead(type, body -> body.vector(2, all -> all.extension(0, in -> {})))))
                 .isEqualTo("unsupported-extension");
         assertThat(client(
@@ -164,7 +164,7 @@ class TlsForgeryTest {
                                         all -> all.extension(
                                                 TlsHello.ALPN, in -> TlsHello.names(in, List.of(YAMUX, "libp2p")))))))
                 .isEqualTo("illegal-parameter");
-        int request = TlsMessages.CERTIFICATE_REQUEST;
+        int request = TlsHandshakeMessages.CERTIFICATE_REQUEST;
         assertThat(client(
                         request,
                         instead(request, body -> body.opaque(1, new byte[1]).opaque(2, new byte[0]))))
@@ -196,7 +196,7 @@ class TlsForgeryTest {
         "002b00020304, 002b000203040000, bad-message"
     })
     void a_server_chooses_only_what_was_offered(String hex, String by, String code) {
-        assertThat(client(TlsMessages.SERVER_HELLO, replace(hex.replace(" ", ""), by.replace(" ", ""))))
+        assertThat(client(TlsHandshakeMessages.SERVER_HELLO, replace(hex.replace(" ", ""), by.replace(" ", ""))))
                 .isEqualTo(code);
     }
 
@@ -209,7 +209,7 @@ class TlsForgeryTest {
         "000d 0014, 002b 0014, illegal-parameter"
     })
     void a_client_offers_what_we_can_take(String hex, String by, String code) {
-        assertThat(server(TlsMessages.CLIENT_HELLO, replace(hex.replace(" ", ""), by.replace(" ", ""))))
+        assertThat(server(TlsHandshakeMessages.CLIENT_HELLO, replace(hex.replace(" ", ""), by.replace(" ", ""))))
                 .isEqualTo(code);
     }
 
@@ -232,15 +232,15 @@ class TlsForgeryTest {
         Bytes all = Bytes.of(hello);
         byte[] id = new byte[length];
         Arrays.fill(id, (byte) 7);
-        return TlsWriter.message(
-                TlsMessages.CLIENT_HELLO,
+        return TlsStructWriter.message(
+                TlsHandshakeMessages.CLIENT_HELLO,
                 body -> body.bytes(all.slice(4, 38).toArray())
                         .opaque(1, id)
                         .bytes(all.slice(39, all.length()).toArray()));
     }
 
     private static Bytes plain(byte[] message) {
-        return Bytes.wrap(new TlsWriter()
+        return Bytes.wrap(new TlsStructWriter()
                 .number(1, 22)
                 .number(2, 0x0303)
                 .opaque(2, message)
@@ -249,8 +249,8 @@ class TlsForgeryTest {
 
     /** ServerHello of a forged server, as a record. */
     private static Bytes retry(int group, byte[] cookie) {
-        byte[] hello = TlsWriter.message(
-                TlsMessages.SERVER_HELLO,
+        byte[] hello = TlsStructWriter.message(
+                TlsHandshakeMessages.SERVER_HELLO,
                 body -> body.number(2, 0x0303)
                         .bytes(TlsHello.RETRY_RANDOM)
                         .opaque(1, new byte[0])

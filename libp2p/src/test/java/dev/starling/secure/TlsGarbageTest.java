@@ -74,12 +74,12 @@ class TlsGarbageTest {
 
         AesGcm sealer = new AesGcm(new byte[16], new byte[12]);
         AesGcm opener = new AesGcm(new byte[16], new byte[12]);
-        byte[] record = new byte[5 + TlsOutlet.PLAINTEXT_BYTES_MAX + 1 + AesGcm.TAG_BYTES];
+        byte[] record = new byte[5 + TlsRecordWriter.PLAINTEXT_BYTES_MAX + 1 + AesGcm.TAG_BYTES];
         byte[] opened = new byte[record.length];
         long[] sequence = {0};
         long bareBytesPerMb = allocatedBytesPerMb(() -> {
             for (int i = 0; i < RECORDS_PER_MB; i++) {
-                int plain = TlsOutlet.PLAINTEXT_BYTES_MAX + 1;
+                int plain = TlsRecordWriter.PLAINTEXT_BYTES_MAX + 1;
                 sealer.seal(sequence[0], record, 0, 5, record, 5, plain, record, 5);
                 opener.open(sequence[0]++, record, 0, 5, record, 5, plain + AesGcm.TAG_BYTES, opened, 0);
             }

@@ -186,7 +186,7 @@ public final class NoiseScript {
                 mallory.readMessage(unframed(victim.sent()));
                 victim.hear(framed(mallory.writeMessage(payload)));
             }
-        } catch (NoiseFailure unexpected) {
+        } catch (NoiseException unexpected) {
             throw new AssertionError(unexpected);
         }
         assertThat(victim.secured == null).isEqualTo(victim.failed != null);
@@ -201,7 +201,7 @@ public final class NoiseScript {
 
     /** Alice's payload for {@link #payload}, without the byte before it. */
     static byte[] honest() {
-        return HandshakePayload.of(ALICE, X25519.publicKey(STATIC), List.of("/yamux/1.0.0"))
+        return NoiseHandshakePayload.of(ALICE, X25519.publicKey(STATIC), List.of("/yamux/1.0.0"))
                 .encoded();
     }
 

@@ -157,7 +157,7 @@ public final class TlsScript {
         final ByteArrayOutputStream said = new ByteArrayOutputStream();
         int completions;
         private final End world;
-        private final TlsHandshake.Side side;
+        private final TlsHandshake.Role side;
 
         Talker(boolean client) {
             world = new End(client);
@@ -167,13 +167,13 @@ public final class TlsScript {
         }
 
         void hear(byte[] data) {
-            TlsMessages messages = new TlsMessages(TlsLimits.DEFAULT.handshakeBytesMax());
+            TlsHandshakeMessages messages = new TlsHandshakeMessages(TlsLimits.DEFAULT.handshakeBytesMax());
             messages.add(data, 0, data.length);
             try {
                 for (byte[] message = messages.next(); message != null; message = messages.next()) {
                     side.message(message, world);
                 }
-            } catch (TlsFailure refused) {
+            } catch (TlsException refused) {
                 assertThat(refused.code).matches("[a-z-]+[0-9]*");
                 assertThat(refused.alert).isNotEqualTo(TlsAlert.INTERNAL_ERROR);
             }
@@ -192,13 +192,13 @@ public final class TlsScript {
         }
 
         @Override
-        public void sealWith(byte[] secret) {
-            assertThat(secret).hasSize(TlsSecrets.HASH_BYTES);
+        public void setWriteSecret(byte[] secret) {
+            assertThat(secret).hasSize(TlsKeySchedule.HASH_BYTES);
         }
 
         @Override
-        public void openWith(byte[] secret) {
-            assertThat(secret).hasSize(TlsSecrets.HASH_BYTES);
+        public void setReadSecret(byte[] secret) {
+            assertThat(secret).hasSize(TlsKeySchedule.HASH_BYTES);
         }
 
         @Override

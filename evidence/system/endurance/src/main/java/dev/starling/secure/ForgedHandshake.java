@@ -27,7 +27,7 @@ public final class ForgedHandshake {
     public byte[] third(byte[] second, byte[] payload) {
         try {
             state.readMessage(second);
-        } catch (NoiseFailure e) {
+        } catch (NoiseException e) {
             throw new IllegalStateException("the victim's message is wrong: " + e.reason(), e);
         }
         return write(payload);
@@ -36,7 +36,7 @@ public final class ForgedHandshake {
     private byte[] write(byte[] payload) {
         try {
             return state.writeMessage(payload);
-        } catch (NoiseFailure e) {
+        } catch (NoiseException e) {
             throw new IllegalStateException(e);
         }
     }

@@ -8,26 +8,26 @@ import java.util.TreeMap;
  * Decodes structures in the TLS presentation language (RFC 8446 §3). Truncated or overlong data fails with
  * {@code bad-message}.
  */
-final class TlsReader {
+final class TlsStructReader {
     private static final int EXTENSIONS_MAX = 64;
 
     private final byte[] in;
     private final int end;
     private int at;
 
-    private TlsReader(byte[] in, int from, int end) {
+    private TlsStructReader(byte[] in, int from, int end) {
         this.in = in;
         at = from;
         this.end = end;
     }
 
     /** Returns a reader for the body of a handshake message, which follows the type and the length. */
-    static TlsReader body(byte[] message) {
-        return new TlsReader(message, TlsMessages.HEADER_BYTES, message.length);
+    static TlsStructReader body(byte[] message) {
+        return new TlsStructReader(message, TlsHandshakeMessages.HEADER_BYTES, message.length);
     }
 
-    static TlsReader of(byte[] bytes) {
-        return new TlsReader(bytes, 0, bytes.length);
+    static TlsStructReader of(byte[] bytes) {
+        return new TlsStructReader(bytes, 0, bytes.length);
     }
 
     boolean hasMore() {
@@ -35,14 +35,14 @@ final class TlsReader {
     }
 
     /** Checks that no bytes remain after the last field. */
-    void finish() throws TlsFailure {
+    void finish() throws TlsException {
         if (at != end) {
-            throw TlsFailure.malformed((end - at) + " unexpected bytes follow the last field");
+            throw TlsException.malformed((end - at) + " unexpected bytes follow the last field");
         }
     }
 
     /** Reads an unsigned number of up to three bytes. */
-    int number(int bytes) throws TlsFailure {
+    int number(int bytes) throws TlsException {
         require(bytes);
         int value = 0;
         for (int i = 0; i < bytes; i++) {
@@ -51,38 +51,38 @@ final class TlsReader {
         return value;
     }
 
-    byte[] bytes(int count) throws TlsFailure {
+    byte[] bytes(int count) throws TlsException {
         require(count);
         at += count;
         return Arrays.copyOfRange(in, at - count, at);
     }
 
-    private void require(int count) throws TlsFailure {
+    private void require(int count) throws TlsException {
         if (count > end - at) {
-            throw TlsFailure.malformed("a field needs " + count + " bytes, but only " + (end - at) + " are left");
+            throw TlsException.malformed("a field needs " + count + " bytes, but only " + (end - at) + " are left");
         }
     }
 
     /** Reads a vector with a length prefix of {@code lengthBytes}, and returns a reader for its content. */
-    TlsReader vector(int lengthBytes, int min) throws TlsFailure {
+    TlsStructReader vector(int lengthBytes, int min) throws TlsException {
         int length = number(lengthBytes);
         if (length < min) {
-            throw TlsFailure.malformed("a vector has " + length + " bytes; the minimum is " + min);
+            throw TlsException.malformed("a vector has " + length + " bytes; the minimum is " + min);
         }
         require(length);
         at += length;
-        return new TlsReader(in, at - length, at);
+        return new TlsStructReader(in, at - length, at);
     }
 
     /** Reads a vector with a length prefix of {@code lengthBytes}, and returns its content. */
-    byte[] opaque(int lengthBytes, int min) throws TlsFailure {
-        TlsReader content = vector(lengthBytes, min);
+    byte[] opaque(int lengthBytes, int min) throws TlsException {
+        TlsStructReader content = vector(lengthBytes, min);
         return content.bytes(content.end - content.at);
     }
 
     /** Reads a vector of 16-bit numbers, and returns whether it contains {@code wanted}. */
-    boolean listHas(int lengthBytes, int wanted) throws TlsFailure {
-        TlsReader list = vector(lengthBytes, 2);
+    boolean listHas(int lengthBytes, int wanted) throws TlsException {
+        TlsStructReader list = vector(lengthBytes, 2);
         boolean found = false;
         while (list.hasMore()) {
             found |= list.number(2) == wanted;
@@ -91,8 +91,8 @@ final class TlsReader {
     }
 
     /** Reads a vector of 16-bit numbers. */
-    int[] numbers(int lengthBytes) throws TlsFailure {
-        TlsReader list = vector(lengthBytes, 2);
+    int[] numbers(int lengthBytes) throws TlsException {
+        TlsStructReader list = vector(lengthBytes, 2);
         int[] numbers = new int[(list.end - list.at) / 2];
         for (int i = 0; i < numbers.length; i++) {
             numbers[i] = list.number(2);
@@ -102,13 +102,13 @@ final class TlsReader {
     }
 
     /** Reads a list of extensions, keyed by type. Duplicates are rejected (RFC 8446 §4.2). */
-    SortedMap<Integer, byte[]> extensions() throws TlsFailure {
-        TlsReader list = vector(2, 0);
+    SortedMap<Integer, byte[]> extensions() throws TlsException {
+        TlsStructReader list = vector(2, 0);
         SortedMap<Integer, byte[]> found = new TreeMap<>();
         while (list.hasMore()) {
             int type = list.number(2);
             if (found.put(type, list.opaque(2, 0)) != null || found.size() > EXTENSIONS_MAX) {
-                throw TlsFailure.illegal("extension " + type + " is a duplicate or exceeds the limit on extensions");
+                throw TlsException.illegal("extension " + type + " is a duplicate or exceeds the limit on extensions");
             }
         }
         return found;

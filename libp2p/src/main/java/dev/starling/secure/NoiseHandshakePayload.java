@@ -17,7 +17,7 @@ import java.util.List;
  * @param identitySig the identity key's signature over the static key
  * @param muxers the {@code stream_muxers} extension; empty if it is absent or exceeds the limit
  */
-record HandshakePayload(Bytes identityKey, Bytes identitySig, List<String> muxers) {
+record NoiseHandshakePayload(Bytes identityKey, Bytes identitySig, List<String> muxers) {
     private static final byte[] SIGNATURE_PREFIX =
             Bytes.utf8("noise-libp2p-static-key:").toArray();
 
@@ -27,16 +27,16 @@ record HandshakePayload(Bytes identityKey, Bytes identitySig, List<String> muxer
     private static final int STREAM_MUXERS = 2;
 
     /** Creates our payload for a handshake with the given static key. */
-    static HandshakePayload of(Identity identity, byte[] staticKey, List<String> muxers) {
-        return new HandshakePayload(
+    static NoiseHandshakePayload of(Identity identity, byte[] staticKey, List<String> muxers) {
+        return new NoiseHandshakePayload(
                 PublicKey.ed25519(identity.publicKey()).encoded(),
                 Bytes.wrap(identity.sign(signed(staticKey))),
                 muxers);
     }
 
     /** Returns a copy with other multiplexers, which the signature does not cover. */
-    HandshakePayload with(List<String> others) {
-        return new HandshakePayload(identityKey, identitySig, others);
+    NoiseHandshakePayload with(List<String> others) {
+        return new NoiseHandshakePayload(identityKey, identitySig, others);
     }
 
     /** Returns the bytes that the identity key signs. */
@@ -55,7 +55,7 @@ record HandshakePayload(Bytes identityKey, Bytes identitySig, List<String> muxer
     }
 
     /** Decodes a payload whose size the caller has already limited. */
-    static HandshakePayload decode(byte[] payload, int muxersMax) throws NoiseFailure {
+    static NoiseHandshakePayload decode(byte[] payload, int muxersMax) throws NoiseException {
         Bytes key = Bytes.EMPTY;
         Bytes signature = Bytes.EMPTY;
         List<String> muxers = new ArrayList<>();
@@ -71,9 +71,9 @@ record HandshakePayload(Bytes identityKey, Bytes identitySig, List<String> muxer
                 }
             }
         } catch (IllegalArgumentException malformed) {
-            throw new NoiseFailure("bad-payload", String.valueOf(malformed.getMessage()));
+            throw new NoiseException("bad-payload", String.valueOf(malformed.getMessage()));
         }
-        return new HandshakePayload(key, signature, seen > muxersMax ? List.of() : List.copyOf(muxers));
+        return new NoiseHandshakePayload(key, signature, seen > muxersMax ? List.of() : List.copyOf(muxers));
     }
 
     /** Adds the listed multiplexers to {@code muxers} up to the limit, and returns how many were listed. */
@@ -91,15 +91,15 @@ record HandshakePayload(Bytes identityKey, Bytes identitySig, List<String> muxer
     }
 
     /** Verifies the signature over {@code staticKey}, and returns the identity key. */
-    PublicKey verified(byte[] staticKey, ProofVerifier verifier) throws NoiseFailure {
+    PublicKey verified(byte[] staticKey, ProofVerifier verifier) throws NoiseException {
         PublicKey key;
         try {
             key = PublicKey.of(identityKey);
         } catch (IllegalArgumentException malformed) {
-            throw new NoiseFailure("bad-payload", String.valueOf(malformed.getMessage()));
+            throw new NoiseException("bad-payload", String.valueOf(malformed.getMessage()));
         }
         if (!verifier.signature(key, Bytes.wrap(signed(staticKey)), identitySig)) {
-            throw new NoiseFailure("bad-signature", key.unsigned("the static key"));
+            throw new NoiseException("bad-signature", key.unsigned("the static key"));
         }
         return key;
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * Reassembles handshake messages from records, which may contain fragments of one or several messages (RFC 8446 §5.1).
  * It also defines the message types.
  */
-final class TlsMessages {
+final class TlsHandshakeMessages {
     static final int CLIENT_HELLO = 1;
     static final int SERVER_HELLO = 2;
     static final int NEW_SESSION_TICKET = 4;
@@ -28,42 +28,42 @@ final class TlsMessages {
     private final int messageBytesMax;
     private byte[] buffer = NOTHING;
     private int from;
-    private int have;
+    private int buffered;
 
-    TlsMessages(int messageBytesMax) {
+    TlsHandshakeMessages(int messageBytesMax) {
         this.messageBytesMax = messageBytesMax;
     }
 
     /** Appends the content of a record. */
     void add(byte[] data, int at, int length) {
-        byte[] joined = new byte[have + length];
-        System.arraycopy(buffer, from, joined, 0, have);
-        System.arraycopy(data, at, joined, have, length);
+        byte[] joined = new byte[buffered + length];
+        System.arraycopy(buffer, from, joined, 0, buffered);
+        System.arraycopy(data, at, joined, buffered, length);
         buffer = joined;
         from = 0;
-        have += length;
+        buffered += length;
     }
 
     /** Returns the next complete message including its header, or null if more bytes are needed. */
-    byte @Nullable [] next() throws TlsFailure {
-        if (have < HEADER_BYTES) {
+    byte @Nullable [] next() throws TlsException {
+        if (buffered < HEADER_BYTES) {
             return null;
         }
         int length = (buffer[from + 1] & 0xff) << 16 | (buffer[from + 2] & 0xff) << 8 | (buffer[from + 3] & 0xff);
         if (length > messageBytesMax) {
-            throw new TlsFailure(
+            throw new TlsException(
                     TlsAlert.ILLEGAL_PARAMETER,
                     "handshake-too-long",
                     "the handshake message has " + length + " bytes; the limit is " + messageBytesMax);
         }
         int end = from + HEADER_BYTES + length;
-        if (have < HEADER_BYTES + length) {
+        if (buffered < HEADER_BYTES + length) {
             return null;
         }
         byte[] message = Arrays.copyOfRange(buffer, from, end);
-        have -= message.length;
+        buffered -= message.length;
         from = end;
-        if (have == 0) {
+        if (buffered == 0) {
             buffer = NOTHING;
             from = 0;
         }
@@ -75,6 +75,6 @@ final class TlsMessages {
      * forbidden.
      */
     boolean midMessage() {
-        return have > 0;
+        return buffered > 0;
     }
 }

@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
  * The traffic keys of one direction and the sequence number of the next record (RFC 8446 §5.3, §7.3). The keys are
  * derived on demand, so an idle connection stores only the secret.
  */
-final class TlsKeys {
+final class TlsTrafficKeys {
     private final byte[] secret;
     private @Nullable AesGcm aead;
     private long sequence;
 
-    TlsKeys(byte[] secret) {
+    TlsTrafficKeys(byte[] secret) {
         this.secret = secret;
     }
 
@@ -20,16 +20,16 @@ final class TlsKeys {
         AesGcm ready = aead;
         if (ready == null) {
             ready = new AesGcm(
-                    TlsSecrets.expandLabel(secret, "key", TlsSecrets.NO_CONTEXT, AesGcm.KEY_BYTES),
-                    TlsSecrets.expandLabel(secret, "iv", TlsSecrets.NO_CONTEXT, AesGcm.IV_BYTES));
+                    TlsKeySchedule.expandLabel(secret, "key", TlsKeySchedule.NO_CONTEXT, AesGcm.KEY_BYTES),
+                    TlsKeySchedule.expandLabel(secret, "iv", TlsKeySchedule.NO_CONTEXT, AesGcm.IV_BYTES));
             aead = ready;
         }
         return ready;
     }
 
     /** Returns the keys that apply after a KeyUpdate (RFC 8446 §7.2). */
-    TlsKeys next() {
-        return new TlsKeys(TlsSecrets.expandLabel(secret, "traffic upd", TlsSecrets.NO_CONTEXT, TlsSecrets.HASH_BYTES));
+    TlsTrafficKeys next() {
+        return new TlsTrafficKeys(TlsKeySchedule.expandLabel(secret, "traffic upd", TlsKeySchedule.NO_CONTEXT, TlsKeySchedule.HASH_BYTES));
     }
 
     /** Returns the number of records processed with these keys. */
@@ -49,7 +49,7 @@ final class TlsKeys {
     }
 
     /** Releases the cipher, which is recreated on demand. */
-    void rest() {
+    void releaseCipher() {
         aead = null;
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The sending half of the TLS record layer (RFC 8446 §5). Handshake messages are collected until the keys change or the
  * flight is complete, so that a flight is sent as one output. One buffer is reused for all records.
  */
-final class TlsOutlet {
+final class TlsRecordWriter {
     static final int HEADER_BYTES = 5;
     /** The maximum plaintext size of a record. */
     static final int PLAINTEXT_BYTES_MAX = 1 << 14;
@@ -35,23 +35,23 @@ final class TlsOutlet {
     private static final int FATAL = 2;
     private static final int WARNING = 1;
     private static final int CAPACITY_BYTES_MIN = 256;
-    private static final byte[] KEY_UPDATE = {TlsMessages.KEY_UPDATE, 0, 0, 1, 0};
+    private static final byte[] KEY_UPDATE = {TlsHandshakeMessages.KEY_UPDATE, 0, 0, 1, 0};
     /** The buffer is retained between outputs only if it is larger than this. */
-    private static final int KEPT_BYTES_MIN = 4096;
+    private static final int RETAINED_BYTES_MIN = 4096;
 
     private static final byte[] NOTHING = {};
-    private static final ByteBuffer NOTHING_LENT = ByteBuffer.wrap(NOTHING);
+    private static final ByteBuffer EMPTY_VIEW = ByteBuffer.wrap(NOTHING);
 
     private final long recordsPerKeyMax;
     /** The pending messages of the current handshake flight, or null. */
     private @Nullable ByteArrayOutputStream messages;
 
-    private @Nullable TlsKeys keys;
+    private @Nullable TlsTrafficKeys keys;
     private byte[] out = NOTHING;
-    private ByteBuffer lent = NOTHING_LENT;
+    private ByteBuffer view = EMPTY_VIEW;
     private int length;
 
-    TlsOutlet(long recordsPerKeyMax) {
+    TlsRecordWriter(long recordsPerKeyMax) {
         this.recordsPerKeyMax = recordsPerKeyMax;
     }
 
@@ -64,12 +64,12 @@ final class TlsOutlet {
     }
 
     /** Uses the given keys for all further records. */
-    void sealWith(TlsKeys next) {
-        messages();
+    void setKeys(TlsTrafficKeys next) {
+        flushFlight();
         keys = next;
     }
 
-    private void messages() {
+    private void flushFlight() {
         if (messages == null) {
             return;
         }
@@ -82,13 +82,13 @@ final class TlsOutlet {
 
     /** Passes the buffered records down. */
     void flush(Env<? super LayerOutput<Secured>> env) {
-        messages();
+        flushFlight();
         if (length > 0) {
-            lent.clear().order(ByteOrder.BIG_ENDIAN).limit(length);
+            view.clear().order(ByteOrder.BIG_ENDIAN).limit(length);
             length = 0;
-            env.out(new LayerOutput.Down<>(lent));
-            if (out.length <= KEPT_BYTES_MIN) {
-                letGo();
+            env.out(new LayerOutput.Down<>(view));
+            if (out.length <= RETAINED_BYTES_MIN) {
+                dropBuffer();
             }
         }
     }
@@ -97,7 +97,7 @@ final class TlsOutlet {
     void data(ByteBuffer data, Env<? super LayerOutput<Secured>> env) {
         int limit = data.limit();
         for (int records = 1; data.hasRemaining(); records++) {
-            changeWornKey();
+            updateKeyIfExhausted();
             data.limit(data.position() + Math.min(PLAINTEXT_BYTES_MAX, data.remaining()));
             record(APPLICATION_DATA, data);
             data.limit(limit);
@@ -111,22 +111,22 @@ final class TlsOutlet {
     void alert(TlsAlert alert, Env<? super LayerOutput<Secured>> env) {
         // The level is only a formality, because a TLS 1.3 receiver acts on the description alone (RFC 8446 §6).
         int level = alert == TlsAlert.CLOSE_NOTIFY ? WARNING : FATAL;
-        messages();
+        flushFlight();
         record(ALERT, ByteBuffer.wrap(new byte[] {(byte) level, (byte) alert.number}));
         flush(env);
     }
 
     /** Sends a KeyUpdate and switches to the next keys. */
     void updateKey() {
-        TlsKeys present = keys;
-        if (present == null) {
+        TlsTrafficKeys current = keys;
+        if (current == null) {
             throw new IllegalStateException("cannot update the keys before any are set");
         }
         record(HANDSHAKE, ByteBuffer.wrap(KEY_UPDATE));
-        keys = present.next();
+        keys = current.next();
     }
 
-    private void changeWornKey() {
+    private void updateKeyIfExhausted() {
         if (keys != null && keys.records() >= recordsPerKeyMax) {
             updateKey();
         }
@@ -135,18 +135,18 @@ final class TlsOutlet {
     /** Appends one record that contains all of {@code plaintext}. */
     void record(int type, ByteBuffer plaintext) {
         int bytes = plaintext.remaining();
-        makeRoom(HEADER_BYTES + bytes + OVERHEAD_BYTES);
+        ensureCapacity(HEADER_BYTES + bytes + OVERHEAD_BYTES);
         int at = length;
         plaintext.get(out, at + HEADER_BYTES, bytes);
-        TlsKeys present = keys;
-        if (present == null) {
+        TlsTrafficKeys current = keys;
+        if (current == null) {
             header(at, type, bytes);
             length = at + HEADER_BYTES + bytes;
             return;
         }
         out[at + HEADER_BYTES + bytes] = (byte) type;
         header(at, APPLICATION_DATA, bytes + OVERHEAD_BYTES);
-        present.seal(out, at, HEADER_BYTES, bytes + 1);
+        current.seal(out, at, HEADER_BYTES, bytes + 1);
         length = at + HEADER_BYTES + bytes + OVERHEAD_BYTES;
     }
 
@@ -159,27 +159,27 @@ final class TlsOutlet {
     }
 
     /** Grows the buffer on demand, so that a connection with small records needs little memory. */
-    private void makeRoom(int bytes) {
+    private void ensureCapacity(int bytes) {
         int needed = length + bytes;
         if (out.length < needed) {
             int doubled =
                     Math.min(2 * out.length, RECORDS_AT_ONCE * (HEADER_BYTES + PLAINTEXT_BYTES_MAX + OVERHEAD_BYTES));
             out = Arrays.copyOf(out, Math.max(CAPACITY_BYTES_MIN, Math.max(needed, doubled)));
-            lent = ByteBuffer.wrap(out);
+            view = ByteBuffer.wrap(out);
         }
     }
 
     /** Releases the buffer and the cipher, which are recreated on demand. No records may be pending. */
-    void rest() {
-        letGo();
+    void releaseBuffers() {
+        dropBuffer();
         if (keys != null) {
-            keys.rest();
+            keys.releaseCipher();
         }
     }
 
-    private void letGo() {
+    private void dropBuffer() {
         out = NOTHING;
-        lent = NOTHING_LENT;
+        view = EMPTY_VIEW;
     }
 
     /** Returns the size of the buffer. */

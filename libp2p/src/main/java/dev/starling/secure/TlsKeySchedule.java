@@ -6,7 +6,7 @@ import dev.starling.identity.Hashes;
 import java.util.Arrays;
 
 /** The TLS 1.3 key schedule with SHA-256 and without pre-shared keys (RFC 8446 §7.1). */
-final class TlsSecrets {
+final class TlsKeySchedule {
     static final int HASH_BYTES = 32;
     static final byte[] NO_CONTEXT = {};
 
@@ -24,7 +24,7 @@ final class TlsSecrets {
      *
      * @param helloHash the transcript hash up to and including ServerHello
      */
-    TlsSecrets(byte[] shared, byte[] helloHash) {
+    TlsKeySchedule(byte[] shared, byte[] helloHash) {
         byte[] handshake = Hashes.hmacSha256(BEFORE_HANDSHAKE, shared);
         clientHandshake = expandLabel(handshake, "c hs traffic", helloHash, HASH_BYTES);
         serverHandshake = expandLabel(handshake, "s hs traffic", helloHash, HASH_BYTES);
@@ -48,7 +48,7 @@ final class TlsSecrets {
 
     /** Computes HKDF-Expand-Label for up to 32 bytes, which is one block of HKDF-Expand. */
     static byte[] expandLabel(byte[] secret, String label, byte[] context, int length) {
-        byte[] info = new TlsWriter()
+        byte[] info = new TlsStructWriter()
                 .number(2, length)
                 .opaque(1, ("tls13 " + label).getBytes(US_ASCII))
                 .opaque(1, context)

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * the output record.
  */
 @SuppressWarnings("ByteBufferBackingArray") // The scratch buffers have an array offset of 0.
-final class Transport {
+final class NoiseTransport {
     /** The maximum plaintext size of a frame whose length fits in 16 bits. */
     static final int PLAINTEXT_BYTES_MAX = 0xffff - CipherState.TAG_BYTES;
 
@@ -20,23 +20,23 @@ final class Transport {
     /** Frames up to this size get a temporary buffer, so that an idle connection holds no buffer. */
     private static final int SMALL_BYTES = 4096;
     /** The number of consecutive small frames after which the large buffer is released. */
-    private static final int SMALL_IN_TURN = 8;
+    private static final int SMALL_FRAMES_MAX = 8;
 
     private final CipherState sending;
     private final CipherState receiving;
     private final Scratch out = new Scratch();
     private final Scratch in = new Scratch();
 
-    Transport(CipherState sending, CipherState receiving) {
+    NoiseTransport(CipherState sending, CipherState receiving) {
         this.sending = sending;
         this.receiving = receiving;
     }
 
     /** Sends all of {@code data}, in frames of the maximum size. */
-    void send(ByteBuffer data, Env<? super LayerOutput<Secured>> env) throws NoiseFailure {
+    void send(ByteBuffer data, Env<? super LayerOutput<Secured>> env) throws NoiseException {
         while (data.hasRemaining()) {
             int length = Math.min(PLAINTEXT_BYTES_MAX, data.remaining());
-            ByteBuffer frame = out.withRoom(HEADER_BYTES + length + CipherState.TAG_BYTES);
+            ByteBuffer frame = out.withCapacity(HEADER_BYTES + length + CipherState.TAG_BYTES);
             byte[] plain = frame.array();
             int from = HEADER_BYTES;
             if (data.hasArray()) {
@@ -57,8 +57,8 @@ final class Transport {
     }
 
     /** Decrypts a frame and passes its plaintext up. */
-    void receive(FrameReader frame, Env<? super LayerOutput<Secured>> env) throws NoiseFailure {
-        ByteBuffer plain = in.withRoom(frame.length());
+    void receive(FrameReader frame, Env<? super LayerOutput<Secured>> env) throws NoiseException {
+        ByteBuffer plain = in.withCapacity(frame.length());
         int length = receiving.decryptWithAd(
                 CipherState.NO_AD, frame.array(), frame.from(), frame.length(), plain.array(), 0);
         if (length > 0) {
@@ -70,25 +70,25 @@ final class Transport {
     /** The reusable buffer of one direction. */
     private static final class Scratch {
         private @Nullable ByteBuffer large;
-        private int smallInTurn;
+        private int consecutiveSmall;
 
         /** Returns a buffer with a capacity of at least {@code bytes}. */
-        ByteBuffer withRoom(int bytes) {
-            ByteBuffer present = large;
+        ByteBuffer withCapacity(int bytes) {
+            ByteBuffer current = large;
             if (bytes <= SMALL_BYTES) {
-                if (++smallInTurn > SMALL_IN_TURN) {
+                if (++consecutiveSmall > SMALL_FRAMES_MAX) {
                     large = null;
-                    present = null;
+                    current = null;
                 }
-                return present == null ? ByteBuffer.allocate(bytes) : present;
+                return current == null ? ByteBuffer.allocate(bytes) : current;
             }
-            smallInTurn = 0;
-            if (present == null || present.capacity() < bytes) {
-                int doubled = present == null ? 0 : Math.min(2 * present.capacity(), HEADER_BYTES + 0xffff);
-                present = ByteBuffer.allocate(Math.max(bytes, doubled));
-                large = present;
+            consecutiveSmall = 0;
+            if (current == null || current.capacity() < bytes) {
+                int doubled = current == null ? 0 : Math.min(2 * current.capacity(), HEADER_BYTES + 0xffff);
+                current = ByteBuffer.allocate(Math.max(bytes, doubled));
+                large = current;
             }
-            return present;
+            return current;
         }
     }
 }

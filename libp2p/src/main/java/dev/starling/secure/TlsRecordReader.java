@@ -5,23 +5,23 @@ import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /** The receiving half of the TLS record layer (RFC 8446 §5). It decrypts records and reassembles handshake messages. */
-final class TlsInlet {
+final class TlsRecordReader {
     /** The maximum size of a received record: 2^14 bytes of plaintext, plus 256 for content type, padding and tag. */
-    static final int RECORD_BYTES_MAX = TlsOutlet.PLAINTEXT_BYTES_MAX + 256;
+    static final int RECORD_BYTES_MAX = TlsRecordWriter.PLAINTEXT_BYTES_MAX + 256;
 
-    private static final int GATHERED_BYTES_MAX = TlsOutlet.RECORDS_AT_ONCE * RECORD_BYTES_MAX;
+    private static final int GATHERED_BYTES_MAX = TlsRecordWriter.RECORDS_AT_ONCE * RECORD_BYTES_MAX;
     /** Records up to this size get an array of their own, so that an idle connection holds only one small array. */
     private static final int SMALL_BYTES = 4096;
     /** The number of consecutive small records after which the large array is released. */
-    private static final int SMALL_IN_TURN = 8;
+    private static final int SMALL_RECORDS_MAX = 8;
 
     private static final byte[] NOTHING = {};
 
-    private final FrameReader frames = FrameReader.withHeaders(TlsOutlet.HEADER_BYTES);
-    private final TlsMessages messages;
-    private @Nullable TlsKeys keys;
+    private final FrameReader frames = FrameReader.withHeaders(TlsRecordWriter.HEADER_BYTES);
+    private final TlsHandshakeMessages messages;
+    private @Nullable TlsTrafficKeys keys;
     private byte[] in = NOTHING;
-    private ByteBuffer lent = ByteBuffer.wrap(in);
+    private ByteBuffer view = ByteBuffer.wrap(in);
     /**
      * The amount of application data at the start of {@link #in} that has not been passed up yet. The current record
      * follows it.
@@ -30,47 +30,47 @@ final class TlsInlet {
 
     private int from;
     private int length;
-    private int smallInTurn;
+    private int consecutiveSmall;
 
-    TlsInlet(int messageBytesMax) {
-        messages = new TlsMessages(messageBytesMax);
+    TlsRecordReader(int messageBytesMax) {
+        messages = new TlsHandshakeMessages(messageBytesMax);
     }
 
     /** Uses the given keys for all further records. A handshake message must not span the key change. */
-    void openWith(TlsKeys next) throws TlsFailure {
+    void setKeys(TlsTrafficKeys next) throws TlsException {
         if (messages.midMessage()) {
-            throw TlsFailure.unexpected("a handshake message spans a key change");
+            throw TlsException.unexpected("a handshake message spans a key change");
         }
         keys = next;
     }
 
     /** Switches to the next keys after the remote peer's KeyUpdate. */
-    void keyUpdated() throws TlsFailure {
-        TlsKeys present = keys;
-        if (present == null) {
+    void keyUpdated() throws TlsException {
+        TlsTrafficKeys current = keys;
+        if (current == null) {
             throw new IllegalStateException("cannot update the keys before any are set");
         }
-        openWith(present.next());
+        setKeys(current.next());
     }
 
     /** Advances to the next record. Returns false if {@code data} has been consumed and more bytes are needed. */
-    boolean next(ByteBuffer data) throws ChannelFailure {
+    boolean next(ByteBuffer data) throws SecureChannelException {
         return frames.next(data, 0, RECORD_BYTES_MAX);
     }
 
     /** Returns the content type in the record's header. */
     int headerType() {
-        return frames.array()[frames.from() - TlsOutlet.HEADER_BYTES] & 0xff;
+        return frames.array()[frames.from() - TlsRecordWriter.HEADER_BYTES] & 0xff;
     }
 
     /** Returns the size of the record including its header. */
     int recordBytes() {
-        return TlsOutlet.HEADER_BYTES + frames.length();
+        return TlsRecordWriter.HEADER_BYTES + frames.length();
     }
 
     /** Returns whether this is the change_cipher_spec record of middlebox compatibility mode (RFC 8446 §5). */
     boolean isCompatibilityRecord() {
-        return headerType() == TlsOutlet.CHANGE_CIPHER_SPEC
+        return headerType() == TlsRecordWriter.CHANGE_CIPHER_SPEC
                 && frames.length() == 1
                 && frames.array()[frames.from()] == 1;
     }
@@ -82,55 +82,55 @@ final class TlsInlet {
      *     peer may fail before it has keys. An attacker who can forge an alert then could equally cut the connection.
      *     Later, a forged alert must have no effect, least of all as close_notify
      */
-    int open(boolean alertsInClear) throws TlsFailure {
+    int open(boolean alertsInClear) throws TlsException {
         int type = headerType();
-        TlsKeys present = keys;
-        makeRoom(frames.length());
+        TlsTrafficKeys current = keys;
+        ensureCapacity(frames.length());
         from = gathered;
-        if (present == null || (alertsInClear && type == TlsOutlet.ALERT && frames.length() == 2)) {
+        if (current == null || (alertsInClear && type == TlsRecordWriter.ALERT && frames.length() == 2)) {
             length = frames.length();
             System.arraycopy(frames.array(), frames.from(), in, from, length);
             return checked(type);
         }
-        if (type != TlsOutlet.APPLICATION_DATA) {
-            throw TlsFailure.unexpected("received an unencrypted record of type " + type);
+        if (type != TlsRecordWriter.APPLICATION_DATA) {
+            throw TlsException.unexpected("received an unencrypted record of type " + type);
         }
-        int opened = present.open(frames.array(), TlsOutlet.HEADER_BYTES, frames.from(), frames.length(), in, from);
+        int opened = current.open(frames.array(), TlsRecordWriter.HEADER_BYTES, frames.from(), frames.length(), in, from);
         if (opened < 0) {
-            throw new TlsFailure(
+            throw new TlsException(
                     TlsAlert.BAD_RECORD_MAC,
                     "bad-mac",
-                    "record " + (present.records() - 1) + " of " + frames.length() + " bytes failed authentication");
+                    "record " + (current.records() - 1) + " of " + frames.length() + " bytes failed authentication");
         }
         return innerType(opened);
     }
 
     /** Returns the inner content type, which follows the content and may be padded with zeros (RFC 8446 §5.2). */
-    private int innerType(int opened) throws TlsFailure {
+    private int innerType(int opened) throws TlsException {
         int last = from + opened - 1;
         while (last >= from && in[last] == 0) {
             last--;
         }
         if (last < from) {
-            throw TlsFailure.unexpected("received a record that contains only padding");
+            throw TlsException.unexpected("received a record that contains only padding");
         }
         length = last - from;
         return checked(in[last] & 0xff);
     }
 
-    private int checked(int type) throws TlsFailure {
-        if (length > TlsOutlet.PLAINTEXT_BYTES_MAX) {
-            throw new TlsFailure(
+    private int checked(int type) throws TlsException {
+        if (length > TlsRecordWriter.PLAINTEXT_BYTES_MAX) {
+            throw new TlsException(
                     TlsAlert.RECORD_OVERFLOW,
                     "frame-too-long",
                     "the record's plaintext of " + length + " bytes is too long");
         }
-        boolean handshake = type == TlsOutlet.HANDSHAKE;
+        boolean handshake = type == TlsRecordWriter.HANDSHAKE;
         if (messages.midMessage() && !handshake) {
-            throw TlsFailure.unexpected("received a record of type " + type + " inside a handshake message");
+            throw TlsException.unexpected("received a record of type " + type + " inside a handshake message");
         }
-        if (length == 0 && type != TlsOutlet.APPLICATION_DATA) {
-            throw TlsFailure.unexpected("received an empty record of type " + type);
+        if (length == 0 && type != TlsRecordWriter.APPLICATION_DATA) {
+            throw TlsException.unexpected("received an empty record of type " + type);
         }
         if (handshake) {
             messages.add(in, from, length);
@@ -140,7 +140,7 @@ final class TlsInlet {
 
     /** Returns the content of the record. The buffer is valid until the next record. */
     ByteBuffer plaintext() {
-        return lend(from, length);
+        return viewOf(from, length);
     }
 
     /** Appends the record's content to the gathered application data. Returns false if the record is empty. */
@@ -162,28 +162,28 @@ final class TlsInlet {
     ByteBuffer takeGathered() {
         int bytes = gathered;
         gathered = 0;
-        return lend(0, bytes);
+        return viewOf(0, bytes);
     }
 
-    private ByteBuffer lend(int at, int bytes) {
-        return lent.clear().order(ByteOrder.BIG_ENDIAN).limit(at + bytes).position(at);
+    private ByteBuffer viewOf(int at, int bytes) {
+        return view.clear().order(ByteOrder.BIG_ENDIAN).limit(at + bytes).position(at);
     }
 
     /** Returns the next complete handshake message, or null. */
-    byte @Nullable [] message() throws TlsFailure {
+    byte @Nullable [] message() throws TlsException {
         return messages.next();
     }
 
     /** Returns whether an incomplete record or handshake message has been received. */
-    boolean midway() {
+    boolean hasPartialInput() {
         return frames.midFrame() || messages.midMessage();
     }
 
     /** Sizes the buffer according to the recent records. */
-    private void makeRoom(int recordBytes) {
+    private void ensureCapacity(int recordBytes) {
         int bytes = gathered + recordBytes;
-        smallInTurn = bytes <= SMALL_BYTES ? smallInTurn + 1 : 0;
-        boolean large = in.length > SMALL_BYTES && smallInTurn <= SMALL_IN_TURN;
+        consecutiveSmall = bytes <= SMALL_BYTES ? consecutiveSmall + 1 : 0;
+        boolean large = in.length > SMALL_BYTES && consecutiveSmall <= SMALL_RECORDS_MAX;
         if (large && in.length >= bytes) {
             return;
         }
@@ -191,16 +191,16 @@ final class TlsInlet {
         byte[] larger = new byte[Math.max(bytes, doubled)];
         System.arraycopy(in, 0, larger, 0, gathered);
         in = larger;
-        lent = ByteBuffer.wrap(in);
+        view = ByteBuffer.wrap(in);
     }
 
     /** Releases the buffers and the cipher, which are recreated on demand. */
-    void rest() {
-        frames.rest();
+    void releaseBuffers() {
+        frames.releaseBuffer();
         in = NOTHING;
-        lent = ByteBuffer.wrap(in);
+        view = ByteBuffer.wrap(in);
         if (keys != null) {
-            keys.rest();
+            keys.releaseCipher();
         }
     }
 

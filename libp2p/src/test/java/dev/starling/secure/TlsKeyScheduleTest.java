@@ -7,8 +7,8 @@ import dev.starling.identity.AesGcm;
 import org.junit.jupiter.api.Test;
 
 /** The trace of RFC 8448 §3, "Simple 1-RTT Handshake". */
-class TlsSecretsTest {
-    private static final TlsSecrets SECRETS = new TlsSecrets(
+class TlsKeyScheduleTest {
+    private static final TlsKeySchedule SECRETS = new TlsKeySchedule(
             hex("8bd4054fb55b9d63fdfbacf9f04b9f0d35e6d63f537563efd46272900f89492d"),
             hex("860c06edc07858ee8e78f0e7428c58edd6b43f2ca3e6e95f02ed063cf0e1cad8"));
     private static final byte[] FINISHED_HASH = hex("9608102a0f1ccc6db6250b7b7e417b1a000eaada3daae4777a7686c9ff83df13");
@@ -36,9 +36,9 @@ class TlsSecretsTest {
     @Test
     void keys_are_those_of_the_trace() {
         byte[] secret = SECRETS.serverHandshake;
-        assertThat(TlsSecrets.expandLabel(secret, "key", TlsSecrets.NO_CONTEXT, AesGcm.KEY_BYTES))
+        assertThat(TlsKeySchedule.expandLabel(secret, "key", TlsKeySchedule.NO_CONTEXT, AesGcm.KEY_BYTES))
                 .isEqualTo(hex("3fce516009c21727d0f2e4e86ee403bc"));
-        assertThat(TlsSecrets.expandLabel(secret, "iv", TlsSecrets.NO_CONTEXT, AesGcm.IV_BYTES))
+        assertThat(TlsKeySchedule.expandLabel(secret, "iv", TlsKeySchedule.NO_CONTEXT, AesGcm.IV_BYTES))
                 .isEqualTo(hex("5d313eb2671276ee13000b30"));
     }
 }

@@ -1,10 +1,10 @@
 package dev.starling.secure;
 
 /** A fatal error in the Noise handshake or transport. */
-final class NoiseFailure extends ChannelFailure {
+final class NoiseException extends SecureChannelException {
     private static final long serialVersionUID = 1L;
 
-    NoiseFailure(String code, String reason) {
+    NoiseException(String code, String reason) {
         super(code, reason);
     }
 }
