@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 public final class Absent {
     private final Identity identity;
     private final Consumer<PeerOptions> options;
-    private final Host host;
+    private final SimHost host;
 
-    Absent(Identity identity, Consumer<PeerOptions> options, Host host) {
+    Absent(Identity identity, Consumer<PeerOptions> options, SimHost host) {
         this.identity = identity;
         this.options = options;
         this.host = host;
@@ -29,7 +29,7 @@ public final class Absent {
         return options;
     }
 
-    Host host() {
+    SimHost host() {
         return host;
     }
 }

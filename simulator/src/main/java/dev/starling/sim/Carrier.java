@@ -5,13 +5,13 @@ package dev.starling.sim;
  * immutable; use them only on the threads of their simulation.
  */
 public final class Carrier {
-    private final Site site;
+    private final NetworkSite site;
 
-    Carrier(Site site) {
+    Carrier(NetworkSite site) {
         this.site = site;
     }
 
-    Site site() {
+    NetworkSite site() {
         return site;
     }
 }

@@ -27,12 +27,12 @@ public final class ChurnRun {
         this.joined = joined;
         present = new ArrayList<>(peers);
         for (Peer peer : peers) {
-            lives(peer, world.simulator().streams().of("churn", world.node(peer).number()));
+            scheduleDeparture(peer, world.simulator().streams().of("churn", world.node(peer).number()));
         }
     }
 
-    private void lives(Peer peer, SplittableRandom random) {
-        after(churn.session().draw(random), () -> goes(peer, random));
+    private void scheduleDeparture(Peer peer, SplittableRandom random) {
+        after(churn.session().draw(random), () -> depart(peer, random));
     }
 
     /** Runs a step after a delay, in its own handler because a graceful close may block. */
@@ -45,7 +45,7 @@ public final class ChurnRun {
         });
     }
 
-    private void goes(Peer peer, SplittableRandom random) {
+    private void depart(Peer peer, SplittableRandom random) {
         if (!world.contains(peer) || !present.remove(peer)) {
             return;
         }
@@ -56,15 +56,15 @@ public final class ChurnRun {
         } else {
             leaves++;
         }
-        after(churn.absence().draw(random), () -> comes(absent, random));
+        after(churn.absence().draw(random), () -> rejoin(absent, random));
     }
 
-    private void comes(Absent absent, SplittableRandom random) {
+    private void rejoin(Absent absent, SplittableRandom random) {
         boolean forgets = random.nextDouble() < churn.forgets();
         Peer peer = forgets ? world.restartWithoutState(absent) : world.restart(absent);
         joins++;
         present.add(peer);
-        lives(peer, random);
+        scheduleDeparture(peer, random);
         joined.accept(peer);
     }
 

@@ -69,16 +69,16 @@ public record LinkModel(
      *     is negative
      */
     public LinkModel {
-        share("loss", loss);
-        share("duplication", duplication);
-        share("loss when bad", burst.lossWhenBad());
+        requireFraction("loss", loss);
+        requireFraction("duplication", duplication);
+        requireFraction("loss when bad", burst.lossWhenBad());
         if (bitsPerSecond < 0 || downBitsPerSecond < 0 || queueBytes < 0 || mtuBytes < 1 || jitter.isNegative()) {
             throw new IllegalArgumentException(
                     "bandwidth, queue and jitter must not be negative, and the MTU must be positive: " + this);
         }
     }
 
-    private static void share(String name, double value) {
+    private static void requireFraction(String name, double value) {
         if (!(value >= 0 && value <= 1)) {
             throw new IllegalArgumentException(name + " must be between 0 and 1, not " + value);
         }

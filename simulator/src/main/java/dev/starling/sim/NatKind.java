@@ -78,7 +78,7 @@ public enum NatKind {
     }
 
     /** Returns the NATs between a host and the internet, innermost first. */
-    List<NatConfig> boxes() {
+    List<NatConfig> natConfigs() {
         NatConfig prc = NatConfig.LINUX;
         NatConfig sym = prc.mapping(NatConfig.Mapping.ADDRESS_AND_PORT_DEPENDENT)
                 .allocation(new NatConfig.Allocation.Random(LOW, HIGH));

@@ -19,22 +19,22 @@ final class SimDatagramRun<C, E> implements DatagramRun<C> {
     private final Simulator simulator;
     private final SimNode<C, E> node;
     private final DatagramJob<C, E> job;
-    private final Traffic traffic;
+    private final DatagramCounters traffic;
     private final Deque<C> commands = new ArrayDeque<>(0);
-    private final List<Endpoint> first = new ArrayList<>(2);
+    private final List<Endpoint> initialSockets = new ArrayList<>(2);
     private boolean over;
 
     /**
      * Binds the initial sockets immediately, as the real world does. The machine is notified of them when it starts.
      */
-    SimDatagramRun(Simulator simulator, SimNode<C, E> node, DatagramJob<C, E> job, Traffic traffic) {
+    SimDatagramRun(Simulator simulator, SimNode<C, E> node, DatagramJob<C, E> job, DatagramCounters traffic) {
         this.simulator = simulator;
         this.node = node;
         this.job = job;
         this.traffic = traffic;
         for (Endpoint listen : job.sockets()) {
             try {
-                first.add(node.bind(first.size(), listen));
+                initialSockets.add(node.bind(initialSockets.size(), listen));
             } catch (IllegalArgumentException taken) {
                 node.kill();
                 throw new PeerException(PeerException.Code.CANNOT_BIND, String.valueOf(taken.getMessage()), taken);
@@ -44,8 +44,8 @@ final class SimDatagramRun<C, E> implements DatagramRun<C> {
 
     @Override
     public void begin() {
-        for (int socket = 0; socket < first.size() && !over; socket++) {
-            node.give(new DatagramInput.SocketOpened<>(socket, first.get(socket)));
+        for (int socket = 0; socket < initialSockets.size() && !over; socket++) {
+            node.feed(new DatagramInput.SocketOpened<>(socket, initialSockets.get(socket)));
         }
     }
 
@@ -82,7 +82,7 @@ final class SimDatagramRun<C, E> implements DatagramRun<C> {
 
     @Override
     public Endpoint local(int socket) {
-        return first.get(socket);
+        return initialSockets.get(socket);
     }
 
     @Override

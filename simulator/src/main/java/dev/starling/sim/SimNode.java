@@ -31,7 +31,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
 
     private final Simulator simulator;
     final int number;
-    final Host host;
+    final SimHost host;
     /**
      * Null once the node is dead. Queued ticks and datagrams retain the node for a long time, but should not retain
      * these objects.
@@ -44,7 +44,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
     /** The time of the pending tick, or {@link Env#NEVER}. Queued ticks with another time are stale. */
     private long tickNs = NEVER;
 
-    private @Nullable Traffic traffic;
+    private @Nullable DatagramCounters traffic;
     private boolean handling;
     private boolean dead;
     private int[] drops = NO_DROPS;
@@ -53,7 +53,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
     SimNode(
             Simulator simulator,
             int number,
-            Host host,
+            SimHost host,
             Machine<DatagramInput<C>, DatagramOutput<E>> machine,
             Consumer<? super E> events,
             SplittableRandom random) {
@@ -63,7 +63,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         this.machine = machine;
         this.events = events;
         this.random = random;
-        host.settle();
+        host.nodeStarted();
     }
 
     /** Returns the number of this node. Nodes are numbered from 0 in order of creation. */
@@ -86,7 +86,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
      * {@link Rule}s identify paths by these numbers.
      */
     public int site() {
-        return host.site.place().number;
+        return host.site.outermost().number;
     }
 
     /** Returns the number of datagrams from this node that were lost for any reason. */
@@ -118,7 +118,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
      * @throws IllegalArgumentException if the port is in use or the socket is already open
      */
     public void open(int socket, int port) {
-        give(new DatagramInput.SocketOpened<>(socket, bind(socket, new Endpoint(host.ip, port))));
+        feed(new DatagramInput.SocketOpened<>(socket, bind(socket, new Endpoint(host.ip, port))));
     }
 
     /**
@@ -132,7 +132,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         if (!host.has(at.ip())) {
             throw new IllegalArgumentException("node " + number + " does not have the address " + at.ip());
         }
-        give(new DatagramInput.SocketOpened<>(socket, bind(socket, at)));
+        feed(new DatagramInput.SocketOpened<>(socket, bind(socket, at)));
     }
 
     /**
@@ -158,7 +158,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
                 SimSocket open = new SimSocket(this, socket, new Endpoint(host.ip, group.port()), group);
                 put(socket, open);
                 host.site.listeners().add(open);
-                give(new DatagramInput.SocketOpened<>(socket, open.local));
+                feed(new DatagramInput.SocketOpened<>(socket, open.local));
             }
         });
     }
@@ -184,7 +184,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
 
     /** Passes a command to the machine, which handles it before this method returns. */
     public void command(C command) {
-        give(new DatagramInput.Command<>(command));
+        feed(new DatagramInput.Command<>(command));
     }
 
     /** Crashes the node. Its sockets close without notice, and packets for it are lost. */
@@ -197,7 +197,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         if (driver != null) {
             driver.crash();
         }
-        host.desert();
+        host.nodeStopped();
         for (SimSocket socket : sockets) {
             if (socket != null) {
                 free(socket);
@@ -215,13 +215,13 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
     }
 
     @SuppressWarnings("unchecked") // The stack holds only the outputs of this node's machine at these positions.
-    void give(DatagramInput<C> input) {
+    void feed(DatagramInput<C> input) {
         // Hold on to the listener, so that all outputs are delivered even if one of them kills the node.
-        Consumer<? super E> told = events;
-        if (dead || machine == null || told == null) {
+        Consumer<? super E> listener = events;
+        if (dead || machine == null || listener == null) {
             return;
         }
-        Outbox outbox = simulator.outbox();
+        OutputStack outbox = simulator.outbox();
         int from = outbox.size();
         try {
             handling = true;
@@ -229,7 +229,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
             handling = false;
             int until = outbox.size();
             for (int i = from; i < until; i++) {
-                perform((DatagramOutput<E>) Objects.requireNonNull(outbox.get(i)), told);
+                perform((DatagramOutput<E>) Objects.requireNonNull(outbox.get(i)), listener);
             }
         } finally {
             handling = false;
@@ -249,7 +249,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         }
         SimLinkDriver driver = links;
         if (driver == null) {
-            driver = new SimLinkDriver(new NodePlace(simulator, this));
+            driver = new SimLinkDriver(new NodeLinkEnvironment(simulator, this));
             links = driver;
         }
         return driver;
@@ -264,7 +264,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
     }
 
     /** Starts counting this node's datagrams. */
-    void traffic(Traffic counts) {
+    void traffic(DatagramCounters counts) {
         traffic = counts;
     }
 
@@ -272,7 +272,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         if (traffic != null) {
             traffic.received(data.length);
         }
-        give(new DatagramInput.Received<>(socket, from, data));
+        feed(new DatagramInput.Received<>(socket, from, data));
     }
 
     private long deadlineNs() {
@@ -299,7 +299,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         tickNs = NEVER;
         if (deadlineNs() <= simulator.nowNs()) {
             simulator.trace().event(simulator.nowNs(), Simulator.TICK, number);
-            give(new DatagramInput.Tick<>());
+            feed(new DatagramInput.Tick<>());
         } else {
             arm();
         }
@@ -333,7 +333,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         simulator.outbox().add(output);
     }
 
-    private void perform(DatagramOutput<E> output, Consumer<? super E> told) {
+    private void perform(DatagramOutput<E> output, Consumer<? super E> listener) {
         switch (output) {
             case DatagramOutput.Send<E>(int socket, Endpoint to, byte[] data) -> {
                 SimSocket from = at(socket);
@@ -353,12 +353,12 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
             case DatagramOutput.OpenSocket<E>(int socket, int port) ->
                 simulator.schedule(simulator.nowNs(), (Runnable) () -> opened(socket, port));
             case DatagramOutput.CloseSocket<E>(int socket) -> close(socket);
-            case DatagramOutput.Notify<E>(E event) -> told.accept(event);
+            case DatagramOutput.Notify<E>(E event) -> listener.accept(event);
         }
     }
 
     /** Sends a dummy datagram from any port, even one without a socket. */
-    void noise(int port, Endpoint to) {
+    void sendDummy(int port, Endpoint to) {
         if (!dead) {
             simulator.network().send(this, new SimSocket(this, 0, new Endpoint(host.ip, port), null), to, new byte[64]);
         }
@@ -382,7 +382,7 @@ public final class SimNode<C, E> implements Env<DatagramOutput<E>> {
         try {
             open(socket, port);
         } catch (IllegalArgumentException noPort) {
-            give(new DatagramInput.SocketFailed<>(socket, String.valueOf(noPort.getMessage())));
+            feed(new DatagramInput.SocketFailed<>(socket, String.valueOf(noPort.getMessage())));
         }
     }
 

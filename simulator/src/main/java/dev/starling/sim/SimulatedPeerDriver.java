@@ -16,16 +16,16 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedPeerDriver implements WorldDriver {
     private final HandlerScheduler handlers;
     private final Runnable onClose;
-    private final SimDatagrams datagrams;
-    final Host place;
+    private final SimDatagramDriver datagrams;
+    final SimHost simHost;
     private @Nullable PeerHost host;
     private boolean closed;
 
-    SimulatedPeerDriver(Simulator simulator, Host place, HandlerScheduler handlers, Runnable onClose) {
+    SimulatedPeerDriver(Simulator simulator, SimHost simHost, HandlerScheduler handlers, Runnable onClose) {
         this.handlers = handlers;
         this.onClose = onClose;
-        this.place = place;
-        datagrams = new SimDatagrams(simulator, place);
+        this.simHost = simHost;
+        datagrams = new SimDatagramDriver(simulator, simHost);
     }
 
     void attach(PeerHost peer) {

@@ -47,9 +47,9 @@ public final class SimulatedWorld implements World {
     private static final Duration WATCHDOG = Duration.ofSeconds(10);
 
     /** The state of an open peer. */
-    private record Life(SimulatedPeerDriver driver, Identity identity, Consumer<PeerOptions> options) {}
+    private record OpenPeer(SimulatedPeerDriver driver, Identity identity, Consumer<PeerOptions> options) {}
 
-    private static final Duration FOR_EVER = Duration.ofSeconds(Long.MAX_VALUE);
+    private static final Duration FOREVER = Duration.ofSeconds(Long.MAX_VALUE);
 
     private final Simulator simulator;
     private final HandlerScheduler handlers;
@@ -59,16 +59,16 @@ public final class SimulatedWorld implements World {
     private boolean endAsked;
     private final RandomGenerator identities;
     private final RandomGenerator kinds;
-    private final Map<Peer, Life> peers = new LinkedHashMap<>();
-    private IntFunction<NatKind> boxes;
+    private final Map<Peer, OpenPeer> peers = new LinkedHashMap<>();
+    private IntFunction<NatKind> natOfPeer;
     private @Nullable NatKind next;
     private @Nullable Set<Integer> nextTcpOut;
     private @Nullable Carrier carrier;
-    private @Nullable Host beside;
+    private @Nullable SimHost beside;
     private boolean variety;
-    private NatConfig.@Nullable Doors doors;
+    private NatConfig.@Nullable Doors portMappingSupport;
     private int perHome = 1;
-    private @Nullable Host home;
+    private @Nullable SimHost home;
     private int atHome;
     private int number;
 
@@ -77,7 +77,7 @@ public final class SimulatedWorld implements World {
         handlers = new HandlerScheduler(simulator.time(), WATCHDOG);
         identities = simulator.random("identities", 0);
         kinds = simulator.random("nat kinds", 0);
-        boxes = peer -> NatKind.OPEN;
+        natOfPeer = peer -> NatKind.OPEN;
     }
 
     /**
@@ -124,10 +124,10 @@ public final class SimulatedWorld implements World {
      * real world. A task that one loop submits to another gets a random delay, which exposes race conditions. Tasks
      * remain in order.
      *
-     * @param most the maximum delay; it is multiplied by the eighth power of a uniform draw, so most delays are small
+     * @param max the maximum delay; it is multiplied by the eighth power of a uniform draw, so most delays are small
      */
-    public SimulatedWorld loopLag(Duration most) {
-        simulator.loopLagNs(most.toNanos());
+    public SimulatedWorld loopLag(Duration max) {
+        simulator.loopLagNs(max.toNanos());
         return this;
     }
 
@@ -155,13 +155,13 @@ public final class SimulatedWorld implements World {
      *
      * @throws IllegalArgumentException if the fraction is not between 0 and 1
      */
-    public SimulatedWorld loss(double share) {
-        return links(simulator.links().loss(share));
+    public SimulatedWorld loss(double fraction) {
+        return links(simulator.links().loss(fraction));
     }
 
     /** Sets the maximum jitter. Each packet gets a uniformly distributed extra delay, which can reorder datagrams. */
-    public SimulatedWorld jitter(Duration most) {
-        return links(simulator.links().jitter(most));
+    public SimulatedWorld jitter(Duration max) {
+        return links(simulator.links().jitter(max));
     }
 
     /**
@@ -179,7 +179,7 @@ public final class SimulatedWorld implements World {
      * {@linkplain PeerOptions#indexed Bootstrap nodes} get public addresses.
      */
     public SimulatedWorld nat(NatProfile profile) {
-        boxes = peer -> profile.draw(kinds);
+        natOfPeer = peer -> profile.draw(kinds);
         return this;
     }
 
@@ -189,8 +189,8 @@ public final class SimulatedWorld implements World {
      *
      * @throws IllegalArgumentException if the fraction is not between 0 and 1
      */
-    public SimulatedWorld nat(double share, NatKind kind) {
-        return nat(NatProfile.share(share, kind));
+    public SimulatedWorld nat(double fraction, NatKind kind) {
+        return nat(NatProfile.share(fraction, kind));
     }
 
     /**
@@ -210,7 +210,7 @@ public final class SimulatedWorld implements World {
      * number, counted from 0 over all peers that are not {@linkplain PeerOptions#indexed bootstrap nodes}.
      */
     public SimulatedWorld natFor(IntFunction<NatKind> kindOfPeer) {
-        boxes = kindOfPeer;
+        natOfPeer = kindOfPeer;
         return this;
     }
 
@@ -229,7 +229,7 @@ public final class SimulatedWorld implements World {
      * null, for no support.
      */
     public SimulatedWorld natDoors(NatConfig.@Nullable Doors value) {
-        doors = value;
+        portMappingSupport = value;
         return this;
     }
 
@@ -294,7 +294,7 @@ public final class SimulatedWorld implements World {
     public Peer peer(Identity identity, Consumer<PeerOptions> options) {
         PeerOptions set = new PeerOptions();
         options.accept(set);
-        Host place = place(set);
+        SimHost place = hostFor(set);
         if (nextTcpOut != null) {
             place.site.tcpOut = nextTcpOut;
             nextTcpOut = null;
@@ -302,10 +302,10 @@ public final class SimulatedWorld implements World {
         return open(identity, set, options, place);
     }
 
-    private Host place(PeerOptions set) {
+    private SimHost hostFor(PeerOptions set) {
         NatKind given = next;
         Carrier shared = carrier;
-        Host neighbour = beside;
+        SimHost neighbour = beside;
         next = null;
         carrier = null;
         beside = null;
@@ -314,13 +314,13 @@ public final class SimulatedWorld implements World {
             return simulator.topology().sibling(neighbour);
         }
         boolean placed = given != null || shared != null || set.isIndexed();
-        Host office = home;
+        SimHost office = home;
         if (!placed && office != null && atHome < perHome) {
             atHome++;
             number++;
             return simulator.topology().sibling(office);
         }
-        Host host = newPlace(set, given, shared);
+        SimHost host = newHost(set, given, shared);
         if (!placed && perHome > 1) {
             home = host;
             atHome = 1;
@@ -328,20 +328,20 @@ public final class SimulatedWorld implements World {
         return host;
     }
 
-    private Host newPlace(PeerOptions set, @Nullable NatKind given, @Nullable Carrier shared) {
+    private SimHost newHost(PeerOptions set, @Nullable NatKind given, @Nullable Carrier shared) {
         // Bootstrap nodes are publicly reachable by definition.
-        NatKind kind = given != null ? given : set.isIndexed() ? NatKind.OPEN : boxes.apply(number);
+        NatKind kind = given != null ? given : set.isIndexed() ? NatKind.OPEN : natOfPeer.apply(number);
         number += set.isIndexed() ? 0 : 1;
-        List<NatConfig> homes = new ArrayList<>(variety ? NatVariety.vary(kind, kinds) : kind.boxes());
-        if (doors != null && !homes.isEmpty()) {
-            homes.set(0, homes.getFirst().doors(doors));
+        List<NatConfig> homes = new ArrayList<>(variety ? NatRandomizer.vary(kind, kinds) : kind.natConfigs());
+        if (portMappingSupport != null && !homes.isEmpty()) {
+            homes.set(0, homes.getFirst().doors(portMappingSupport));
         }
         return shared == null
                 ? simulator.topology().newHost(homes)
                 : simulator.topology().behind(shared.site(), homes);
     }
 
-    private Peer open(Identity identity, PeerOptions set, Consumer<PeerOptions> options, Host place) {
+    private Peer open(Identity identity, PeerOptions set, Consumer<PeerOptions> options, SimHost place) {
         Reach.joins(set);
         Peer[] opened = new Peer[1];
         SimulatedPeerDriver driver = new SimulatedPeerDriver(simulator, place, handlers, () -> peers.remove(opened[0]));
@@ -351,7 +351,7 @@ public final class SimulatedWorld implements World {
         host.open();
         // Create the peer's node now, even if it has no sockets yet.
         driver.node();
-        peers.put(host.peer(), new Life(driver, identity, options));
+        peers.put(host.peer(), new OpenPeer(driver, identity, options));
         return host.peer();
     }
 
@@ -367,14 +367,14 @@ public final class SimulatedWorld implements World {
     /** Returns a driver for raw byte streams on a new host with a public address. */
     @Override
     public LinkDriver links() {
-        Machine<DatagramInput<Object>, DatagramOutput<Object>> nobody = (input, env) -> {};
-        return simulator.add(nobody, NatKind.OPEN, event -> {}).links();
+        Machine<DatagramInput<Object>, DatagramOutput<Object>> idle = (input, env) -> {};
+        return simulator.add(idle, NatKind.OPEN, event -> {}).links();
     }
 
     /** Returns a driver for datagram machines on a new host with a public address. */
     @Override
     public DatagramDriver datagrams() {
-        return new SimDatagrams(simulator, simulator.topology().newHost(List.of()));
+        return new SimDatagramDriver(simulator, simulator.topology().newHost(List.of()));
     }
 
     @Override
@@ -393,19 +393,19 @@ public final class SimulatedWorld implements World {
      * @throws PeerException with {@code UNKNOWN_PEER} if the peer is not open in this world
      */
     public SimNode<?, ?> node(Peer peer) {
-        return life(peer).driver().node();
+        return requireOpen(peer).driver().node();
     }
 
-    private Life life(Peer peer) {
-        Life life = peers.get(peer);
-        if (life == null) {
+    private OpenPeer requireOpen(Peer peer) {
+        OpenPeer openPeer = peers.get(peer);
+        if (openPeer == null) {
             throw new PeerException(PeerException.Code.UNKNOWN_PEER, "not an open peer of this world: " + peer);
         }
-        return life;
+        return openPeer;
     }
 
-    private static Absent absent(Life life) {
-        return new Absent(life.identity(), life.options(), life.driver().place);
+    private static Absent absent(OpenPeer openPeer) {
+        return new Absent(openPeer.identity(), openPeer.options(), openPeer.driver().simHost);
     }
 
     /**
@@ -415,9 +415,9 @@ public final class SimulatedWorld implements World {
      * @throws PeerException with {@code UNKNOWN_PEER} if the peer is not open in this world
      */
     public Absent crash(Peer peer) {
-        Life life = life(peer);
-        life.driver().crash();
-        return absent(life);
+        OpenPeer openPeer = requireOpen(peer);
+        openPeer.driver().crash();
+        return absent(openPeer);
     }
 
     /**
@@ -428,9 +428,9 @@ public final class SimulatedWorld implements World {
      * @throws PeerException with {@code UNKNOWN_PEER} if the peer is not open in this world
      */
     public Absent leave(Peer peer) {
-        Life life = life(peer);
+        OpenPeer openPeer = requireOpen(peer);
         peer.close();
-        return absent(life);
+        return absent(openPeer);
     }
 
     /**
@@ -476,8 +476,8 @@ public final class SimulatedWorld implements World {
      * @throws PeerException with {@code UNKNOWN_PEER} if a peer is not open in this world
      */
     public void partition(List<List<Peer>> groups) {
-        for (Life life : peers.values()) {
-            simulator.group(life.driver().node(), 0);
+        for (OpenPeer openPeer : peers.values()) {
+            simulator.group(openPeer.driver().node(), 0);
         }
         int group = 1;
         for (List<Peer> members : groups) {
@@ -522,8 +522,8 @@ public final class SimulatedWorld implements World {
      * @return the final value of the condition
      * @throws IllegalStateException if the simulation is already running, or a handler fails
      */
-    public boolean runUntil(BooleanSupplier done, Duration atMost) {
-        return handlers.drive(() -> simulator.runUntil(done, atMost));
+    public boolean runUntil(BooleanSupplier done, Duration timeout) {
+        return handlers.drive(() -> simulator.runUntil(done, timeout));
     }
 
     /**
@@ -556,11 +556,11 @@ public final class SimulatedWorld implements World {
     @Override
     public void awaitClose() {
         if (handlers.inHandler()) {
-            handlers.waitPoint().await(() -> false, FOR_EVER);
+            handlers.waitPoint().await(() -> false, FOREVER);
             return;
         }
         endAwaited = true;
-        if (handlers.waitPoint().await(() -> endAsked, FOR_EVER)) {
+        if (handlers.waitPoint().await(() -> endAsked, FOREVER)) {
             close();
         }
         endAwaited = false;

@@ -47,12 +47,12 @@ public final class Simulator {
     private final TraceHash trace = new TraceHash();
     private final Streams streams;
     private final Topology topology;
-    private final Routes routes;
-    private final Network network;
-    private final Wire wire;
+    private final PacketRouter routes;
+    private final DatagramNetwork network;
+    private final SegmentNetwork wire;
     private long loopLagNs;
     private boolean quic;
-    private final Outbox outbox = new Outbox();
+    private final OutputStack outbox = new OutputStack();
     private final ArrayDeque<Happening> afterwards = new ArrayDeque<>();
     private boolean happening;
     private long nowNs;
@@ -66,9 +66,9 @@ public final class Simulator {
     public Simulator(long seed, LinkModel links) {
         streams = new Streams(seed);
         topology = new Topology(streams);
-        routes = new Routes(streams, topology.internet());
-        network = new Network(this, streams, routes, links);
-        wire = new Wire(this, network, routes, streams);
+        routes = new PacketRouter(streams, topology.internet());
+        network = new DatagramNetwork(this, streams, routes, links);
+        wire = new SegmentNetwork(this, network, routes, streams);
     }
 
     /** The view of this simulator's clock and queue for the internal packages. */
@@ -89,18 +89,18 @@ public final class Simulator {
         }
 
         @Override
-        public void schedule(long timeNs, Happening thing) {
-            Simulator.this.schedule(timeNs, thing);
+        public void schedule(long timeNs, Happening event) {
+            Simulator.this.schedule(timeNs, event);
         }
 
         @Override
-        public void soon(Happening thing) {
-            Simulator.this.soon(thing);
+        public void soon(Happening event) {
+            Simulator.this.soon(event);
         }
 
         @Override
-        public void now(Happening thing) {
-            Simulator.this.now(thing);
+        public void now(Happening event) {
+            Simulator.this.now(event);
         }
 
         @Override
@@ -119,8 +119,8 @@ public final class Simulator {
         }
 
         @Override
-        public boolean runUntil(BooleanSupplier done, Duration atMost) {
-            return Simulator.this.runUntil(done, atMost);
+        public boolean runUntil(BooleanSupplier done, Duration timeout) {
+            return Simulator.this.runUntil(done, timeout);
         }
     };
 
@@ -166,11 +166,11 @@ public final class Simulator {
         return topology;
     }
 
-    Outbox outbox() {
+    OutputStack outbox() {
         return outbox;
     }
 
-    Network network() {
+    DatagramNetwork network() {
         return network;
     }
 
@@ -191,7 +191,7 @@ public final class Simulator {
         loopLagNs = value;
     }
 
-    Wire wire() {
+    SegmentNetwork wire() {
         return wire;
     }
 
@@ -274,7 +274,7 @@ public final class Simulator {
      */
     public <C, E> SimNode<C, E> add(
             Machine<DatagramInput<C>, DatagramOutput<E>> machine, NatKind nat, Consumer<? super E> events) {
-        return add(machine, nat.boxes(), events);
+        return add(machine, nat.natConfigs(), events);
     }
 
     /**
@@ -283,13 +283,13 @@ public final class Simulator {
      * @param events receives the machine's events on the event loop
      */
     public <C, E> SimNode<C, E> add(
-            Machine<DatagramInput<C>, DatagramOutput<E>> machine, List<NatConfig> boxes, Consumer<? super E> events) {
-        return add(machine, topology.newHost(boxes), events);
+            Machine<DatagramInput<C>, DatagramOutput<E>> machine, List<NatConfig> nats, Consumer<? super E> events) {
+        return add(machine, topology.newHost(nats), events);
     }
 
     /** Creates a carrier-grade NAT that several home networks can share. They can reach each other only through it. */
-    public Carrier carrier(NatConfig box) {
-        return new Carrier(topology.carrier(box));
+    public Carrier carrier(NatConfig nat) {
+        return new Carrier(topology.carrier(nat));
     }
 
     /**
@@ -300,14 +300,14 @@ public final class Simulator {
      */
     public <C, E> SimNode<C, E> add(
             Machine<DatagramInput<C>, DatagramOutput<E>> machine,
-            List<NatConfig> boxes,
+            List<NatConfig> nats,
             Carrier carrier,
             Consumer<? super E> events) {
-        return add(machine, topology.behind(carrier.site(), boxes), events);
+        return add(machine, topology.behind(carrier.site(), nats), events);
     }
 
     <C, E> SimNode<C, E> add(
-            Machine<DatagramInput<C>, DatagramOutput<E>> machine, Host host, Consumer<? super E> events) {
+            Machine<DatagramInput<C>, DatagramOutput<E>> machine, SimHost host, Consumer<? super E> events) {
         int number = nodes++;
         return new SimNode<>(this, number, host, machine, events, streams.of("node", number));
     }
@@ -329,7 +329,7 @@ public final class Simulator {
      * @throws IllegalArgumentException if the host has no public address
      */
     public IpAddress secondAddress(SimNode<?, ?> node) {
-        return topology.another(node.host);
+        return topology.addSecondAddress(node.host);
     }
 
     /**
@@ -337,7 +337,7 @@ public final class Simulator {
      * on, packets pass only within a group, but those already in flight still arrive.
      */
     public void group(SimNode<?, ?> node, int group) {
-        node.host.site.place().partition = group;
+        node.host.site.outermost().partition = group;
     }
 
     /** Sets a model for the link of a node's site that overrides {@link #links()}. Null removes the override. */
@@ -369,11 +369,11 @@ public final class Simulator {
      */
     public Endpoint mapPort(SimNode<?, ?> node, int socket, int externalPort, Duration lease) {
         Endpoint inner = node.local(socket);
-        NatBox box = node.host.site.box;
-        if (inner == null || box == null) {
+        NatDevice nat = node.host.site.nat;
+        if (inner == null || nat == null) {
             throw new IllegalArgumentException("node " + node.number + " has no socket " + socket + " behind a NAT");
         }
-        return box.mapPort(inner, externalPort, after(lease));
+        return nat.mapPort(inner, externalPort, after(lease));
     }
 
     /**
@@ -383,11 +383,11 @@ public final class Simulator {
      * @throws IllegalArgumentException if the node is not behind a NAT
      */
     public Endpoint mapTcpPort(SimNode<?, ?> node, int port, int externalPort, Duration lease) {
-        NatBox box = routes.tcp(node.host.site);
-        if (box == null) {
+        NatDevice nat = routes.tcp(node.host.site);
+        if (nat == null) {
             throw new IllegalArgumentException("node " + node.number + " is not behind a NAT");
         }
-        return box.mapPort(new Endpoint(node.host.ip, port), externalPort, after(lease));
+        return nat.mapPort(new Endpoint(node.host.ip, port), externalPort, after(lease));
     }
 
     /**
@@ -396,8 +396,8 @@ public final class Simulator {
      */
     public int natMappings(SimNode<?, ?> node) {
         int count = 0;
-        for (Site site = node.host.site; site != null; site = site.outer) {
-            count += site.box == null ? 0 : site.box.mappings();
+        for (NetworkSite site = node.host.site; site != null; site = site.outer) {
+            count += site.nat == null ? 0 : site.nat.mappings();
         }
         return count;
     }
@@ -432,13 +432,13 @@ public final class Simulator {
             return false;
         }
         Object event = queue.poll();
-        passes(queue.timeNs());
+        advanceTo(queue.timeNs());
         steps++;
-        happens(event);
+        runEvent(event);
         return true;
     }
 
-    private void happens(@Nullable Object event) {
+    private void runEvent(@Nullable Object event) {
         happening = true;
         try {
             perform(event);
@@ -450,9 +450,9 @@ public final class Simulator {
 
     private void perform(@Nullable Object event) {
         switch (event) {
-            case Network.InFlight flight -> network.arrive(flight);
+            case DatagramNetwork.InFlight flight -> network.arrive(flight);
             case SimNode<?, ?> node -> node.tick();
-            case Network.Arrival arrival -> network.arrive(arrival);
+            case DatagramNetwork.Arrival arrival -> network.arrive(arrival);
             case Happening happening -> happening.happen();
             case Runnable task -> {
                 trace.event(nowNs, TASK, 0);
@@ -473,25 +473,25 @@ public final class Simulator {
     }
 
     /** Runs an event immediately after the current one, before all other events with the same time. */
-    void soon(Happening thing) {
+    void soon(Happening event) {
         if (happening) {
-            afterwards.add(thing);
+            afterwards.add(event);
         } else {
-            schedule(nowNs, thing);
+            schedule(nowNs, event);
         }
     }
 
     /** Runs an event immediately if no event is running, and otherwise after the current one. */
-    void now(Happening thing) {
+    void now(Happening event) {
         if (happening) {
-            afterwards.add(thing);
+            afterwards.add(event);
         } else {
-            happens(thing);
+            runEvent(event);
         }
     }
 
     /** Advances the clock, and detects machines that stall it by repeatedly requesting a tick in the past. */
-    private void passes(long timeNs) {
+    private void advanceTo(long timeNs) {
         if (timeNs > nowNs) {
             nowNs = timeNs;
             sameMoment = 0;
@@ -522,14 +522,14 @@ public final class Simulator {
      * @return the final value of the condition
      * @throws IllegalStateException if it is called from inside the simulation
      */
-    public boolean runUntil(BooleanSupplier done, Duration atMost) {
+    public boolean runUntil(BooleanSupplier done, Duration timeout) {
         if (running) {
             throw new IllegalStateException("the simulation is already running: events and machines must not block, and"
                     + " handlers must wait with World.sleep or Pending.await");
         }
         running = true;
         try {
-            long untilNs = after(atMost);
+            long untilNs = after(timeout);
             while (!done.getAsBoolean()) {
                 if (!step(untilNs)) {
                     nowNs = untilNs == Long.MAX_VALUE ? nowNs : untilNs;

@@ -110,7 +110,7 @@ public record TcpModel(
     }
 
     /** Returns the parameters that a single connection needs. */
-    TcpNumbers numbers() {
+    TcpNumbers parameters() {
         return new TcpNumbers(windowBytesMax, receiveBytes, receiveBytesMax, rtoBeyondRtt, giveUp, synRetries);
     }
 

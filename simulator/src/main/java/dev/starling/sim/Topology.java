@@ -15,21 +15,21 @@ final class Topology {
     private static final int HOMES = 4_194_304;
 
     private final Streams streams;
-    private final Internet internet = new Internet();
+    private final PublicAddressSpace internet = new PublicAddressSpace();
     private int sites;
-    private int boxes;
+    private int natCount;
 
     Topology(Streams streams) {
         this.streams = streams;
     }
 
-    Internet internet() {
+    PublicAddressSpace internet() {
         return internet;
     }
 
     /** Creates a host in a new site behind the given NATs, innermost first. The outermost NAT has a public address. */
-    Host newHost(List<NatConfig> configs) {
-        Site outer = null;
+    SimHost newHost(List<NatConfig> configs) {
+        NetworkSite outer = null;
         for (int i = configs.size() - 1; i > 0; i--) {
             outer = site(configs.get(i), outer, true);
         }
@@ -37,52 +37,52 @@ final class Topology {
     }
 
     /** Creates a carrier network whose homes share one NAT. */
-    Site carrier(NatConfig config) {
+    NetworkSite carrier(NatConfig config) {
         return site(config, null, true);
     }
 
     /** Creates a host behind its own NATs and behind a carrier NAT. */
-    Host behind(Site carrier, List<NatConfig> configs) {
-        Site outer = carrier;
+    SimHost behind(NetworkSite carrier, List<NatConfig> configs) {
+        NetworkSite outer = carrier;
         for (int i = configs.size() - 1; i > 0; i--) {
             outer = site(configs.get(i), outer, true);
         }
         if (configs.isEmpty()) {
-            Host host = new Host(outer, innerAddress(100, sites++));
+            SimHost host = new SimHost(outer, innerAddress(100, sites++));
             outer.attach(host.ip, host);
             return host;
         }
         return home(configs.getFirst(), outer);
     }
 
-    private Host home(NatConfig config, @Nullable Site outer) {
+    private SimHost home(NatConfig config, @Nullable NetworkSite outer) {
         if (!config.translate() && outer == null) {
             return publicHost(config);
         }
-        Site home = site(config, outer, false);
-        Host host = new Host(home, innerAddress(10, home.number));
+        NetworkSite home = site(config, outer, false);
+        SimHost host = new SimHost(home, innerAddress(10, home.number));
         home.attach(host.ip, host);
         return host;
     }
 
     /** Creates a host with a public address, behind a firewall if one is given. */
-    private Host publicHost(@Nullable NatConfig firewall) {
+    private SimHost publicHost(@Nullable NatConfig firewall) {
         IpAddress address = internet.newAddress();
-        Site site =
-                new Site(sites++, firewall == null ? null : new NatBox(firewall, address, boxRandom()), null, false);
-        Host host = new Host(site, address);
+        NetworkSite site =
+                new NetworkSite(sites++, firewall == null ? null : new NatDevice(firewall, address, natRandom()), null, false);
+        SimHost host = new SimHost(site, address);
         site.attach(address, host);
         internet.attach(address, firewall == null ? host : site);
         return host;
     }
 
-    private Site site(NatConfig config, @Nullable Site outer, boolean isolated) {
+    private NetworkSite site(NatConfig config, @Nullable NetworkSite outer, boolean isolated) {
         int number = sites++;
         List<IpAddress> addresses = new ArrayList<>(1);
         for (int i = 0; i < config.pool().addresses(); i++) {
             addresses.add(outer == null ? internet.newAddress() : innerAddress(100, i == 0 ? number : sites++));
         }
-        Site site = new Site(number, new NatBox(config, addresses, boxRandom()), outer, isolated);
+        NetworkSite site = new NetworkSite(number, new NatDevice(config, addresses, natRandom()), outer, isolated);
         for (IpAddress address : addresses) {
             if (outer == null) {
                 internet.attach(address, site);
@@ -93,27 +93,27 @@ final class Topology {
         return site;
     }
 
-    private SplittableRandom boxRandom() {
-        return streams.of("nat", boxes++);
+    private SplittableRandom natRandom() {
+        return streams.of("nat", natCount++);
     }
 
     /** Creates another host in the same site. It gets its own public address if the first host has one. */
-    Host sibling(Host other) {
-        Site site = other.site;
-        NatBox box = site.box;
-        boolean hidden = box != null && box.translates();
+    SimHost sibling(SimHost other) {
+        NetworkSite site = other.site;
+        NatDevice nat = site.nat;
+        boolean hidden = nat != null && nat.translates();
         IpAddress ip = hidden ? beside(site, other.ip) : internet.newAddress();
-        Host host = new Host(site, ip);
+        SimHost host = new SimHost(site, ip);
         site.attach(ip, host);
         if (!hidden) {
-            internet.attach(ip, box == null ? host : site);
+            internet.attach(ip, nat == null ? host : site);
         }
         return host;
     }
 
     /** Gives a public host a second public address. */
-    IpAddress another(Host host) {
-        Attachment reached = internet.at(host.ip);
+    IpAddress addSecondAddress(SimHost host) {
+        AddressOwner reached = internet.at(host.ip);
         if (reached == null) {
             throw new IllegalArgumentException("only a public host gets a second address, not " + host.ip);
         }
@@ -124,7 +124,7 @@ final class Topology {
         return address;
     }
 
-    private static IpAddress beside(Site site, IpAddress ip) {
+    private static IpAddress beside(NetworkSite site, IpAddress ip) {
         IpAddress next = ip;
         while (site.at(next) != null) {
             next = IpAddress.ofIpv4(next.ipv4() + 1);
@@ -148,33 +148,33 @@ final class Topology {
     }
 
     /** Reboots the NATs in front of a host, and optionally gives the outermost one new public addresses. */
-    void reboot(Host host, boolean newAddress, long nowNs) {
-        for (Site site = host.site; site != null; site = site.outer) {
-            NatBox box = site.box;
-            if (box == null) {
+    void reboot(SimHost host, boolean newAddress, long nowNs) {
+        for (NetworkSite site = host.site; site != null; site = site.outer) {
+            NatDevice nat = site.nat;
+            if (nat == null) {
                 continue;
             }
             if (site.ports != null) {
                 site.ports.restart(nowNs);
             }
-            if (site.outer == null && newAddress && box.translates()) {
+            if (site.outer == null && newAddress && nat.translates()) {
                 List<IpAddress> next = new ArrayList<>(1);
-                for (IpAddress old : box.externals()) {
+                for (IpAddress old : nat.externals()) {
                     internet.attach(old, null);
                     IpAddress address = internet.newAddress();
                     internet.attach(address, site);
                     next.add(address);
                 }
-                reboot(site, box, next);
+                reboot(site, nat, next);
             } else {
-                reboot(site, box, null);
+                reboot(site, nat, null);
             }
         }
     }
 
-    private static void reboot(Site site, NatBox box, @Nullable List<IpAddress> addresses) {
-        box.reboot(addresses);
-        NatBox tcp = site.tcp;
+    private static void reboot(NetworkSite site, NatDevice nat, @Nullable List<IpAddress> addresses) {
+        nat.reboot(addresses);
+        NatDevice tcp = site.tcp;
         if (tcp != null) {
             tcp.reboot(addresses);
         }

@@ -28,7 +28,7 @@ class LinkNatTest {
 
     private Endpoint external(Party party, int port) {
         return new Endpoint(
-                java.util.Objects.requireNonNull(party.node().host.site.place().box)
+                java.util.Objects.requireNonNull(party.node().host.site.outermost().nat)
                         .external(),
                 port);
     }
@@ -125,7 +125,7 @@ class LinkNatTest {
         listener.write((byte) 1);
         run(1);
         assertThat(dialer.receivedBytes).isEqualTo(1);
-        NatBox tcp = java.util.Objects.requireNonNull(inside.node().host.site.tcp);
+        NatDevice tcp = java.util.Objects.requireNonNull(inside.node().host.site.tcp);
         assertThat(tcp.mappings()).isEqualTo(1);
         dialer.link().abort();
         run(11);
@@ -145,7 +145,7 @@ class LinkNatTest {
         run(1);
         assertThat(dialer.code).isEqualTo("finished");
         Endpoint seen = listener.link().remoteAddress().endpoint().orElseThrow();
-        NatBox tcp = java.util.Objects.requireNonNull(inside.node().host.site.tcp);
+        NatDevice tcp = java.util.Objects.requireNonNull(inside.node().host.site.tcp);
         Endpoint remote = open.local(0);
         Endpoint from = new Endpoint(
                 remote.ip(),

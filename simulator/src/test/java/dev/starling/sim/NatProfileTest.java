@@ -67,7 +67,7 @@ class NatProfileTest {
         int turning = 0;
         int timed = 0;
         for (int i = 0; i < 3000; i++) {
-            List<NatConfig> boxes = NatVariety.vary(NatKind.PRC_SYM, random);
+            List<NatConfig> boxes = NatRandomizer.vary(NatKind.PRC_SYM, random);
             assertThat(boxes).hasSize(2);
             NatConfig home = boxes.getFirst();
             NatConfig carrier = boxes.getLast();

@@ -82,15 +82,15 @@ class OfficesTest {
     void homes_share_networks_and_routers_as_asked_for() {
         try (SimulatedWorld world = SimulatedWorld.seeded(3)) {
             world.homesPerNetwork(3).peersPerHome(2).natFor(peer -> NatKind.PRC);
-            List<Host> hosts = new ArrayList<>();
+            List<SimHost> hosts = new ArrayList<>();
             for (int i = 0; i < 8; i++) {
                 hosts.add(world.node(open(world)).host);
             }
             assertThat(hosts.get(0).site).isSameAs(hosts.get(1).site).isNotSameAs(hosts.get(2).site);
             List<String> networks = hosts.stream()
-                    .map(host -> host.site.box == null
+                    .map(host -> host.site.nat == null
                             ? ""
-                            : host.site.box.externals().getFirst().prefix().toString())
+                            : host.site.nat.externals().getFirst().prefix().toString())
                     .toList();
             assertThat(networks.subList(0, 6)).containsOnly(networks.getFirst());
             assertThat(networks.subList(6, 8)).doesNotContain(networks.getFirst());

@@ -38,7 +38,7 @@ final class Party implements Machine<DatagramInput<Party.Say>, DatagramOutput<Vo
     }
 
     static Party behind(Simulator simulator, NatKind kind) {
-        return behind(simulator, kind.boxes());
+        return behind(simulator, kind.natConfigs());
     }
 
     static Party behind(Simulator simulator, List<NatConfig> boxes) {

@@ -33,7 +33,7 @@ final class PathPair {
 
         Side(boolean chooses, NatKind nat, List<Endpoint> reflectors) {
             machine = new PathMachine(chooses, reflectors, PathConfig.DEFAULT);
-            node = simulator.add(machine, nat.boxes(), this::told);
+            node = simulator.add(machine, nat.natConfigs(), this::told);
         }
 
         private void told(PathEvent event) {
@@ -95,7 +95,7 @@ final class PathPair {
 
     /** Where a relay has it connected. */
     private static IpAddress outer(Side side) {
-        NatBox outermost = side.node.host.site.place().box;
+        NatDevice outermost = side.node.host.site.outermost().nat;
         return outermost == null || !outermost.translates() ? side.node.host.ip : outermost.external();
     }
 

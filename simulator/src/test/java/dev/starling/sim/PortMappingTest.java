@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** The machine that asks for port mappings, on a simulated host behind a box that answers. */
 final class PortMappingTest {
-    private static final NatConfig SYMMETRIC = NatKind.SYM.boxes().getFirst();
+    private static final NatConfig SYMMETRIC = NatKind.SYM.natConfigs().getFirst();
     private static final int PORT = 9001;
 
     private final Simulator simulator = new Simulator(21, LinkModel.DEFAULT);
@@ -28,7 +28,7 @@ final class PortMappingTest {
     private SimNode<DoorCommand, DoorEvent> home(NatConfig.Doors doors) {
         party = Party.behind(simulator, List.of(SYMMETRIC.doors(doors)));
         party.node().open(1, PORT);
-        Host host = party.node().host;
+        SimHost host = party.node().host;
         IpAddress router = Objects.requireNonNull(host.site.router());
         SimNode<DoorCommand, DoorEvent> asker =
                 simulator.add(new DoorMachine(DoorConfig.of(router, host.ip)), host, events::add);
@@ -89,7 +89,7 @@ final class PortMappingTest {
         home(NatConfig.Doors.GRANTED);
         Endpoint first = outer();
         Party other = party.beside();
-        Host host = other.node().host;
+        SimHost host = other.node().host;
         SimNode<DoorCommand, DoorEvent> second = simulator.add(
                 new DoorMachine(DoorConfig.of(Objects.requireNonNull(host.site.router()), host.ip)), host, events::add);
         second.open(0, 0);

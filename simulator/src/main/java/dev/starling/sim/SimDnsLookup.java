@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** A simulated DNS lookup, which drives the resolver machine with responses from the world's DNS table. */
-final class SimResolving implements Resolving {
+final class SimDnsLookup implements Resolving {
     private final SimNames names;
     private final LinkLoop loop;
     private final Consumer<? super DnsaddrOutput.Done> answer;
@@ -24,7 +24,7 @@ final class SimResolving implements Resolving {
     private final LoopEnv<DnsaddrOutput> env;
     private boolean over;
 
-    SimResolving(SimNames names, LinkLoop loop, Consumer<? super DnsaddrOutput.Done> answer) {
+    SimDnsLookup(SimNames names, LinkLoop loop, Consumer<? super DnsaddrOutput.Done> answer) {
         this.names = names;
         this.loop = loop;
         env = new LoopEnv<>(loop, outputs::add);
@@ -32,7 +32,7 @@ final class SimResolving implements Resolving {
         deadline = loop.timer(() -> feed(new DnsaddrInput.Tick()));
     }
 
-    SimResolving ask(Multiaddr address) {
+    SimDnsLookup start(Multiaddr address) {
         loop.execute(() -> feed(new DnsaddrInput.Ask(address)));
         return this;
     }
@@ -52,7 +52,7 @@ final class SimResolving implements Resolving {
         outputs.clear();
         for (DnsaddrOutput output : now) {
             switch (output) {
-                case DnsaddrOutput.Lookup lookup -> look(lookup);
+                case DnsaddrOutput.Lookup lookup -> query(lookup);
                 case DnsaddrOutput.Abandon abandoned -> {}
                 case DnsaddrOutput.Done done -> {
                     cancel();
@@ -65,7 +65,7 @@ final class SimResolving implements Resolving {
         }
     }
 
-    private void look(DnsaddrOutput.Lookup lookup) {
+    private void query(DnsaddrOutput.Lookup lookup) {
         names.count();
         if (names.answers(lookup.name())) {
             loop.timer(() -> feed(names.answer(lookup))).at(loop.nowNs() + names.latencyNs());

@@ -10,7 +10,7 @@ import java.util.function.IntPredicate;
 /**
  * Allocates a NAT's external ports. The number of random draws is bounded, which keeps the random stream reproducible.
  */
-final class NatPorts {
+final class NatPortAllocator {
     private static final int DRAWS = 200;
     private static final int LOWEST = 1024;
     private static final int HIGHEST = 65_535;
@@ -21,7 +21,7 @@ final class NatPorts {
     private int last;
     private long lastNs;
 
-    NatPorts(NatConfig.Allocation allocation, SplittableRandom random) {
+    NatPortAllocator(NatConfig.Allocation allocation, SplittableRandom random) {
         this.allocation = allocation;
         this.random = random;
         if (allocation instanceof NatConfig.Allocation.Sequential(int delta, int low, int high, double foreign)) {

@@ -6,7 +6,7 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /** The state of a site's access link: the times at which its queues drain, and its burst loss state. */
-final class LinkState {
+final class AccessLinkState {
     private final int number;
 
     @Nullable
@@ -18,7 +18,7 @@ final class LinkState {
     private long burstUntilNs;
     private @Nullable SplittableRandom random;
 
-    LinkState(int number) {
+    AccessLinkState(int number) {
         this.number = number;
     }
 
@@ -33,7 +33,7 @@ final class LinkState {
      * Queues a TCP flight on the uplink and returns the time at which its last bit is sent. A stream waits for its turn
      * and never overflows this queue.
      */
-    long upTakes(long nowNs, int bytes, LinkModel model) {
+    long upFlightNs(long nowNs, int bytes, LinkModel model) {
         upFreeNs = Math.max(nowNs, upFreeNs) + (long) (bytes * (8e9 / model.bitsPerSecond()));
         return upFreeNs;
     }
@@ -65,16 +65,16 @@ final class LinkState {
         if (drawn == null) {
             drawn = streams.of("burst", number);
             random = drawn;
-            burstUntilNs = nowNs + lasts(burst.good().toNanos(), drawn);
+            burstUntilNs = nowNs + drawDuration(burst.good().toNanos(), drawn);
         }
         while (burstUntilNs <= nowNs) {
             bad = !bad;
-            burstUntilNs += Math.max(1, lasts((bad ? burst.bad() : burst.good()).toNanos(), drawn));
+            burstUntilNs += Math.max(1, drawDuration((bad ? burst.bad() : burst.good()).toNanos(), drawn));
         }
         return bad;
     }
 
-    private static long lasts(long meanNs, SplittableRandom random) {
+    private static long drawDuration(long meanNs, SplittableRandom random) {
         return (long) (Draws.exponential(random) * meanNs);
     }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings({"BadImport", "ReferenceEquality"
 }) // NatFlows holds this NAT's table entries, which are compared by identity.
-final class NatBox {
+final class NatDevice {
     private static final long SWEEP_NS = 1_000_000_000;
     /** The times for which Linux conntrack retains closed connections, in the states TIME_WAIT and CLOSE. */
     private static final long FINISHED_NS = 120_000_000_000L;
@@ -33,16 +33,16 @@ final class NatBox {
     /**
      * An explicit port mapping.
      *
-     * @param kept whether it survives a reboot, as manually configured mappings do
+     * @param manual whether it survives a reboot, as manually configured mappings do
      */
-    private record Static(Endpoint inner, long untilNs, boolean kept) {}
+    private record PortForward(Endpoint inner, long untilNs, boolean manual) {}
 
     /** The previous user of a released port. */
     private record Freed(IpAddress inner, long untilNs) {}
 
     private final NatConfig config;
     private final SplittableRandom random;
-    private final NatPorts ports;
+    private final NatPortAllocator ports;
     private List<IpAddress> externals;
     private Map<MappingKey, Mapping> byKey = new LinkedHashMap<>(2);
     private Map<Slot, Mapping> bySlot = new LinkedHashMap<>(2);
@@ -50,7 +50,7 @@ final class NatBox {
     private final Map<MappingKey, Mapping> moved = new LinkedHashMap<>(2);
 
     private final Map<Reservation, Long> reserved = new LinkedHashMap<>(2);
-    private final Map<Endpoint, Static> statics = new LinkedHashMap<>(2);
+    private final Map<Endpoint, PortForward> forwards = new LinkedHashMap<>(2);
     private final Map<Endpoint, Freed> freed = new LinkedHashMap<>(2);
     private final Map<IpAddress, Integer> counts = new HashMap<>(2);
     private int flows;
@@ -58,20 +58,20 @@ final class NatBox {
     /** The earliest expiry of any mapping or flow. An earlier sweep would find nothing. */
     private long firstEndNs;
 
-    NatBox(NatConfig config, IpAddress external, SplittableRandom random) {
+    NatDevice(NatConfig config, IpAddress external, SplittableRandom random) {
         this(config, List.of(external), random);
     }
 
-    NatBox(NatConfig config, List<IpAddress> externals, SplittableRandom random) {
+    NatDevice(NatConfig config, List<IpAddress> externals, SplittableRandom random) {
         this.config = config;
         this.externals = externals;
         this.random = random;
-        ports = new NatPorts(config.allocation(), random);
+        ports = new NatPortAllocator(config.allocation(), random);
     }
 
     /** Returns a separate table for TCP with the same external addresses. */
-    NatBox forTcp(SplittableRandom draws) {
-        return new NatBox(config.forTcp(), externals, draws);
+    NatDevice forTcp(SplittableRandom draws) {
+        return new NatDevice(config.forTcp(), externals, draws);
     }
 
     /** Returns the first external address. */
@@ -94,7 +94,7 @@ final class NatBox {
         return config.translate();
     }
 
-    NatConfig.@Nullable Doors doors() {
+    NatConfig.@Nullable Doors portMappingSupport() {
         return config.doors();
     }
 
@@ -110,7 +110,7 @@ final class NatBox {
         reserved.clear();
         freed.clear();
         counts.clear();
-        statics.values().removeIf(mapping -> !mapping.kept());
+        forwards.values().removeIf(mapping -> !mapping.manual());
         flows = 0;
         if (newExternals != null) {
             externals = newExternals;
@@ -124,7 +124,7 @@ final class NatBox {
     /** Adds a manual port forwarding from an external port to an internal endpoint. */
     Endpoint mapPort(Endpoint inner, int externalPort, long untilNs) {
         Endpoint at = new Endpoint(external(), externalPort);
-        statics.put(at, new Static(inner, untilNs, true));
+        forwards.put(at, new PortForward(inner, untilNs, true));
         return at;
     }
 
@@ -132,29 +132,29 @@ final class NatBox {
      * Adds a port mapping at an internal host's request, which lasts until a reboot at most. It uses the requested port
      * or the next free one.
      */
-    Endpoint openDoor(Endpoint inner, int wishedPort, long untilNs) {
-        int port = wishedPort;
-        for (Map.Entry<Endpoint, Static> one : statics.entrySet()) {
+    Endpoint addRequestedMapping(Endpoint inner, int requestedPort, long untilNs) {
+        int port = requestedPort;
+        for (Map.Entry<Endpoint, PortForward> one : forwards.entrySet()) {
             port = one.getValue().inner().equals(inner) ? one.getKey().port() : port;
         }
         Endpoint at = new Endpoint(external(), port);
         while (taken(at, inner)) {
             at = new Endpoint(external(), at.port() < 65_535 ? at.port() + 1 : 1024);
         }
-        statics.put(at, new Static(inner, untilNs, false));
+        forwards.put(at, new PortForward(inner, untilNs, false));
         return at;
     }
 
     private boolean taken(Endpoint at, Endpoint inner) {
-        Static asked = statics.get(at);
+        PortForward forward = forwards.get(at);
         Mapping flows = bySlot.get(new Slot(at, null, 0));
         return at.port() == 0
-                || (asked != null && !asked.inner().equals(inner))
+                || (forward != null && !forward.inner().equals(inner))
                 || (flows != null && !flows.inner.equals(inner));
     }
 
-    void shutDoor(Endpoint inner) {
-        statics.values().removeIf(mapping -> !mapping.kept() && mapping.inner().equals(inner));
+    void removeRequestedMapping(Endpoint inner) {
+        forwards.values().removeIf(mapping -> !mapping.manual() && mapping.inner().equals(inner));
     }
 
     private boolean live(Mapping mapping, long nowNs) {
@@ -207,7 +207,7 @@ final class NatBox {
         FilterKey key = filterOf(to);
         Filter filter = mapping.filters.get(key);
         if (filter == null || nowNs >= filter.expiresNs) {
-            if (filter == null && !room(nowNs)) {
+            if (filter == null && !makeRoom(nowNs)) {
                 return null;
             }
             flows += filter == null ? 1 : 0;
@@ -257,7 +257,7 @@ final class NatBox {
 
     private @Nullable Mapping open(long nowNs, Endpoint inner, Endpoint to, MappingKey key, boolean moves) {
         int quota = config.limits().mappingsPerHost();
-        if ((quota > 0 && counts.getOrDefault(inner.ip(), 0) >= quota) || !room(nowNs)) {
+        if ((quota > 0 && counts.getOrDefault(inner.ip(), 0) >= quota) || !makeRoom(nowNs)) {
             return null;
         }
         Endpoint at = config.translate() ? allocate(nowNs, inner, to, moves) : inner;
@@ -290,7 +290,7 @@ final class NatBox {
     }
 
     private boolean free(Endpoint at, IpAddress inner, Endpoint to, long nowNs) {
-        if (lookup(bySlot, slotOf(at, to), nowNs) != null || isReserved(at, to, nowNs) || statics.containsKey(at)) {
+        if (lookup(bySlot, slotOf(at, to), nowNs) != null || isReserved(at, to, nowNs) || forwards.containsKey(at)) {
             return false;
         }
         Freed before = freed.isEmpty() ? null : freed.get(at);
@@ -298,7 +298,7 @@ final class NatBox {
     }
 
     /** Returns whether another flow fits, after evicting one if the configuration allows that. */
-    private boolean room(long nowNs) {
+    private boolean makeRoom(long nowNs) {
         if (flows < config.limits().flows()) {
             return true;
         }
@@ -371,11 +371,11 @@ final class NatBox {
     }
 
     private void renew(Filter filter, long nowNs) {
-        filter.expiresNs = nowNs + life(filter, nowNs);
+        filter.expiresNs = nowNs + timeoutNs(filter, nowNs);
         firstEndNs = Math.min(firstEndNs, filter.expiresNs);
     }
 
-    private long life(Filter filter, long nowNs) {
+    private long timeoutNs(Filter filter, long nowNs) {
         if (filter.reset) {
             return RESET_NS;
         }
@@ -389,7 +389,7 @@ final class NatBox {
     }
 
     /** Tracks a TCP segment that may open or close a connection between an internal and a remote endpoint. */
-    void note(long nowNs, Endpoint inner, Endpoint remote, Passage passage, boolean outward) {
+    void trackTcp(long nowNs, Endpoint inner, Endpoint remote, PacketType passage, boolean outward) {
         Mapping mapping = moved.get(new MappingKey(inner, remote.ip(), remote.port()));
         mapping = mapping == null ? byKey.get(keyOf(inner, remote)) : mapping;
         Filter filter = mapping == null ? null : mapping.filters.get(filterOf(remote));
@@ -426,10 +426,10 @@ final class NatBox {
     /** Translates an inbound packet. Returns its internal destination, or null if it is dropped. */
     @Nullable
     Endpoint inbound(long nowNs, Endpoint from, Endpoint to) {
-        Static asked = statics.isEmpty() ? null : statics.get(to);
-        if (asked != null && nowNs < asked.untilNs()) {
-            answerFrom(nowNs, asked.inner(), from, to);
-            return asked.inner();
+        PortForward forward = forwards.isEmpty() ? null : forwards.get(to);
+        if (forward != null && nowNs < forward.untilNs()) {
+            answerFrom(nowNs, forward.inner(), from, to);
+            return forward.inner();
         }
         Mapping mapping = lookup(bySlot, slotOf(to, from), nowNs);
         Filter filter = mapping == null ? null : mapping.filters.get(filterOf(from));
@@ -457,7 +457,7 @@ final class NatBox {
         MappingKey flow = new MappingKey(inner, remote.ip(), remote.port());
         Mapping mapping = lookup(moved, flow, nowNs);
         if (mapping == null) {
-            if (!room(nowNs)) {
+            if (!makeRoom(nowNs)) {
                 return;
             }
             mapping = new Mapping(inner, external, flow, new Slot(external, remote.ip(), remote.port()), nowNs);
@@ -478,14 +478,14 @@ final class NatBox {
 
     /** Translates a hairpinned packet. Returns its internal destination, or null if it is dropped. */
     @Nullable
-    Endpoint turned(long nowNs, Endpoint from, Endpoint to) {
+    Endpoint translateHairpin(long nowNs, Endpoint from, Endpoint to) {
         if (config.hairpinFilters()) {
             return inbound(nowNs, from, to);
         }
-        Static asked = statics.isEmpty() ? null : statics.get(to);
-        if (asked != null && nowNs < asked.untilNs()) {
-            answerFrom(nowNs, asked.inner(), from, to);
-            return asked.inner();
+        PortForward forward = forwards.isEmpty() ? null : forwards.get(to);
+        if (forward != null && nowNs < forward.untilNs()) {
+            answerFrom(nowNs, forward.inner(), from, to);
+            return forward.inner();
         }
         Mapping mapping = lookup(bySlot, slotOf(to, from), nowNs);
         return mapping == null ? null : mapping.inner;

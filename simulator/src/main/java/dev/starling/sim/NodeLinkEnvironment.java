@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Gives a node's link driver access to its host and to the simulator. */
-record NodePlace(Simulator simulator, SimNode<?, ?> node) implements LinkPlace {
+record NodeLinkEnvironment(Simulator simulator, SimNode<?, ?> node) implements LinkPlace {
     @Override
     public VirtualTime time() {
         return simulator.time();
@@ -43,7 +43,7 @@ record NodePlace(Simulator simulator, SimNode<?, ?> node) implements LinkPlace {
 
     @Override
     public void noise(int port, Endpoint to) {
-        node.noise(port, to);
+        node.sendDummy(port, to);
     }
 
     @Override
@@ -63,7 +63,7 @@ record NodePlace(Simulator simulator, SimNode<?, ?> node) implements LinkPlace {
 
     @Override
     public Resolving resolve(Multiaddr address, LinkLoop loop, Consumer<? super DnsaddrOutput.Done> answer) {
-        return new SimResolving(simulator.names(), loop, answer).ask(address);
+        return new SimDnsLookup(simulator.names(), loop, answer).start(address);
     }
 
     @Override
@@ -73,6 +73,6 @@ record NodePlace(Simulator simulator, SimNode<?, ?> node) implements LinkPlace {
 
     @Override
     public Datagrams datagrams() {
-        return new SimDatagrams(simulator, node.host);
+        return new SimDatagramDriver(simulator, node.host);
     }
 }

@@ -4,7 +4,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Counts the datagrams of one node, under the same counter names as the real world where they exist. */
-final class Traffic {
+final class DatagramCounters {
     private long sent;
     private long sentBytes;
     private long received;

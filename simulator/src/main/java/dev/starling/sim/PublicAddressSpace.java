@@ -9,23 +9,23 @@ import org.jspecify.annotations.Nullable;
  * owners gets its own /24, so per-network limits are not hit by accident. A configurable number can share a /24, as in
  * an office or a data centre. Lookups index arrays by the address.
  */
-final class Internet {
+final class PublicAddressSpace {
     private static final int FIRST = 0x0b000000;
     private static final int NETWORKS = 65_536;
     private static final int HOSTS = 254;
 
     /** The owners in allocation order. */
-    private @Nullable Attachment[] attached = new Attachment[16];
+    private @Nullable AddressOwner[] attached = new AddressOwner[16];
 
     private int count;
     /** The 1-based position of each address in that order, indexed by network and last octet. */
-    private int[][] places = new int[16][];
+    private int[][] positions = new int[16][];
     /** The number of allocated addresses in each network. */
-    private short[] given = new short[16];
+    private short[] allocated = new short[16];
 
     private int perNetwork = 1;
     private int network;
-    private int here;
+    private int allocatedInNetwork;
 
     /** Sets the number of addresses, from 1 to 254, that are allocated in one /24 before the next is used. */
     void perNetwork(int count) {
@@ -37,68 +37,68 @@ final class Internet {
     }
 
     private void nextNetwork() {
-        if (here > 0) {
+        if (allocatedInNetwork > 0) {
             network = (network + 1) % NETWORKS;
-            here = 0;
+            allocatedInNetwork = 0;
         }
     }
 
     /** Allocates an address that has never been used. */
     IpAddress newAddress() {
-        if (here >= perNetwork) {
+        if (allocatedInNetwork >= perNetwork) {
             nextNetwork();
         }
         for (int passed = 0; passed < NETWORKS; passed++) {
-            if (network >= given.length) {
-                given = Arrays.copyOf(given, Math.max(network + 1, 2 * given.length));
+            if (network >= allocated.length) {
+                allocated = Arrays.copyOf(allocated, Math.max(network + 1, 2 * allocated.length));
             }
-            if (given[network] < HOSTS) {
-                here++;
-                int last = ++given[network];
-                place(network, last);
+            if (allocated[network] < HOSTS) {
+                allocatedInNetwork++;
+                int last = ++allocated[network];
+                recordPosition(network, last);
                 return IpAddress.ofIpv4(FIRST + (network << 8) + last);
             }
-            here = 1;
+            allocatedInNetwork = 1;
             nextNetwork();
         }
         throw new IllegalStateException("no public addresses are left: " + HOSTS * NETWORKS + " are allocated");
     }
 
-    private void place(int prefix, int last) {
-        if (prefix >= places.length) {
-            places = Arrays.copyOf(places, Math.max(prefix + 1, 2 * places.length));
+    private void recordPosition(int prefix, int last) {
+        if (prefix >= positions.length) {
+            positions = Arrays.copyOf(positions, Math.max(prefix + 1, 2 * positions.length));
         }
-        int[] hosts = places[prefix];
+        int[] hosts = positions[prefix];
         if (hosts == null || last >= hosts.length) {
             hosts = hosts == null ? new int[last + 1] : Arrays.copyOf(hosts, 2 * last);
-            places[prefix] = hosts;
+            positions[prefix] = hosts;
         }
         hosts[last] = ++count;
     }
 
     /** Returns the 0-based position of an address, or a negative number if it has not been allocated. */
-    private int placeOf(IpAddress ip) {
+    private int positionOf(IpAddress ip) {
         int offset = ip.ipv4() - FIRST;
         int prefix = offset >>> 8;
         int last = offset & 255;
-        if (!ip.v4() || offset >>> 24 != 0 || prefix >= places.length) {
+        if (!ip.v4() || offset >>> 24 != 0 || prefix >= positions.length) {
             return -1;
         }
-        int[] hosts = places[prefix];
+        int[] hosts = positions[prefix];
         return hosts == null || last >= hosts.length ? -1 : hosts[last] - 1;
     }
 
-    void attach(IpAddress ip, @Nullable Attachment what) {
-        int place = placeOf(ip);
-        if (place >= attached.length) {
-            attached = Arrays.copyOf(attached, Math.max(place + 1, 2 * attached.length));
+    void attach(IpAddress ip, @Nullable AddressOwner what) {
+        int position = positionOf(ip);
+        if (position >= attached.length) {
+            attached = Arrays.copyOf(attached, Math.max(position + 1, 2 * attached.length));
         }
-        attached[place] = what;
+        attached[position] = what;
     }
 
     @Nullable
-    Attachment at(IpAddress ip) {
-        int place = placeOf(ip);
-        return place < 0 || place >= attached.length ? null : attached[place];
+    AddressOwner at(IpAddress ip) {
+        int position = positionOf(ip);
+        return position < 0 || position >= attached.length ? null : attached[position];
     }
 }

@@ -11,22 +11,22 @@ import org.jspecify.annotations.Nullable;
  * Delivers datagrams from socket to socket: outwards through the sender's NATs, across an internet path, and inwards
  * through the receiver's NATs.
  */
-final class Network {
+final class DatagramNetwork {
     /** A datagram in flight to a public address. */
     record InFlight(SimNode<?, ?> sender, Endpoint from, Endpoint to, byte[] data, boolean queued) {}
 
     /** A datagram that stays within a site or has been hairpinned by its NAT. */
-    record Arrival(SimNode<?, ?> sender, Host host, Endpoint from, Endpoint to, byte[] data) {}
+    record Arrival(SimNode<?, ?> sender, SimHost host, Endpoint from, Endpoint to, byte[] data) {}
 
     private static final long LATENCY = 1;
     static final long LOCAL_NS = 200_000;
-    private static final long TWICE_NS = 1_000_000;
+    private static final long DUPLICATE_GAP_NS = 1_000_000;
 
     private final Simulator simulator;
     private final Streams streams;
-    private final Routes routes;
-    private final SplittableRandom fates;
-    private final Faults faults;
+    private final PacketRouter routes;
+    private final SplittableRandom lossRandom;
+    private final FaultInjector faults;
     private final long[] drops = new long[Drop.values().length];
     private LinkModel model;
     private Drop.Listener losses = Drop.Listener.NONE;
@@ -35,13 +35,13 @@ final class Network {
     private long sent;
     private long bytes;
 
-    Network(Simulator simulator, Streams streams, Routes routes, LinkModel model) {
+    DatagramNetwork(Simulator simulator, Streams streams, PacketRouter routes, LinkModel model) {
         this.simulator = simulator;
         this.streams = streams;
         this.routes = routes;
         this.model = model;
-        fates = streams.of("loss", 0);
-        faults = new Faults(streams.of("faults", 0));
+        lossRandom = streams.of("loss", 0);
+        faults = new FaultInjector(streams.of("faults", 0));
     }
 
     LinkModel model() {
@@ -52,7 +52,7 @@ final class Network {
         model = value;
     }
 
-    Faults faults() {
+    FaultInjector faults() {
         return faults;
     }
 
@@ -61,7 +61,7 @@ final class Network {
     }
 
     /** Returns whether a partition separates two sites. */
-    boolean cut(Site one, Site other) {
+    boolean isPartitioned(NetworkSite one, NetworkSite other) {
         return partitioned && one.partition != other.partition;
     }
 
@@ -100,21 +100,21 @@ final class Network {
     void send(SimNode<?, ?> node, SimSocket socket, Endpoint to, byte[] data) {
         sent++;
         bytes += data.length;
-        if (node.host.site.takesWish(to)) {
-            wish(node, socket, to, data);
+        if (node.host.site.isPortMappingServer(to)) {
+            requestPortMapping(node, socket, to, data);
             return;
         }
-        switch (routes.out(simulator.nowNs(), Passage.DATAGRAM, node.host, socket.local, to)) {
-            case Routes.Way.Lost(Drop reason) -> lose(node, to, data, reason);
-            case Routes.Way.Own(Host host, Endpoint from) -> locally(node, host, from, to, data);
-            case Routes.Way.Near(Attachment target, Endpoint from, Endpoint at) ->
+        switch (routes.out(simulator.nowNs(), PacketType.DATAGRAM, node.host, socket.local, to)) {
+            case PacketRouter.Route.Lost(Drop reason) -> lose(node, to, data, reason);
+            case PacketRouter.Route.SameHost(SimHost host, Endpoint from) -> locally(node, host, from, to, data);
+            case PacketRouter.Route.Local(AddressOwner target, Endpoint from, Endpoint at) ->
                 inwards(node, target, from, at, data, true);
-            case Routes.Way.Far(Site place, Endpoint from) -> onPath(node, place, from, to, data);
+            case PacketRouter.Route.Remote(NetworkSite place, Endpoint from) -> onPath(node, place, from, to, data);
         }
     }
 
     /** Delivers a port mapping request to the router, which responds immediately. */
-    private void wish(SimNode<?, ?> node, SimSocket socket, Endpoint router, byte[] data) {
+    private void requestPortMapping(SimNode<?, ?> node, SimSocket socket, Endpoint router, byte[] data) {
         Optional<byte[]> answer = routes.ports(node.host.site).answer(node.host.ip, data, simulator.nowNs());
         if (answer.isPresent()) {
             locally(node, node.host, router, socket.local, answer.get());
@@ -124,21 +124,21 @@ final class Network {
     }
 
     /** Sends a datagram from the sender's outermost site to the destination's site. */
-    private void onPath(SimNode<?, ?> node, Site place, Endpoint from, Endpoint to, byte[] data) {
+    private void onPath(SimNode<?, ?> node, NetworkSite place, Endpoint from, Endpoint to, byte[] data) {
         long nowNs = simulator.nowNs();
-        Attachment target = routes.internet(to);
+        AddressOwner target = routes.internet(to);
         if (target == null) {
             lose(node, to, data, Drop.UNREACHABLE);
             return;
         }
-        Site there = Routes.place(target);
-        Site home = node.host.site;
+        NetworkSite there = PacketRouter.outermostSite(target);
+        NetworkSite home = node.host.site;
         LinkModel link = home.model(model);
         if (data.length > link.mtuBytes()) {
             lose(node, to, data, Drop.MTU);
             return;
         }
-        if (cut(place, there)) {
+        if (isPartitioned(place, there)) {
             lose(node, to, data, Drop.PARTITION);
             return;
         }
@@ -152,45 +152,45 @@ final class Network {
             lose(node, to, data, lost);
             return;
         }
-        judged(node, place, there, from, to, data, leavesNs + pathNs(link, place, there, fates));
+        applyRules(node, place, there, from, to, data, leavesNs + pathNs(link, place, there, lossRandom));
     }
 
-    private @Nullable Drop lost(Site home, LinkModel link) {
-        if (inBurst(home, link) && fates.nextDouble() < link.burst().lossWhenBad()) {
+    private @Nullable Drop lost(NetworkSite home, LinkModel link) {
+        if (inBurst(home, link) && lossRandom.nextDouble() < link.burst().lossWhenBad()) {
             return Drop.BURST;
         }
-        return link.loss() > 0 && fates.nextDouble() < link.loss() ? Drop.LOSS : null;
+        return link.loss() > 0 && lossRandom.nextDouble() < link.loss() ? Drop.LOSS : null;
     }
 
     /** Returns whether a site's link is in its bad state. */
-    boolean inBurst(Site home, LinkModel link) {
+    boolean inBurst(NetworkSite home, LinkModel link) {
         LinkModel.Burst burst = link.burst();
         return !burst.good().isZero() && home.link().inBurst(simulator.nowNs(), burst, streams);
     }
 
-    private void judged(
-            SimNode<?, ?> node, Site here, Site there, Endpoint from, Endpoint to, byte[] data, long arrivesNs) {
-        if (faults.none()) {
-            fly(node, from, to, data, arrivesNs);
+    private void applyRules(
+            SimNode<?, ?> node, NetworkSite here, NetworkSite there, Endpoint from, Endpoint to, byte[] data, long arrivesNs) {
+        if (faults.isEmpty()) {
+            scheduleArrival(node, from, to, data, arrivesNs);
         } else {
-            Faults.Fate fate = faults.judge(new Rule.Passing(
+            FaultInjector.Outcome outcome = faults.apply(new Rule.Passing(
                     simulator.nowNs(), here.number, there.number, from, to, data, false, faults.random()));
-            if (fate.dropped() || fate.reset()) {
+            if (outcome.dropped() || outcome.reset()) {
                 lose(node, to, data, Drop.RULE);
                 return;
             }
-            for (int copy = 0; copy < fate.copies(); copy++) {
-                byte[] payload = copy == 0 ? fate.data() : fate.data().clone();
-                fly(node, from, to, payload, arrivesNs + fate.delayNs() + copy * TWICE_NS);
+            for (int copy = 0; copy < outcome.copies(); copy++) {
+                byte[] payload = copy == 0 ? outcome.data() : outcome.data().clone();
+                scheduleArrival(node, from, to, payload, arrivesNs + outcome.delayNs() + copy * DUPLICATE_GAP_NS);
             }
         }
         LinkModel link = node.host.site.model(model);
-        if (link.duplication() > 0 && fates.nextDouble() < link.duplication()) {
-            fly(node, from, to, data.clone(), arrivesNs + pathNs(link, here, there, fates));
+        if (link.duplication() > 0 && lossRandom.nextDouble() < link.duplication()) {
+            scheduleArrival(node, from, to, data.clone(), arrivesNs + pathNs(link, here, there, lossRandom));
         }
     }
 
-    private void fly(SimNode<?, ?> node, Endpoint from, Endpoint to, byte[] data, long arrivesNs) {
+    private void scheduleArrival(SimNode<?, ?> node, Endpoint from, Endpoint to, byte[] data, long arrivesNs) {
         simulator.schedule(arrivesNs, new InFlight(node, from, to, data, false));
     }
 
@@ -198,14 +198,14 @@ final class Network {
      * Returns the latency of a pair of sites plus jitter. The latency is derived from a hash of the pair, so no table
      * of pairs is needed.
      */
-    long pathNs(LinkModel link, Site one, Site other, SplittableRandom draws) {
+    long pathNs(LinkModel link, NetworkSite one, NetworkSite other, SplittableRandom draws) {
         long base = baseNs(link, one, other);
         long jitter = one == other ? 0 : link.jitter().toNanos();
         return jitter == 0 ? base : base + (long) (draws.nextDouble() * jitter);
     }
 
     /** Returns the one-way latency between two sites, without jitter. */
-    long baseNs(LinkModel link, Site one, Site other) {
+    long baseNs(LinkModel link, NetworkSite one, NetworkSite other) {
         if (one == other) {
             return LOCAL_NS;
         }
@@ -216,12 +216,12 @@ final class Network {
 
     /** Handles a datagram at the end of its path, where a limited downlink adds another queue. */
     void arrive(InFlight flight) {
-        Attachment target = routes.internet(flight.to());
+        AddressOwner target = routes.internet(flight.to());
         if (target == null) {
             lose(flight.sender(), flight.to(), flight.data(), Drop.UNREACHABLE);
             return;
         }
-        Site there = Routes.place(target);
+        NetworkSite there = PacketRouter.outermostSite(target);
         LinkModel link = there.model(model);
         if (link.downBitsPerSecond() > 0 && !flight.queued()) {
             long done = there.link().downNs(simulator.nowNs(), flight.data().length, link);
@@ -238,8 +238,8 @@ final class Network {
 
     /** Passes a datagram through the receiver's NATs, outermost first, to the host. */
     private void inwards(
-            SimNode<?, ?> sender, Attachment target, Endpoint from, Endpoint to, byte[] data, boolean local) {
-        Routes.Landing landing = routes.in(simulator.nowNs(), Passage.DATAGRAM, target, from, to);
+            SimNode<?, ?> sender, AddressOwner target, Endpoint from, Endpoint to, byte[] data, boolean local) {
+        PacketRouter.Destination landing = routes.in(simulator.nowNs(), PacketType.DATAGRAM, target, from, to);
         if (landing == null) {
             lose(sender, to, data, Drop.NAT_IN);
         } else if (local) {
@@ -249,7 +249,7 @@ final class Network {
         }
     }
 
-    private void locally(SimNode<?, ?> sender, Host host, Endpoint from, Endpoint to, byte[] data) {
+    private void locally(SimNode<?, ?> sender, SimHost host, Endpoint from, Endpoint to, byte[] data) {
         simulator.schedule(simulator.nowNs() + LOCAL_NS, new Arrival(sender, host, from, to, data));
     }
 
@@ -257,7 +257,7 @@ final class Network {
         deliver(arrival.sender(), arrival.host(), arrival.from(), arrival.to(), arrival.data());
     }
 
-    private void deliver(SimNode<?, ?> sender, Host host, Endpoint from, Endpoint to, byte[] data) {
+    private void deliver(SimNode<?, ?> sender, SimHost host, Endpoint from, Endpoint to, byte[] data) {
         SimSocket socket = host.at(to);
         if (socket == null) {
             lose(sender, to, data, Drop.PORT_CLOSED);

@@ -1,7 +1,7 @@
 package dev.starling.sim;
 
 /** The packet types that a NAT distinguishes. */
-enum Passage {
+enum PacketType {
     /** A UDP datagram. */
     DATAGRAM,
     /** The first TCP segment of a connection in either direction. */

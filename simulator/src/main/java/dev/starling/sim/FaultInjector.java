@@ -6,18 +6,18 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /** Applies the active fault injection rules to each packet and combines their verdicts. */
-final class Faults {
+final class FaultInjector {
     /**
      * The combined verdict of all rules.
      *
      * @param data the payload, which is a modified copy if a rule has corrupted it
      */
-    record Fate(boolean dropped, boolean reset, long delayNs, int copies, byte[] data) {}
+    record Outcome(boolean dropped, boolean reset, long delayNs, int copies, byte[] data) {}
 
     private final List<Rule> rules = new ArrayList<>();
     private final SplittableRandom random;
 
-    Faults(SplittableRandom random) {
+    FaultInjector(SplittableRandom random) {
         this.random = random;
     }
 
@@ -29,7 +29,7 @@ final class Faults {
         rules.remove(rule);
     }
 
-    boolean none() {
+    boolean isEmpty() {
         return rules.isEmpty();
     }
 
@@ -38,7 +38,7 @@ final class Faults {
         return random;
     }
 
-    Fate judge(Rule.Passing what) {
+    Outcome apply(Rule.Passing what) {
         byte[] data = what.data();
         long delayNs = 0;
         int copies = 1;
@@ -46,17 +46,17 @@ final class Faults {
             switch (rules.get(i).judge(what.with(data))) {
                 case Rule.Verdict.Pass() -> {}
                 case Rule.Verdict.Drop() -> {
-                    return new Fate(true, false, 0, 0, data);
+                    return new Outcome(true, false, 0, 0, data);
                 }
                 case Rule.Verdict.Reset() -> {
-                    return new Fate(false, true, 0, 0, data);
+                    return new Outcome(false, true, 0, 0, data);
                 }
                 case Rule.Verdict.Delay(java.time.Duration by) -> delayNs += by.toNanos();
                 case Rule.Verdict.Duplicate() -> copies++;
                 case Rule.Verdict.Corrupt() -> data = corrupt(data);
             }
         }
-        return new Fate(false, false, delayNs, copies, data);
+        return new Outcome(false, false, delayNs, copies, data);
     }
 
     private byte[] corrupt(byte[] data) {

@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  * A simulated host with an IP address and its open ports. Most hosts have one or two sockets, so the table is a small
  * array.
  */
-final class Host implements Attachment, TcpPlace {
+final class SimHost implements AddressOwner, TcpPlace {
     private static final int FIRST_EPHEMERAL = 32_768;
     private static final int EPHEMERAL = 28_232;
 
-    final Site site;
+    final NetworkSite site;
     final IpAddress ip;
     private @Nullable SimSocket[] sockets = new SimSocket[1];
     private int count;
@@ -24,7 +24,7 @@ final class Host implements Attachment, TcpPlace {
     private int nodes;
 
     /** The endpoint of this host's simulated QUIC connections. */
-    record Quic(Host host) implements TcpPlace {
+    record Quic(SimHost host) implements TcpPlace {
         @Override
         public IpAddress ip() {
             return host.ip;
@@ -41,7 +41,7 @@ final class Host implements Attachment, TcpPlace {
     /** An optional second address, used only for datagrams. */
     private @Nullable IpAddress second;
 
-    Host(Site site, IpAddress ip) {
+    SimHost(NetworkSite site, IpAddress ip) {
         this.site = site;
         this.ip = ip;
     }
@@ -52,12 +52,12 @@ final class Host implements Attachment, TcpPlace {
     }
 
     /** Registers a node that has started on this host. */
-    void settle() {
+    void nodeStarted() {
         nodes++;
     }
 
     /** Unregisters a node. After the last one, the host is down and its connections are dropped silently. */
-    void desert() {
+    void nodeStopped() {
         nodes--;
         for (TcpHost left : new TcpHost[] {tcp, quic}) {
             if (nodes == 0 && left != null) {
@@ -67,12 +67,12 @@ final class Host implements Attachment, TcpPlace {
     }
 
     /** Returns whether a node is running on this host. A host that is down does not respond. */
-    boolean up() {
+    boolean isUp() {
         return nodes > 0;
     }
 
     /** Returns this host's TCP stack, which is created on first use. */
-    TcpHost tcp(Wire wire) {
+    TcpHost tcp(SegmentNetwork wire) {
         TcpHost made = tcp;
         if (made == null) {
             made = new TcpHost(this, wire);
@@ -82,7 +82,7 @@ final class Host implements Attachment, TcpPlace {
     }
 
     /** Returns this host's simulated QUIC stack, which is created on first use. */
-    TcpHost quic(Wire wire) {
+    TcpHost quic(SegmentNetwork wire) {
         TcpHost made = quic;
         if (made == null) {
             made = new TcpHost(new Quic(this), wire);

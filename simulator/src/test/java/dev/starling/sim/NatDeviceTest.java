@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** One box alone: expiry, allocation, limits, addresses. */
-class NatBoxTest {
+class NatDeviceTest {
     private static final long S = 1_000_000_000;
     private static final IpAddress OUTSIDE = IpAddress.parse("198.51.100.1");
     private static final Endpoint INNER = Endpoint.parse("10.0.0.2:5000");
@@ -29,11 +29,11 @@ class NatBoxTest {
     private static final NatConfig SYMMETRIC =
             NatConfig.LINUX.mapping(Mapping.ADDRESS_AND_PORT_DEPENDENT).allocation(new Allocation.Random(1024, 65_535));
 
-    private static NatBox box(NatConfig config) {
-        return new NatBox(config, OUTSIDE, new SplittableRandom(5));
+    private static NatDevice box(NatConfig config) {
+        return new NatDevice(config, OUTSIDE, new SplittableRandom(5));
     }
 
-    private static NatBox shortLived() {
+    private static NatDevice shortLived() {
         return box(NatConfig.LINUX.timeouts(Duration.ofSeconds(4), Duration.ofSeconds(8), Duration.ZERO));
     }
 
@@ -44,7 +44,7 @@ class NatBoxTest {
     @ParameterizedTest(name = "a one-way flow after {0} ms: {1}")
     @CsvSource({"3000, true", "3999, true", "4000, false", "5000, false"})
     void an_unanswered_flow_has_the_short_life(long afterMs, boolean passes) {
-        NatBox box = shortLived();
+        NatDevice box = shortLived();
         Endpoint external = box.outbound(0, INNER, REMOTE);
         assertThat(box.inbound(afterMs * 1_000_000, REMOTE, external) != null).isEqualTo(passes);
     }
@@ -52,7 +52,7 @@ class NatBoxTest {
     @ParameterizedTest(name = "two-way for {0} ms, then {1} ms of silence: {2}")
     @CsvSource({"700, 3000, true", "700, 6000, false", "3000, 6000, true", "3000, 9000, false"})
     void an_answered_flow_has_the_long_life_once_it_is_old_enough(long twoWayMs, long silentMs, boolean passes) {
-        NatBox box = shortLived();
+        NatDevice box = shortLived();
         Endpoint external = INNER;
         for (long ms = 0; ms <= twoWayMs; ms += 100) {
             external = box.outbound(ms * 1_000_000, INNER, REMOTE);
@@ -64,13 +64,13 @@ class NatBoxTest {
 
     @Test
     void a_flow_that_died_begins_anew_with_the_short_life() {
-        NatBox box = shortLived();
+        NatDevice box = shortLived();
         Endpoint external = box.outbound(0, INNER, REMOTE);
         box.inbound(0, REMOTE, external);
         box.outbound(3 * S, INNER, REMOTE);
         box.outbound(20 * S, INNER, REMOTE);
         assertThat(box.inbound(23 * S, REMOTE, external)).isEqualTo(INNER);
-        NatBox again = shortLived();
+        NatDevice again = shortLived();
         again.outbound(0, INNER, REMOTE);
         again.inbound(0, REMOTE, external);
         again.outbound(3 * S, INNER, REMOTE);
@@ -80,7 +80,7 @@ class NatBoxTest {
 
     @Test
     void a_flow_dies_though_others_keep_its_mapping_alive_and_comes_back_as_a_new_one() {
-        NatBox box = box(NatConfig.LINUX);
+        NatDevice box = box(NatConfig.LINUX);
         Endpoint external = box.outbound(0, INNER, REMOTE);
         box.inbound(0, REMOTE, external);
         box.outbound(29 * S + S / 2, INNER, remote(0));
@@ -92,7 +92,7 @@ class NatBoxTest {
 
     @Test
     void where_inbound_packets_do_not_refresh_only_outbound_ones_keep_a_flow_alive() {
-        NatBox box = box(NatConfig.LINUX.lives(
+        NatDevice box = box(NatConfig.LINUX.lives(
                 new Lives(Duration.ofSeconds(4), Duration.ofSeconds(4), Duration.ZERO, false, Duration.ZERO)));
         Endpoint external = box.outbound(0, INNER, REMOTE);
         assertThat(box.inbound(3 * S, REMOTE, external)).isEqualTo(INNER);
@@ -101,7 +101,7 @@ class NatBoxTest {
 
     @Test
     void an_absolute_lifetime_ends_a_mapping_whatever_the_traffic() {
-        NatBox box = box(SYMMETRIC.timeouts(Duration.ofSeconds(30), Duration.ofSeconds(120), Duration.ofSeconds(60)));
+        NatDevice box = box(SYMMETRIC.timeouts(Duration.ofSeconds(30), Duration.ofSeconds(120), Duration.ofSeconds(60)));
         Endpoint first = box.outbound(0, INNER, REMOTE);
         for (int s = 5; s < 60; s += 5) {
             assertThat(box.outbound(s * S, INNER, REMOTE)).isEqualTo(first);
@@ -112,7 +112,7 @@ class NatBoxTest {
 
     @Test
     void address_dependent_filtering_lets_any_port_of_a_known_address_in() {
-        NatBox box = box(NatConfig.LINUX.filtering(Filtering.ADDRESS_DEPENDENT));
+        NatDevice box = box(NatConfig.LINUX.filtering(Filtering.ADDRESS_DEPENDENT));
         Endpoint external = box.outbound(0, INNER, REMOTE);
         assertThat(box.inbound(S, SAME_HOST, external)).isEqualTo(INNER);
         assertThat(box.inbound(S, remote(9), external)).isNull();
@@ -120,7 +120,7 @@ class NatBoxTest {
 
     @Test
     void address_dependent_mapping_serves_all_ports_of_one_address() {
-        NatBox box = box(NatConfig.LINUX.mapping(Mapping.ADDRESS_DEPENDENT));
+        NatDevice box = box(NatConfig.LINUX.mapping(Mapping.ADDRESS_DEPENDENT));
         Endpoint external = box.outbound(0, INNER, REMOTE);
         assertThat(box.outbound(0, INNER, SAME_HOST)).isEqualTo(external);
         assertThat(box.inbound(S, SAME_HOST, external)).isEqualTo(INNER);
@@ -128,10 +128,10 @@ class NatBoxTest {
 
     @Test
     void two_hosts_with_one_port_get_different_external_ports_unless_ports_are_overloaded() {
-        NatBox router = box(NatConfig.LINUX);
+        NatDevice router = box(NatConfig.LINUX);
         assertThat(router.outbound(0, INNER, REMOTE).port()).isEqualTo(5000);
         assertThat(router.outbound(0, OTHER_INNER, REMOTE).port()).isNotEqualTo(5000);
-        NatBox carrier = box(NatConfig.LINUX.mapping(Mapping.ADDRESS_AND_PORT_DEPENDENT));
+        NatDevice carrier = box(NatConfig.LINUX.mapping(Mapping.ADDRESS_AND_PORT_DEPENDENT));
         Endpoint first = carrier.outbound(0, INNER, REMOTE);
         Endpoint second = carrier.outbound(0, OTHER_INNER, SAME_HOST);
         assertThat(second).isEqualTo(first);
@@ -141,14 +141,14 @@ class NatBoxTest {
 
     @Test
     void the_next_free_port_follows_where_the_inner_one_is_taken() {
-        NatBox box = box(NatConfig.LINUX.allocation(new Allocation.PreserveElseNext()));
+        NatDevice box = box(NatConfig.LINUX.allocation(new Allocation.PreserveElseNext()));
         box.outbound(0, INNER, REMOTE);
         assertThat(box.outbound(0, OTHER_INNER, REMOTE).port()).isEqualTo(5001);
     }
 
     @Test
     void sequential_ports_step_and_wrap() {
-        NatBox box = box(SYMMETRIC.allocation(new Allocation.Sequential(2, 20_000, 20_009, 0)));
+        NatDevice box = box(SYMMETRIC.allocation(new Allocation.Sequential(2, 20_000, 20_009, 0)));
         int last = box.outbound(0, INNER, remote(0)).port();
         for (int i = 1; i < 5; i++) {
             int port = box.outbound(0, INNER, remote(i)).port();
@@ -159,7 +159,7 @@ class NatBoxTest {
 
     @Test
     void foreign_flows_move_a_sequential_port_on_by_their_rate() {
-        NatBox box = box(SYMMETRIC.allocation(new Allocation.Sequential(1, 10_000, 60_000, 20)));
+        NatDevice box = box(SYMMETRIC.allocation(new Allocation.Sequential(1, 10_000, 60_000, 20)));
         int first = box.outbound(0, INNER, remote(0)).port();
         int later = box.outbound(20 * S, INNER, remote(1)).port();
         assertThat(Math.floorMod(later - first, 50_001)).isBetween(1 + 400 - 80, 1 + 400 + 80);
@@ -167,7 +167,7 @@ class NatBoxTest {
 
     @Test
     void each_inner_address_draws_from_its_own_block() {
-        NatBox box = box(SYMMETRIC.allocation(new Allocation.Block(20_480, 64)).overload(false));
+        NatDevice box = box(SYMMETRIC.allocation(new Allocation.Block(20_480, 64)).overload(false));
         Set<Integer> ports = new HashSet<>();
         for (int i = 0; i < 64; i++) {
             ports.add(box.outbound(0, INNER, remote(i)).port());
@@ -179,7 +179,7 @@ class NatBoxTest {
 
     @Test
     void a_quota_refuses_more_mappings_of_one_host_only() {
-        NatBox box = box(SYMMETRIC.quota(3, 65_536));
+        NatDevice box = box(SYMMETRIC.quota(3, 65_536));
         for (int i = 0; i < 3; i++) {
             assertThat(box.outbound(0, INNER, remote(i))).isNotNull();
         }
@@ -192,11 +192,11 @@ class NatBoxTest {
 
     @Test
     void a_full_table_refuses_or_evicts_the_oldest_unanswered_flow() {
-        NatBox refusing = box(NatConfig.LINUX.quota(0, 2));
+        NatDevice refusing = box(NatConfig.LINUX.quota(0, 2));
         refusing.outbound(0, INNER, remote(0));
         refusing.outbound(0, INNER, remote(1));
         assertThat(refusing.outbound(0, INNER, remote(2))).isNull();
-        NatBox evicting = box(NatConfig.LINUX.limits(new Limits(0, 2, true, Duration.ZERO)));
+        NatDevice evicting = box(NatConfig.LINUX.limits(new Limits(0, 2, true, Duration.ZERO)));
         Endpoint external = evicting.outbound(0, INNER, remote(0));
         evicting.inbound(0, remote(0), external);
         evicting.outbound(1, INNER, remote(1));
@@ -208,7 +208,7 @@ class NatBoxTest {
 
     @Test
     void the_table_forgets_flows_that_have_died() {
-        NatBox box = box(NatConfig.LINUX.quota(0, 50));
+        NatDevice box = box(NatConfig.LINUX.quota(0, 50));
         for (int i = 0; i < 500; i++) {
             assertThat(box.outbound(i * S, INNER, remote(i))).as("flow " + i).isNotNull();
         }
@@ -216,18 +216,18 @@ class NatBoxTest {
 
     @Test
     void a_freed_port_waits_before_it_serves_another_host() {
-        NatBox box = box(NatConfig.LINUX.limits(new Limits(0, 65_536, false, Duration.ofSeconds(120))));
+        NatDevice box = box(NatConfig.LINUX.limits(new Limits(0, 65_536, false, Duration.ofSeconds(120))));
         box.outbound(0, INNER, REMOTE);
         assertThat(box.outbound(40 * S, OTHER_INNER, REMOTE).port()).isNotEqualTo(5000);
         assertThat(box.outbound(40 * S, INNER, REMOTE).port()).isEqualTo(5000);
-        NatBox quick = box(NatConfig.LINUX);
+        NatDevice quick = box(NatConfig.LINUX);
         quick.outbound(0, INNER, REMOTE);
         assertThat(quick.outbound(40 * S, OTHER_INNER, REMOTE).port()).isEqualTo(5000);
     }
 
     @Test
     void a_collision_moves_one_flow_and_leaves_the_others() {
-        NatBox box = box(NatConfig.LINUX.inboundCollision(true));
+        NatDevice box = box(NatConfig.LINUX.inboundCollision(true));
         Endpoint external = box.outbound(0, INNER, remote(0));
         assertThat(box.inbound(1, REMOTE, external)).isNull();
         Endpoint moved = box.outbound(2, INNER, REMOTE);
@@ -242,7 +242,7 @@ class NatBoxTest {
 
     @Test
     void reservations_are_bounded() {
-        NatBox box = box(NatConfig.LINUX.inboundCollision(true).quota(0, 10));
+        NatDevice box = box(NatConfig.LINUX.inboundCollision(true).quota(0, 10));
         Endpoint external = box.outbound(0, INNER, REMOTE);
         for (int i = 0; i < 1000; i++) {
             box.inbound(0, remote(i), external);
@@ -255,8 +255,8 @@ class NatBoxTest {
     @Test
     void a_pool_is_paired_or_not() {
         List<IpAddress> pool = List.of(OUTSIDE, IpAddress.parse("198.51.100.2"), IpAddress.parse("198.51.100.3"));
-        NatBox paired = new NatBox(SYMMETRIC.pool(new NatConfig.Pool(3, true)), pool, new SplittableRandom(5));
-        NatBox loose = new NatBox(SYMMETRIC.pool(new NatConfig.Pool(3, false)), pool, new SplittableRandom(5));
+        NatDevice paired = new NatDevice(SYMMETRIC.pool(new NatConfig.Pool(3, true)), pool, new SplittableRandom(5));
+        NatDevice loose = new NatDevice(SYMMETRIC.pool(new NatConfig.Pool(3, false)), pool, new SplittableRandom(5));
         Set<IpAddress> ofPaired = new HashSet<>();
         Set<IpAddress> ofLoose = new HashSet<>();
         for (int i = 0; i < 30; i++) {
@@ -270,7 +270,7 @@ class NatBoxTest {
 
     @Test
     void a_port_mapping_lets_anyone_in_until_its_lease_ends_and_survives_a_reboot() {
-        NatBox box = box(NatConfig.LINUX);
+        NatDevice box = box(NatConfig.LINUX);
         Endpoint external = box.mapPort(INNER, 7000, 100 * S);
         assertThat(box.inbound(S, REMOTE, external)).isEqualTo(INNER);
         box.reboot(null);
@@ -280,7 +280,7 @@ class NatBoxTest {
 
     @Test
     void a_reboot_forgets_all_flows() {
-        NatBox box = box(NatConfig.LINUX);
+        NatDevice box = box(NatConfig.LINUX);
         Endpoint external = box.outbound(0, INNER, REMOTE);
         box.reboot(null);
         assertThat(box.inbound(S, REMOTE, external)).isNull();
@@ -295,7 +295,7 @@ class NatBoxTest {
 
     @Test
     void a_full_box_has_room_again_each_time_its_mappings_have_died() {
-        NatBox box = box(NatConfig.LINUX.quota(0, 2));
+        NatDevice box = box(NatConfig.LINUX.quota(0, 2));
         for (int round = 0; round < 4; round++) {
             long now = round * 1000 * S;
             assertThat(box.outbound(now, INNER, REMOTE)).as("round %d", round).isNotNull();
@@ -308,7 +308,7 @@ class NatBoxTest {
 
     @Test
     void a_mapping_that_lives_on_gives_back_the_room_of_its_dead_flows() {
-        NatBox box = box(NatConfig.LINUX.quota(0, 2));
+        NatDevice box = box(NatConfig.LINUX.quota(0, 2));
         for (int i = 0; i < 100; i++) {
             assertThat(box.outbound(i * 20 * S, INNER, REMOTE)).isNotNull();
             if (i % 20 == 0) {

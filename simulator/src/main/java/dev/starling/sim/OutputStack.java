@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A stack of machine outputs that wait to be performed. Performing an output may cause another machine to handle an
  * input. That machine's outputs go on top and are performed first.
  */
-final class Outbox {
+final class OutputStack {
     private @Nullable DatagramOutput<?>[] outputs = new DatagramOutput<?>[16];
     private int size;
 

@@ -14,22 +14,22 @@ import org.jspecify.annotations.Nullable;
  * A network: a single public host, the hosts behind a home router, or the homes behind a carrier NAT. Sites nest. The
  * outermost site is attached to the internet and determines the latency of the paths.
  */
-final class Site implements Attachment {
+final class NetworkSite implements AddressOwner {
     final int number;
     /** The NAT between this network and the outer one, or null for a public host. */
-    final @Nullable NatBox box;
+    final @Nullable NatDevice nat;
     /** The TCP table of the same NAT, which is created for the first connection. */
     @Nullable
-    NatBox tcp;
+    NatDevice tcp;
     /** The network on the outer side of the NAT, or null for the internet. */
-    final @Nullable Site outer;
+    final @Nullable NetworkSite outer;
     /** Whether the members can reach each other only through the NAT, as behind a carrier. */
     private final boolean isolated;
 
-    private @Nullable Attachment only;
+    private @Nullable AddressOwner only;
     private @Nullable IpAddress onlyAt;
-    private @Nullable Map<IpAddress, Attachment> others;
-    private @Nullable LinkState link;
+    private @Nullable Map<IpAddress, AddressOwner> others;
+    private @Nullable AccessLinkState link;
     int partition;
     /** The only destination ports for which outbound TCP is allowed, or null for all. */
     @Nullable
@@ -40,9 +40,9 @@ final class Site implements Attachment {
 
     private @Nullable List<SimSocket> listeners;
 
-    Site(int number, @Nullable NatBox box, @Nullable Site outer, boolean isolated) {
+    NetworkSite(int number, @Nullable NatDevice nat, @Nullable NetworkSite outer, boolean isolated) {
         this.number = number;
-        this.box = box;
+        this.nat = nat;
         this.outer = outer;
         this.isolated = isolated;
     }
@@ -50,38 +50,38 @@ final class Site implements Attachment {
     /** Returns the internal address of the home router, or null if the hosts have no such gateway. */
     @Nullable
     IpAddress router() {
-        return box == null || !box.translates() || isolated ? null : Topology.router(number);
+        return nat == null || !nat.translates() || isolated ? null : Topology.router(number);
     }
 
     /** Returns whether a destination is this site's port mapping server. */
-    boolean takesWish(Endpoint to) {
+    boolean isPortMappingServer(Endpoint to) {
         return to.port() == PortService.PORT
-                && box != null
-                && box.doors() != null
+                && nat != null
+                && nat.portMappingSupport() != null
                 && to.ip().equals(router());
     }
 
     /** Returns whether the firewall allows an outbound packet to a destination. */
-    boolean letsOut(Passage passage, Endpoint to) {
-        return passage != Passage.SYN || tcpOut == null || tcpOut.contains(to.port());
+    boolean allowsOutbound(PacketType type, Endpoint to) {
+        return type != PacketType.SYN || tcpOut == null || tcpOut.contains(to.port());
     }
 
     /** Returns the outermost site that contains this one. */
-    Site place() {
-        Site at = this;
+    NetworkSite outermost() {
+        NetworkSite at = this;
         while (at.outer != null) {
             at = at.outer;
         }
         return at;
     }
 
-    void attach(IpAddress ip, Attachment what) {
+    void attach(IpAddress ip, AddressOwner what) {
         if (only == null) {
             only = what;
             onlyAt = ip;
             return;
         }
-        Map<IpAddress, Attachment> more = others;
+        Map<IpAddress, AddressOwner> more = others;
         if (more == null) {
             more = new HashMap<>();
             others = more;
@@ -91,17 +91,17 @@ final class Site implements Attachment {
 
     /** Returns the owner of an address in this network, or null. */
     @Nullable
-    Attachment at(IpAddress ip) {
+    AddressOwner at(IpAddress ip) {
         if (ip.equals(onlyAt)) {
             return only;
         }
-        Map<IpAddress, Attachment> more = others;
+        Map<IpAddress, AddressOwner> more = others;
         return more == null ? null : more.get(ip);
     }
 
     /** Returns the owner of an address if members can reach it without passing the NAT, or null. */
     @Nullable
-    Attachment neighbour(IpAddress ip) {
+    AddressOwner neighbour(IpAddress ip) {
         return isolated ? null : at(ip);
     }
 
@@ -119,10 +119,10 @@ final class Site implements Attachment {
     }
 
     /** Returns the state of this site's access link, which is created on first use. */
-    LinkState link() {
-        LinkState state = link;
+    AccessLinkState link() {
+        AccessLinkState state = link;
         if (state == null) {
-            state = new LinkState(number);
+            state = new AccessLinkState(number);
             link = state;
         }
         return state;
@@ -130,7 +130,7 @@ final class Site implements Attachment {
 
     /** Returns this site's own link model, or the general one if it has no override. */
     LinkModel model(LinkModel general) {
-        LinkState state = link;
+        AccessLinkState state = link;
         LinkModel own = state == null ? null : state.own;
         return own == null ? general : own;
     }

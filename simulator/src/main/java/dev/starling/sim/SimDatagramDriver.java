@@ -21,17 +21,17 @@ import org.jspecify.annotations.Nullable;
  * The datagram driver of one simulated peer, with one node for each machine, all on the same host. The first node
  * represents the peer in the simulator. If the peer has no datagram machine, that node does nothing.
  */
-final class SimDatagrams implements LinkPlace.Datagrams {
+final class SimDatagramDriver implements LinkPlace.Datagrams {
     private static final int PREFIX_BITS = 24;
 
     private final Simulator simulator;
-    private final Host host;
-    private final Traffic traffic = new Traffic();
+    private final SimHost host;
+    private final DatagramCounters traffic = new DatagramCounters();
     private final List<SimDatagramRun<?, ?>> runs = new ArrayList<>(1);
     private @Nullable SimNode<?, ?> first;
     private boolean closed;
 
-    SimDatagrams(Simulator simulator, Host host) {
+    SimDatagramDriver(Simulator simulator, SimHost host) {
         this.simulator = simulator;
         this.host = host;
     }
@@ -39,8 +39,8 @@ final class SimDatagrams implements LinkPlace.Datagrams {
     SimNode<?, ?> node() {
         SimNode<?, ?> present = first;
         if (present == null) {
-            Machine<DatagramInput<Object>, DatagramOutput<Object>> nobody = (input, env) -> {};
-            present = added(simulator.add(nobody, host, event -> {}));
+            Machine<DatagramInput<Object>, DatagramOutput<Object>> idle = (input, env) -> {};
+            present = added(simulator.add(idle, host, event -> {}));
         }
         return present;
     }

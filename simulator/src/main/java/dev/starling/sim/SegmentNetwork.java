@@ -15,28 +15,28 @@ import java.util.SplittableRandom;
  * Delivers TCP segments over the same NATs, links, partitions and rules as datagrams. A lost segment is reported to its
  * sender.
  */
-final class Wire implements TcpWire {
+final class SegmentNetwork implements TcpWire {
     /** The time slice that one stream gets on a limited uplink before another has its turn. */
     private static final long TURN_NS = 5_000_000;
 
     private final Simulator simulator;
-    private final Network network;
-    private final Routes routes;
-    private final SplittableRandom fates;
+    private final DatagramNetwork network;
+    private final PacketRouter routes;
+    private final SplittableRandom lossRandom;
     private final long[] lost = new long[Drop.values().length];
     private TcpModel model = TcpModel.LINUX;
-    private TcpNumbers numbers = model.numbers();
+    private TcpNumbers parameters = model.parameters();
 
-    Wire(Simulator simulator, Network network, Routes routes, Streams streams) {
+    SegmentNetwork(Simulator simulator, DatagramNetwork network, PacketRouter routes, Streams streams) {
         this.simulator = simulator;
         this.network = network;
         this.routes = routes;
-        fates = streams.of("segments", 0);
+        lossRandom = streams.of("segments", 0);
     }
 
     /** Returns the host of a connection endpoint, which is always a host of this network. */
-    private static Host host(TcpPlace place) {
-        return place instanceof Host.Quic(Host host) ? host : (Host) place;
+    private static SimHost host(TcpPlace place) {
+        return place instanceof SimHost.Quic(SimHost host) ? host : (SimHost) place;
     }
 
     @Override
@@ -46,7 +46,7 @@ final class Wire implements TcpWire {
 
     @Override
     public TcpNumbers model() {
-        return numbers;
+        return parameters;
     }
 
     TcpModel hosts() {
@@ -55,7 +55,7 @@ final class Wire implements TcpWire {
 
     void hosts(TcpModel value) {
         model = value;
-        numbers = value.numbers();
+        parameters = value.parameters();
     }
 
     /** Returns the number of segments and flights lost so far for the given reason. */
@@ -82,14 +82,14 @@ final class Wire implements TcpWire {
 
     @Override
     public long oneWayNs(TcpPlace from, TcpPlace to) {
-        Site here = host(from).site;
+        NetworkSite here = host(from).site;
         return network.baseNs(
-                here.model(network.model()), here.place(), host(to).site.place());
+                here.model(network.model()), here.outermost(), host(to).site.outermost());
     }
 
     @Override
     public boolean cut(TcpPlace one, TcpPlace other) {
-        return network.cut(host(one).site.place(), host(other).site.place());
+        return network.isPartitioned(host(one).site.outermost(), host(other).site.outermost());
     }
 
     @Override
@@ -99,54 +99,54 @@ final class Wire implements TcpWire {
         if (segment.firstSentNs < 0) {
             segment.firstSentNs = nowNs;
         }
-        Host host = host(segment.host);
-        switch (routes.out(nowNs, passage(segment), host, segment.local, segment.remote)) {
-            case Routes.Way.Lost(Drop reason) -> lose(segment, reason, nowNs);
-            case Routes.Way.Own(Host own, Endpoint from) -> lands(segment, own, from, segment.remote);
-            case Routes.Way.Near(Attachment target, Endpoint from, Endpoint at) -> {
-                Routes.Landing landing = routes.in(nowNs, passage(segment), target, from, at);
+        SimHost host = host(segment.host);
+        switch (routes.out(nowNs, packetType(segment), host, segment.local, segment.remote)) {
+            case PacketRouter.Route.Lost(Drop reason) -> lose(segment, reason, nowNs);
+            case PacketRouter.Route.SameHost(SimHost own, Endpoint from) -> lands(segment, own, from, segment.remote);
+            case PacketRouter.Route.Local(AddressOwner target, Endpoint from, Endpoint at) -> {
+                PacketRouter.Destination landing = routes.in(nowNs, packetType(segment), target, from, at);
                 if (landing == null) {
                     lose(segment, Drop.NAT_IN, nowNs);
                 } else {
                     lands(segment, landing.host(), from, landing.to());
                 }
             }
-            case Routes.Way.Far(Site place, Endpoint from) -> {
+            case PacketRouter.Route.Remote(NetworkSite place, Endpoint from) -> {
                 return onPath(segment, place, from);
             }
         }
         return nowNs;
     }
 
-    private void lands(Segment segment, Host host, Endpoint from, Endpoint to) {
-        simulator.schedule(simulator.nowNs() + Network.LOCAL_NS, segment.lands(host, from, to));
+    private void lands(Segment segment, SimHost host, Endpoint from, Endpoint to) {
+        simulator.schedule(simulator.nowNs() + DatagramNetwork.LOCAL_NS, segment.lands(host, from, to));
     }
 
     /** Sends a segment from the sender's outermost site to the destination's site. */
-    private long onPath(Segment segment, Site here, Endpoint from) {
+    private long onPath(Segment segment, NetworkSite here, Endpoint from) {
         long nowNs = simulator.nowNs();
-        Site home = host(segment.host).site;
+        NetworkSite home = host(segment.host).site;
         LinkModel link = home.model(network.model());
         long leavesNs = nowNs;
         if (link.bitsPerSecond() > 0) {
-            leavesNs = home.link().upTakes(nowNs, wireBytes(segment, link), link);
+            leavesNs = home.link().upFlightNs(nowNs, wireBytes(segment, link), link);
             segment.sentNs = leavesNs;
         }
-        Attachment target = routes.internet(segment.remote);
+        AddressOwner target = routes.internet(segment.remote);
         if (target == null) {
             lose(segment, Drop.UNREACHABLE, leavesNs);
             return leavesNs;
         }
-        Site there = Routes.place(target);
-        if (network.cut(here, there)) {
+        NetworkSite there = PacketRouter.outermostSite(target);
+        if (network.isPartitioned(here, there)) {
             lose(segment, Drop.PARTITION, leavesNs);
             return leavesNs;
         }
-        long arrivesNs = leavesNs + network.pathNs(link, here, there, fates);
-        if (network.faults().none()) {
-            scatter(segment, from, arrivesNs);
+        long arrivesNs = leavesNs + network.pathNs(link, here, there, lossRandom);
+        if (network.faults().isEmpty()) {
+            applyLoss(segment, from, arrivesNs);
         } else {
-            judged(segment, here, there, from, arrivesNs);
+            applyRules(segment, here, there, from, arrivesNs);
         }
         return leavesNs;
     }
@@ -157,10 +157,10 @@ final class Wire implements TcpWire {
         return segment.length + segments * TcpModel.HEADER_BYTES;
     }
 
-    private void judged(Segment segment, Site here, Site there, Endpoint from, long arrivesNs) {
+    private void applyRules(Segment segment, NetworkSite here, NetworkSite there, Endpoint from, long arrivesNs) {
         byte[] data = segment.copy();
-        Faults.Fate fate = network.faults()
-                .judge(new Rule.Passing(
+        FaultInjector.Outcome outcome = network.faults()
+                .apply(new Rule.Passing(
                         simulator.nowNs(),
                         here.number,
                         there.number,
@@ -170,23 +170,23 @@ final class Wire implements TcpWire {
                         true,
                         network.faults().random()));
         TcpConnection owner = segment.owner;
-        if (fate.reset() && owner != null && segment.kind != Segment.Kind.RST) {
+        if (outcome.reset() && owner != null && segment.kind != Segment.Kind.RST) {
             owner.tornDown();
-        } else if (fate.dropped()) {
+        } else if (outcome.dropped()) {
             lose(segment, Drop.RULE, arrivesNs);
         } else {
-            if (!Arrays.equals(fate.data(), data)) {
-                segment.data(fate.data());
+            if (!Arrays.equals(outcome.data(), data)) {
+                segment.data(outcome.data());
             }
-            scatter(segment, from, arrivesNs + fate.delayNs());
+            applyLoss(segment, from, arrivesNs + outcome.delayNs());
         }
     }
 
     /**
      * Applies loss to each segment of a flight independently. Adjacent segments with the same outcome remain one event.
      */
-    private void scatter(Segment flight, Endpoint from, long arrivesNs) {
-        Site home = host(flight.host).site;
+    private void applyLoss(Segment flight, Endpoint from, long arrivesNs) {
+        NetworkSite home = host(flight.host).site;
         LinkModel link = home.model(network.model());
         boolean burst = network.inBurst(home, link);
         double share = burst ? 1 - (1 - link.loss()) * (1 - link.burst().lossWhenBad()) : link.loss();
@@ -198,9 +198,9 @@ final class Wire implements TcpWire {
         int each = model.segmentBytes(link);
         int count = Math.max(1, (flight.length + each - 1) / each);
         int begin = 0;
-        boolean missing = fates.nextDouble() < share;
+        boolean missing = lossRandom.nextDouble() < share;
         for (int i = 1; i <= count; i++) {
-            boolean next = i < count && fates.nextDouble() < share;
+            boolean next = i < count && lossRandom.nextDouble() < share;
             if (i == count || next != missing) {
                 Segment part = flight.part(begin * each, Math.min(i * each, flight.length));
                 if (missing) {
@@ -218,12 +218,12 @@ final class Wire implements TcpWire {
     @Override
     public void arrives(Segment segment) {
         long nowNs = simulator.nowNs();
-        Attachment target = routes.internet(segment.to());
+        AddressOwner target = routes.internet(segment.to());
         if (target == null) {
             lose(segment, Drop.UNREACHABLE, nowNs);
             return;
         }
-        Site there = Routes.place(target);
+        NetworkSite there = PacketRouter.outermostSite(target);
         LinkModel link = there.model(network.model());
         if (link.downBitsPerSecond() == 0) {
             inwards(segment);
@@ -236,12 +236,12 @@ final class Wire implements TcpWire {
             lose(segment.part(taken, segment.length), Drop.QUEUE, nowNs);
         }
         if (taken > 0 || segment.length == 0) {
-            queues(segment.part(0, taken), there, link);
+            queueOnDownlink(segment.part(0, taken), there, link);
         }
     }
 
     /** Queues a flight on a limited downlink, which delivers it in parts. */
-    private void queues(Segment segment, Site there, LinkModel link) {
+    private void queueOnDownlink(Segment segment, NetworkSite there, LinkModel link) {
         int each = model.segmentBytes(link);
         int turn = Math.clamp(turnBytes(link.downBitsPerSecond()) / each, 1, Short.MAX_VALUE) * each;
         int at = 0;
@@ -261,12 +261,12 @@ final class Wire implements TcpWire {
     @Override
     public void inwards(Segment segment) {
         long nowNs = simulator.nowNs();
-        Attachment target = routes.internet(segment.to());
+        AddressOwner target = routes.internet(segment.to());
         if (target == null) {
             lose(segment, Drop.UNREACHABLE, nowNs);
             return;
         }
-        Routes.Landing landing = routes.in(nowNs, passage(segment), target, segment.from(), segment.to());
+        PacketRouter.Destination landing = routes.in(nowNs, packetType(segment), target, segment.from(), segment.to());
         if (landing == null) {
             lose(segment, Drop.NAT_IN, nowNs);
         } else {
@@ -277,8 +277,8 @@ final class Wire implements TcpWire {
     /** Delivers a segment to a host. A host that is down does not respond. */
     @Override
     public void deliver(Segment segment, TcpPlace place, Endpoint from, Endpoint to) {
-        Host host = host(place);
-        if (!host.up()) {
+        SimHost host = host(place);
+        if (!host.isUp()) {
             lose(segment, Drop.UNREACHABLE, simulator.nowNs());
             return;
         }
@@ -296,20 +296,20 @@ final class Wire implements TcpWire {
         (segment.host.datagrams() ? host.quic(this) : host.tcp(this)).receive(segment, from, to);
     }
 
-    private static Passage passage(Segment segment) {
+    private static PacketType packetType(Segment segment) {
         if (segment.host.datagrams()) {
-            return Passage.DATAGRAM;
+            return PacketType.DATAGRAM;
         }
         return switch (segment.kind) {
-            case SYN, SYN_ACK -> Passage.SYN;
-            case ACK -> Passage.SEGMENT;
-            case DATA -> segment.fin ? Passage.FIN : Passage.SEGMENT;
-            case RST -> Passage.RESET;
+            case SYN, SYN_ACK -> PacketType.SYN;
+            case ACK -> PacketType.SEGMENT;
+            case DATA -> segment.fin ? PacketType.FIN : PacketType.SEGMENT;
+            case RST -> PacketType.RESET;
         };
     }
 
     /** Returns whether a loss is transient, so that a retransmission can succeed. */
-    private static boolean byChance(Drop reason) {
+    private static boolean isTransient(Drop reason) {
         return switch (reason) {
             case LOSS, BURST, QUEUE, RULE -> true;
             case NO_SOCKET, NAT_OUT, NAT_IN, HAIRPIN, UNREACHABLE, PORT_CLOSED, MTU, PARTITION -> false;
@@ -327,7 +327,7 @@ final class Wire implements TcpWire {
         simulator.trace().event(simulator.nowNs(), Simulator.LOST + reason.ordinal(), host(segment.host).site.number);
         TcpConnection owner = segment.owner;
         if (owner != null) {
-            segment.lostByChance = byChance(reason);
+            segment.lostByChance = isTransient(reason);
             owner.lost(segment, Math.max(atNs, simulator.nowNs()));
         }
     }
