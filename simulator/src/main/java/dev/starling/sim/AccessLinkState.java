@@ -1,7 +1,7 @@
 package dev.starling.sim;
 
-import dev.starling.sim.chance.Draws;
-import dev.starling.sim.chance.Streams;
+import dev.starling.sim.chance.Distributions;
+import dev.starling.sim.chance.RandomStreams;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +60,7 @@ final class AccessLinkState {
     }
 
     /** Returns whether the link is in its bad state. */
-    boolean inBurst(long nowNs, LinkModel.Burst burst, Streams streams) {
+    boolean inBurst(long nowNs, LinkModel.Burst burst, RandomStreams streams) {
         SplittableRandom drawn = random;
         if (drawn == null) {
             drawn = streams.of("burst", number);
@@ -75,6 +75,6 @@ final class AccessLinkState {
     }
 
     private static long drawDuration(long meanNs, SplittableRandom random) {
-        return (long) (Draws.exponential(random) * meanNs);
+        return (long) (Distributions.exponential(random) * meanNs);
     }
 }

@@ -2,7 +2,7 @@ package dev.starling.sim;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.sim.chance.Streams;
+import dev.starling.sim.chance.RandomStreams;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ final class DatagramNetwork {
     private static final long DUPLICATE_GAP_NS = 1_000_000;
 
     private final Simulator simulator;
-    private final Streams streams;
+    private final RandomStreams streams;
     private final PacketRouter routes;
     private final SplittableRandom lossRandom;
     private final FaultInjector faults;
@@ -35,7 +35,7 @@ final class DatagramNetwork {
     private long sent;
     private long bytes;
 
-    DatagramNetwork(Simulator simulator, Streams streams, PacketRouter routes, LinkModel model) {
+    DatagramNetwork(Simulator simulator, RandomStreams streams, PacketRouter routes, LinkModel model) {
         this.simulator = simulator;
         this.streams = streams;
         this.routes = routes;

@@ -1,6 +1,6 @@
 package dev.starling.sim;
 
-import dev.starling.sim.chance.Draws;
+import dev.starling.sim.chance.Distributions;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
@@ -24,7 +24,7 @@ public sealed interface Lasting {
     record Exponential(Duration mean) implements Lasting {
         @Override
         public long draw(RandomGenerator random) {
-            return (long) (mean.toNanos() * Draws.exponential(random));
+            return (long) (mean.toNanos() * Distributions.exponential(random));
         }
     }
 
@@ -38,7 +38,7 @@ public sealed interface Lasting {
     record Weibull(Duration scale, double shape) implements Lasting {
         @Override
         public long draw(RandomGenerator random) {
-            return (long) (scale.toNanos() * StrictMath.pow(Draws.exponential(random), 1 / shape));
+            return (long) (scale.toNanos() * StrictMath.pow(Distributions.exponential(random), 1 / shape));
         }
     }
 
@@ -51,7 +51,7 @@ public sealed interface Lasting {
     record LogNormal(Duration median, double sigma) implements Lasting {
         @Override
         public long draw(RandomGenerator random) {
-            return (long) (median.toNanos() * StrictMath.exp(sigma * Draws.gaussian(random)));
+            return (long) (median.toNanos() * StrictMath.exp(sigma * Distributions.gaussian(random)));
         }
     }
 }

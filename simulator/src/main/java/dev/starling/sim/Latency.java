@@ -1,6 +1,6 @@
 package dev.starling.sim;
 
-import dev.starling.sim.chance.Draws;
+import dev.starling.sim.chance.Distributions;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
@@ -49,7 +49,7 @@ public sealed interface Latency {
     record LogNormal(Duration median, double sigma, Duration min, Duration max) implements Latency {
         @Override
         public long draw(RandomGenerator random) {
-            double value = median.toNanos() * StrictMath.exp(sigma * Draws.gaussian(random));
+            double value = median.toNanos() * StrictMath.exp(sigma * Distributions.gaussian(random));
             return Math.clamp((long) value, min.toNanos(), max.toNanos());
         }
     }

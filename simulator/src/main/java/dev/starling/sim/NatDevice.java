@@ -8,7 +8,7 @@ import dev.starling.sim.NatFlows.Mapping;
 import dev.starling.sim.NatFlows.MappingKey;
 import dev.starling.sim.NatFlows.Reservation;
 import dev.starling.sim.NatFlows.Slot;
-import dev.starling.sim.chance.Streams;
+import dev.starling.sim.chance.RandomStreams;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -284,7 +284,7 @@ final class NatDevice {
             return externals.getFirst();
         }
         int index = config.pool().paired()
-                ? (int) Long.remainderUnsigned(Streams.mix(inner.low()), count)
+                ? (int) Long.remainderUnsigned(RandomStreams.mix(inner.low()), count)
                 : random.nextInt(count);
         return externals.get(index);
     }

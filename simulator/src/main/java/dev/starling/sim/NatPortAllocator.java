@@ -1,7 +1,7 @@
 package dev.starling.sim;
 
 import dev.starling.core.IpAddress;
-import dev.starling.sim.chance.Draws;
+import dev.starling.sim.chance.Distributions;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -77,7 +77,7 @@ final class NatPortAllocator {
         double expected = sequential.foreignFlowsPerSecond() * (nowNs - lastNs) / 1e9;
         lastNs = nowNs;
         int size = sequential.high() - sequential.low() + 1;
-        last = wrap(sequential, last + sequential.delta() * Draws.poisson(random, expected));
+        last = wrap(sequential, last + sequential.delta() * Distributions.poisson(random, expected));
         for (int i = 0; i < size; i++) {
             last = wrap(sequential, last + sequential.delta());
             if (free.test(last)) {

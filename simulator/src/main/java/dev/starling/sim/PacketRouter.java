@@ -5,7 +5,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.doors.Door;
 import dev.starling.doors.PortService;
 import dev.starling.doors.PortTable;
-import dev.starling.sim.chance.Streams;
+import dev.starling.sim.chance.RandomStreams;
 import java.util.Objects;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
@@ -37,10 +37,10 @@ final class PacketRouter {
     private static final Route NAT_OUT = new Route.Lost(Drop.NAT_OUT);
     private static final Route NAT_IN = new Route.Lost(Drop.NAT_IN);
 
-    private final Streams streams;
+    private final RandomStreams streams;
     private final PublicAddressSpace internet;
 
-    PacketRouter(Streams streams, PublicAddressSpace internet) {
+    PacketRouter(RandomStreams streams, PublicAddressSpace internet) {
         this.streams = streams;
         this.internet = internet;
     }

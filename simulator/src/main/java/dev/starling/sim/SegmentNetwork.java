@@ -1,7 +1,7 @@
 package dev.starling.sim;
 
 import dev.starling.core.Endpoint;
-import dev.starling.sim.chance.Streams;
+import dev.starling.sim.chance.RandomStreams;
 import dev.starling.sim.tcp.Segment;
 import dev.starling.sim.tcp.TcpConnection;
 import dev.starling.sim.tcp.TcpNumbers;
@@ -27,7 +27,7 @@ final class SegmentNetwork implements TcpWire {
     private TcpModel model = TcpModel.LINUX;
     private TcpNumbers parameters = model.parameters();
 
-    SegmentNetwork(Simulator simulator, DatagramNetwork network, PacketRouter routes, Streams streams) {
+    SegmentNetwork(Simulator simulator, DatagramNetwork network, PacketRouter routes, RandomStreams streams) {
         this.simulator = simulator;
         this.network = network;
         this.routes = routes;

@@ -5,7 +5,7 @@ import dev.starling.core.DatagramOutput;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
-import dev.starling.sim.chance.Streams;
+import dev.starling.sim.chance.RandomStreams;
 import dev.starling.sim.link.SimTexts;
 import dev.starling.sim.time.Happening;
 import dev.starling.sim.time.VirtualTime;
@@ -45,7 +45,7 @@ public final class Simulator {
     private final SimTexts texts = new SimTexts();
     private final EventQueue queue = new EventQueue();
     private final TraceHash trace = new TraceHash();
-    private final Streams streams;
+    private final RandomStreams streams;
     private final Topology topology;
     private final PacketRouter routes;
     private final DatagramNetwork network;
@@ -64,7 +64,7 @@ public final class Simulator {
 
     /** Creates an empty network at time 0, with the given model for its paths. */
     public Simulator(long seed, LinkModel links) {
-        streams = new Streams(seed);
+        streams = new RandomStreams(seed);
         topology = new Topology(streams);
         routes = new PacketRouter(streams, topology.internet());
         network = new DatagramNetwork(this, streams, routes, links);
@@ -158,7 +158,7 @@ public final class Simulator {
         sameMomentMax = events;
     }
 
-    Streams streams() {
+    RandomStreams streams() {
         return streams;
     }
 

@@ -1,7 +1,7 @@
 package dev.starling.sim;
 
 import dev.starling.core.IpAddress;
-import dev.starling.sim.chance.Streams;
+import dev.starling.sim.chance.RandomStreams;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 final class Topology {
     private static final int HOMES = 4_194_304;
 
-    private final Streams streams;
+    private final RandomStreams streams;
     private final PublicAddressSpace internet = new PublicAddressSpace();
     private int sites;
     private int natCount;
 
-    Topology(Streams streams) {
+    Topology(RandomStreams streams) {
         this.streams = streams;
     }
 

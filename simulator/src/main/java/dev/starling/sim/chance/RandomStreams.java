@@ -6,10 +6,10 @@ import java.util.SplittableRandom;
  * Derives independent random streams from one seed, by purpose and number. An extra draw in one stream does not affect
  * the others.
  */
-public final class Streams {
+public final class RandomStreams {
     private final long seed;
 
-    public Streams(long seed) {
+    public RandomStreams(long seed) {
         this.seed = seed;
     }
 

@@ -6,10 +6,10 @@ import java.util.random.RandomGenerator;
  * Draws from probability distributions with the same results on every machine. It uses {@link StrictMath}, because
  * {@link Math} may differ in the last bit between processors, which would change the run.
  */
-public final class Draws {
+public final class Distributions {
     private static final double LARGE_MEAN = 500;
 
-    private Draws() {}
+    private Distributions() {}
 
     /** Draws from the exponential distribution with mean 1. */
     public static double exponential(RandomGenerator random) {
