@@ -25,7 +25,7 @@ public final class Crowd<M, C, E> {
 
     private static final int NEVER = Integer.MAX_VALUE;
     /** The number of entries to prefetch, which matches the memory reads that a processor can have in flight. */
-    private static final int AHEAD = 32;
+    private static final int PREFETCH_COUNT = 32;
     /** A marker message that reports its sender as unreachable. */
     private record Unreachable() {}
 
@@ -41,14 +41,14 @@ public final class Crowd<M, C, E> {
     private final PeerRandoms randoms;
     private final SplittableRandom lossDraws;
     private final SplittableRandom latencyDraws;
-    private final Reach env = new Reach();
+    private final SharedEnv env = new SharedEnv();
     private final OverlayInput<M, C> tick = new OverlayInput.Tick<>();
     /** Receives the prefetched values so that the JIT compiler does not remove the reads. */
     @SuppressWarnings("UnusedVariable")
     private int read;
 
     /** Whether an undeliverable message is reported to its sender as a broken link. */
-    private boolean linksTell;
+    private boolean reportsLinkDown;
     /** The partition group of each peer, or null without a partition. */
     private int @Nullable [] islands;
     /**
@@ -104,8 +104,8 @@ public final class Crowd<M, C, E> {
      * Sets whether a message to a dead or partitioned peer causes an {@link OverlayInput.LinkDown} at its sender, as
      * with a connection. Otherwise it is lost silently, like a datagram.
      */
-    public void linksTell(boolean tell) {
-        linksTell = tell;
+    public void linksTell(boolean enabled) {
+        reportsLinkDown = enabled;
     }
 
     /**
@@ -185,8 +185,8 @@ public final class Crowd<M, C, E> {
     private void drain(TickWheel.Entries entries) {
         // The count can grow during the loop, because a timer may be due immediately.
         for (int i = 0; i < entries.count(); i++) {
-            if (i % AHEAD == 0) {
-                readAhead(entries, i);
+            if (i % PREFETCH_COUNT == 0) {
+                prefetch(entries, i);
             }
             int to = entries.to(i);
             Machine<OverlayInput<M, C>, OverlayOutput<M, E>> machine = machines[to];
@@ -227,8 +227,8 @@ public final class Crowd<M, C, E> {
      * Prefetches the state for the next entries. These reads can overlap, unlike reads made just before each machine
      * runs. With a million machines scattered in memory, cache misses dominate the run time.
      */
-    private void readAhead(TickWheel.Entries entries, int first) {
-        int end = Math.min(entries.count(), first + AHEAD);
+    private void prefetch(TickWheel.Entries entries, int first) {
+        int end = Math.min(entries.count(), first + PREFETCH_COUNT);
         int seen = 0;
         for (int i = first; i < end; i++) {
             int to = entries.to(i);
@@ -287,7 +287,7 @@ public final class Crowd<M, C, E> {
 
     /** Notifies the sender that a peer is unreachable, if that is enabled. */
     private void bounce(int sender, int peer) {
-        if (linksTell) {
+        if (reportsLinkDown) {
             wheel.add(wheel.now() + links.latencyTicksMin(), sender, peer, UNREACHABLE);
         }
     }
@@ -318,7 +318,7 @@ public final class Crowd<M, C, E> {
     }
 
     /** The single environment that all machines use in turn. */
-    private final class Reach implements Env<OverlayOutput<M, E>> {
+    private final class SharedEnv implements Env<OverlayOutput<M, E>> {
         private int peer;
 
         @Override
@@ -333,7 +333,7 @@ public final class Crowd<M, C, E> {
 
         @Override
         public RandomGenerator random() {
-            return randoms.lend(peer);
+            return randoms.select(peer);
         }
 
         @Override

@@ -71,29 +71,29 @@ public final class Graph {
     /** Returns whether every pair of peers is connected by a path. */
     public boolean connected() {
         // Union-find reads the links sequentially, whereas a graph search would access memory randomly.
-        int[] above = new int[size()];
-        Arrays.setAll(above, peer -> peer);
-        int parts = size();
-        for (int peer = 0; peer < size() && parts > 1; peer++) {
-            int own = top(above, peer);
+        int[] parent = new int[size()];
+        Arrays.setAll(parent, peer -> peer);
+        int components = size();
+        for (int peer = 0; peer < size() && components > 1; peer++) {
+            int own = root(parent, peer);
             for (int i = offsets[peer]; i < offsets[peer + 1]; i++) {
-                int other = targets[i] > peer ? top(above, targets[i]) : own;
+                int other = targets[i] > peer ? root(parent, targets[i]) : own;
                 if (other != own) {
-                    above[Math.max(own, other)] = Math.min(own, other);
+                    parent[Math.max(own, other)] = Math.min(own, other);
                     own = Math.min(own, other);
-                    parts--;
+                    components--;
                 }
             }
         }
-        return parts <= 1;
+        return components <= 1;
     }
 
     /** Returns the root of a peer's component, with path halving. */
-    private static int top(int[] above, int peer) {
+    private static int root(int[] parent, int peer) {
         int at = peer;
-        while (above[at] != at) {
-            above[at] = above[above[at]];
-            at = above[at];
+        while (parent[at] != at) {
+            parent[at] = parent[parent[at]];
+            at = parent[at];
         }
         return at;
     }

@@ -5,7 +5,7 @@ import java.util.SplittableRandom;
 
 /** Generates random graphs from a given random stream. */
 public final class Graphs {
-    private static final int PLACED_AT_ONCE = 1 << 10;
+    private static final int BATCH_SIZE = 1 << 10;
 
     private Graphs() {}
 
@@ -131,14 +131,14 @@ public final class Graphs {
         int[] targets = new int[ends.length];
         // Compute a batch of positions before writing the targets, because a write whose address is still loading
         // stalls later reads.
-        int[] places = new int[PLACED_AT_ONCE];
-        for (int first = 0; first < ends.length; first += places.length) {
-            int count = Math.min(places.length, ends.length - first);
+        int[] positions = new int[BATCH_SIZE];
+        for (int first = 0; first < ends.length; first += positions.length) {
+            int count = Math.min(positions.length, ends.length - first);
             for (int i = 0; i < count; i++) {
-                places[i] = fill[ends[first + i]]++;
+                positions[i] = fill[ends[first + i]]++;
             }
             for (int i = 0; i < count; i++) {
-                targets[places[i]] = ends[(first + i) ^ 1];
+                targets[positions[i]] = ends[(first + i) ^ 1];
             }
         }
         return new Graph(offsets, targets);

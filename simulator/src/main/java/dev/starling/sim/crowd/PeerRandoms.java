@@ -15,7 +15,7 @@ final class PeerRandoms implements RandomGenerator {
     }
 
     /** Selects a peer's stream and returns this generator. */
-    RandomGenerator lend(int toPeer) {
+    RandomGenerator select(int toPeer) {
         peer = toPeer;
         return this;
     }

@@ -192,7 +192,7 @@ final class TickWheel {
                 now = Math.max(now, first.getKey() - RING);
             }
             now++;
-            comeNear();
+            promoteFarSlot();
             Slot slot = ring[now & MASK];
             if (slot != null) {
                 slot.drained = true;
@@ -210,7 +210,7 @@ final class TickWheel {
         }
         while (now < tick) {
             now++;
-            comeNear();
+            promoteFarSlot();
             if (ring[now & MASK] != null) {
                 throw new IllegalStateException("something is left in tick " + now);
             }
@@ -221,7 +221,7 @@ final class TickWheel {
      * Moves the far slot that has just come within range into the ring. Its entries predate any direct insertion for
      * that tick.
      */
-    private void comeNear() {
+    private void promoteFarSlot() {
         Integer edge = now + MASK;
         Slot slot = far.isEmpty() ? null : far.remove(edge);
         if (slot != null) {
