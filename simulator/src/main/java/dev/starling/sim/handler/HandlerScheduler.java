@@ -18,20 +18,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HandlerScheduler {
     private final VirtualTime time;
-    private final Watchdog watchdog;
+    private final HandlerWatchdog watchdog;
     private final Set<SimHandler> alive = new LinkedHashSet<>();
     private boolean closed;
 
     public HandlerScheduler(VirtualTime time, Duration watchdog) {
         this.time = time;
-        this.watchdog = new Watchdog(watchdog);
+        this.watchdog = new HandlerWatchdog(watchdog);
     }
 
     public boolean closed() {
         return closed;
     }
 
-    public Watchdog watchdog() {
+    public HandlerWatchdog watchdog() {
         return watchdog;
     }
 

@@ -30,7 +30,7 @@ public final class SimHandler {
         this.scheduler = scheduler;
         Thread.Builder builder =
                 VIRTUAL_THREADS ? Thread.ofVirtual() : Thread.ofPlatform().daemon();
-        thread = builder.name(name).unstarted(() -> live(body));
+        thread = builder.name(name).unstarted(() -> runBody(body));
     }
 
     /** Returns the calling thread's handler if it belongs to the given scheduler, or null. */
@@ -45,7 +45,7 @@ public final class SimHandler {
     }
 
     @SuppressWarnings("CatchingUnchecked") // Anything that the application throws fails the run.
-    private void live(Runnable body) {
+    private void runBody(Runnable body) {
         try {
             CURRENT.set(this);
             body.run();
@@ -55,7 +55,7 @@ public final class SimHandler {
             failure = thrown;
         } finally {
             ended = true;
-            passOn();
+            yieldToLoop();
         }
     }
 
@@ -119,7 +119,7 @@ public final class SimHandler {
     private IllegalStateException blockedElsewhere() {
         IllegalStateException stuck =
                 new IllegalStateException("the handler \"" + name() + "\" blocked the simulation for "
-                        + scheduler.watchdog().patience().toMillis()
+                        + scheduler.watchdog().timeout().toMillis()
                         + " ms of real time; in a simulation, handlers must wait"
                         + " only through Starling's methods, such as World.sleep");
         stuck.setStackTrace(thread.getStackTrace());
@@ -127,12 +127,12 @@ public final class SimHandler {
     }
 
     /** Called by the watchdog to make the event loop stop waiting for this handler. */
-    public void isOverdue() {
+    public void markOverdue() {
         overdue = true;
         LockSupport.unpark(loop);
     }
 
-    private void passOn() {
+    private void yieldToLoop() {
         Thread waiting = loop;
         running = false;
         LockSupport.unpark(waiting);
@@ -143,7 +143,7 @@ public final class SimHandler {
         if (scheduler.closed()) {
             throw new Abandoned();
         }
-        passOn();
+        yieldToLoop();
         while (!running) {
             LockSupport.park(this);
         }

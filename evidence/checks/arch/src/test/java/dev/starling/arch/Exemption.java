@@ -14,7 +14,7 @@ import java.util.List;
 record Exemption(String name, Forbidden forbidden, String reason) {
     static final List<Exemption> ALL = List.of(
             new Exemption(
-                    "sim.handler.Watchdog",
+                    "sim.handler.HandlerWatchdog",
                     Forbidden.EXECUTORS,
                     "ends a run whose handler waits for something real; no other outcome depends on it"),
             new Exemption(

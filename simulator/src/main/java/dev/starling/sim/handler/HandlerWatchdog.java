@@ -7,20 +7,20 @@ import org.jspecify.annotations.Nullable;
  * Detects a handler that does not yield, by checking periodically in real time whether the same turn is still running.
  * A turn costs two field writes. The thread starts with the first handler and ends when the world is closed.
  */
-public final class Watchdog {
-    private static final int LOOKS = 4;
+public final class HandlerWatchdog {
+    private static final int CHECKS = 4;
 
-    private final Duration patience;
+    private final Duration timeout;
     private volatile @Nullable SimHandler watched;
     private volatile long turn;
     private @Nullable Thread thread;
 
-    public Watchdog(Duration patience) {
-        this.patience = patience;
+    public HandlerWatchdog(Duration timeout) {
+        this.timeout = timeout;
     }
 
-    public Duration patience() {
-        return patience;
+    public Duration timeout() {
+        return timeout;
     }
 
     /** Marks the start of a handler's turn, or its end for null. Called only by the event loop. */
@@ -33,7 +33,7 @@ public final class Watchdog {
     /** Starts the watchdog thread if it is not running. */
     public void begin() {
         if (thread == null) {
-            thread = Thread.ofPlatform().daemon().name("simulation watchdog").start(this::look);
+            thread = Thread.ofPlatform().daemon().name("simulation watchdog").start(this::poll);
         }
     }
 
@@ -44,18 +44,18 @@ public final class Watchdog {
         }
     }
 
-    private void look() {
+    private void poll() {
         long seenTurn = -1;
-        int looks = 0;
+        int checks = 0;
         try {
             while (true) {
-                Thread.sleep(patience.dividedBy(LOOKS));
+                Thread.sleep(timeout.dividedBy(CHECKS));
                 SimHandler handler = watched;
                 long current = turn;
-                looks = current == seenTurn ? looks + 1 : 0;
+                checks = current == seenTurn ? checks + 1 : 0;
                 seenTurn = current;
-                if (looks >= LOOKS && handler != null) {
-                    handler.isOverdue();
+                if (checks >= CHECKS && handler != null) {
+                    handler.markOverdue();
                 }
             }
         } catch (InterruptedException closed) {
