@@ -6,8 +6,8 @@ import dev.starling.discovery.DnsaddrOutput;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Resolving;
-import dev.starling.sim.link.LinkPlace;
-import dev.starling.sim.link.SimTexts;
+import dev.starling.sim.link.LinkEnvironment;
+import dev.starling.sim.link.SimTextServers;
 import dev.starling.sim.tcp.TcpHost;
 import dev.starling.sim.time.VirtualTime;
 import java.util.SplittableRandom;
@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Gives a node's link driver access to its host and to the simulator. */
-record NodeLinkEnvironment(Simulator simulator, SimNode<?, ?> node) implements LinkPlace {
+record NodeLinkEnvironment(Simulator simulator, SimNode<?, ?> node) implements LinkEnvironment {
     @Override
     public VirtualTime time() {
         return simulator.time();
@@ -42,7 +42,7 @@ record NodeLinkEnvironment(Simulator simulator, SimNode<?, ?> node) implements L
     }
 
     @Override
-    public void noise(int port, Endpoint to) {
+    public void sendDummy(int port, Endpoint to) {
         node.sendDummy(port, to);
     }
 
@@ -67,7 +67,7 @@ record NodeLinkEnvironment(Simulator simulator, SimNode<?, ?> node) implements L
     }
 
     @Override
-    public SimTexts texts() {
+    public SimTextServers texts() {
         return simulator.texts();
     }
 

@@ -9,7 +9,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.link.DatagramJob;
 import dev.starling.peer.link.DatagramRun;
 import dev.starling.peer.link.LocalNetwork;
-import dev.starling.sim.link.LinkPlace;
+import dev.starling.sim.link.LinkEnvironment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The datagram driver of one simulated peer, with one node for each machine, all on the same host. The first node
  * represents the peer in the simulator. If the peer has no datagram machine, that node does nothing.
  */
-final class SimDatagramDriver implements LinkPlace.Datagrams {
+final class SimDatagramDriver implements LinkEnvironment.Datagrams {
     private static final int PREFIX_BITS = 24;
 
     private final Simulator simulator;

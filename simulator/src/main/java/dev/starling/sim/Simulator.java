@@ -6,7 +6,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
 import dev.starling.sim.chance.RandomStreams;
-import dev.starling.sim.link.SimTexts;
+import dev.starling.sim.link.SimTextServers;
 import dev.starling.sim.time.Happening;
 import dev.starling.sim.time.VirtualTime;
 import java.time.Duration;
@@ -42,7 +42,7 @@ public final class Simulator {
     static final int LOST = 80;
 
     private final SimNames names = new SimNames();
-    private final SimTexts texts = new SimTexts();
+    private final SimTextServers texts = new SimTextServers();
     private final EventQueue queue = new EventQueue();
     private final TraceHash trace = new TraceHash();
     private final RandomStreams streams;
@@ -403,7 +403,7 @@ public final class Simulator {
     }
 
     /** Returns the simulated text servers. */
-    SimTexts texts() {
+    SimTextServers texts() {
         return texts;
     }
 

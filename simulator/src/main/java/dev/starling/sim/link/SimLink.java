@@ -23,7 +23,7 @@ public final class SimLink implements Link, TcpUser {
     private boolean served;
 
     /** The unsent bytes of the WebSocket upgrade. */
-    private int foreign;
+    private int upgradeBytes;
 
     private boolean unpaused;
     private boolean aborted;
@@ -51,11 +51,11 @@ public final class SimLink implements Link, TcpUser {
     public void serve(LinkAcceptor user) {
         served = true;
         driver.counts().opened();
-        loop.run(() -> handler = loop.serving(user.accepted(this)));
+        loop.run(() -> handler = loop.onThisLoop(user.accepted(this)));
     }
 
     /** Delivers the data that followed the upgrade to the user. */
-    public void rest(ByteBuffer data) {
+    public void deliverRemainder(ByteBuffer data) {
         if (data.hasRemaining() && !isOver()) {
             received(data);
         }
@@ -87,8 +87,8 @@ public final class SimLink implements Link, TcpUser {
     }
 
     private Multiaddr address(Endpoint at) {
-        TcpAddress.Over plain = connection.host.host.datagrams() ? TcpAddress.Over.QUIC : TcpAddress.Over.TCP;
-        return new TcpAddress(at, webSocket ? TcpAddress.Over.WEB_SOCKET : plain).multiaddr();
+        TransportAddress.Kind plain = connection.host.host.datagrams() ? TransportAddress.Kind.QUIC : TransportAddress.Kind.TCP;
+        return new TransportAddress(at, webSocket ? TransportAddress.Kind.WEB_SOCKET : plain).multiaddr();
     }
 
     @Override
@@ -96,7 +96,7 @@ public final class SimLink implements Link, TcpUser {
         if (isOver()) {
             data.position(data.limit());
         } else {
-            foreign += served ? 0 : data.remaining();
+            upgradeBytes += served ? 0 : data.remaining();
             connection.sending.write(data);
         }
     }
@@ -148,7 +148,7 @@ public final class SimLink implements Link, TcpUser {
     public void ended() {
         if (!isOver()) {
             handler().ended();
-            ends();
+            closeIfFinished();
         }
     }
 
@@ -160,16 +160,16 @@ public final class SimLink implements Link, TcpUser {
         }
         if (bytes > 0) {
             driver.counts().sent(bytes);
-            int own = bytes - Math.min(bytes, foreign);
-            foreign -= bytes - own;
+            int own = bytes - Math.min(bytes, upgradeBytes);
+            upgradeBytes -= bytes - own;
             if (own > 0) {
                 handler().sent(own);
             }
         }
-        ends();
+        closeIfFinished();
     }
 
-    private void ends() {
+    private void closeIfFinished() {
         if (connection.sending.ended() && connection.receiving.told()) {
             over("finished", "both sides have finished");
         }
@@ -180,7 +180,7 @@ public final class SimLink implements Link, TcpUser {
     public void over(String code, String reason) {
         if (!over) {
             over = true;
-            driver.over(served, code);
+            driver.linkClosed(served, code);
             handler().closed(code, reason);
         }
     }

@@ -39,7 +39,7 @@ public final class SimLinkDriver implements LinkDriver {
     private static final int LOOPS = 3;
     private static final int MDNS_PORT = 5353;
 
-    private final LinkPlace place;
+    private final LinkEnvironment place;
     private final VirtualTime time;
     private final TcpHost tcp;
     private final @Nullable TcpHost quic;
@@ -49,24 +49,24 @@ public final class SimLinkDriver implements LinkDriver {
 
     private int links;
     private int lags;
-    private final LinkCounts counts = new LinkCounts();
-    private final Set<SimListening> listening = new LinkedHashSet<>(2);
-    private final Set<SimDialing> dialing = new LinkedHashSet<>(2);
-    private LinkPlace.@Nullable Datagrams discovery;
+    private final LinkCounters counts = new LinkCounters();
+    private final Set<SimListener> listening = new LinkedHashSet<>(2);
+    private final Set<SimDial> dialing = new LinkedHashSet<>(2);
+    private LinkEnvironment.@Nullable Datagrams discovery;
     private boolean closed;
 
-    public SimLinkDriver(LinkPlace place) {
-        this.place = place;
-        time = place.time();
-        tcp = place.tcp();
-        quic = place.quic();
-        loop = new SimLinkLoop(time, place.random("links", place.number()));
-        if (place.loopLagNs() > 0) {
-            loop.late(lag());
+    public SimLinkDriver(LinkEnvironment environment) {
+        this.place = environment;
+        time = environment.time();
+        tcp = environment.tcp();
+        quic = environment.quic();
+        loop = new SimLinkLoop(time, environment.random("links", environment.number()));
+        if (environment.loopLagNs() > 0) {
+            loop.setLag(lag());
             loops.add(loop);
             for (int i = 1; i < LOOPS; i++) {
-                SimLinkLoop next = new SimLinkLoop(time, place.random("links of loop " + i, place.number()));
-                next.late(lag());
+                SimLinkLoop next = new SimLinkLoop(time, environment.random("links of loop " + i, environment.number()));
+                next.setLag(lag());
                 loops.add(next);
             }
         }
@@ -90,14 +90,14 @@ public final class SimLinkDriver implements LinkDriver {
     }
 
     /** Returns the stack that handles the given transport. */
-    public TcpHost host(TcpAddress.Over over) {
+    public TcpHost host(TransportAddress.Kind over) {
         TcpHost udp = quic;
-        return over == TcpAddress.Over.QUIC && udp != null ? udp : tcp;
+        return over == TransportAddress.Kind.QUIC && udp != null ? udp : tcp;
     }
 
     /** Parses an address, and returns empty if its transport is not supported. */
-    private Optional<TcpAddress> spoken(Multiaddr address) {
-        return TcpAddress.of(address).filter(to -> to.over() != TcpAddress.Over.QUIC || quic != null);
+    private Optional<TransportAddress> parseSupported(Multiaddr address) {
+        return TransportAddress.of(address).filter(to -> to.kind() != TransportAddress.Kind.QUIC || quic != null);
     }
 
     /**
@@ -105,9 +105,9 @@ public final class SimLinkDriver implements LinkDriver {
      * that may be reachable. A public host uses any port (0), because two simultaneous dials would otherwise merge into
      * one connection with two initiators.
      */
-    private int portTowards(TcpAddress to) {
+    private int portTowards(TransportAddress to) {
         IpAddress ip = to.endpoint().ip();
-        if (to.over() == TcpAddress.Over.QUIC) {
+        if (to.kind() == TransportAddress.Kind.QUIC) {
             return ownPort(to);
         }
         if (to.webSocket() || ip.isLoopback() || ip.isPrivate() || !place.ip().isPrivate()) {
@@ -120,15 +120,15 @@ public final class SimLinkDriver implements LinkDriver {
      * Returns the first listening port of the transport, as the real world does, because that is the one that others
      * have observed.
      */
-    private int ownPort(TcpAddress to) {
+    private int ownPort(TransportAddress to) {
         return listening.stream()
-                .mapToInt(one -> one.port(to.over()))
+                .mapToInt(one -> one.port(to.kind()))
                 .filter(port -> port != 0)
                 .findFirst()
                 .orElse(0);
     }
 
-    public LinkCounts counts() {
+    public LinkCounters counts() {
         return counts;
     }
 
@@ -144,7 +144,7 @@ public final class SimLinkDriver implements LinkDriver {
 
     @Override
     public boolean dials(Multiaddr address) {
-        return spoken(address).isPresent();
+        return parseSupported(address).isPresent();
     }
 
     @Override
@@ -152,16 +152,16 @@ public final class SimLinkDriver implements LinkDriver {
         if (closed) {
             throw new PeerException(PeerException.Code.CLOSED, "the peer is closed; cannot listen on " + address);
         }
-        TcpAddress wanted = spoken(address)
+        TransportAddress wanted = parseSupported(address)
                 .orElseThrow(() -> new PeerException(
-                        PeerException.Code.BAD_ADDRESS, "cannot listen on " + address + ": " + unknown(address)));
+                        PeerException.Code.BAD_ADDRESS, "cannot listen on " + address + ": " + unsupportedReason(address)));
         IpAddress ip = wanted.endpoint().ip();
         boolean all = ip.isAny() || ip.equals(IpAddress.parse("::"));
         if (!all && !ip.isLoopback() && !ip.equals(place.ip())) {
             throw cannotBind(address, "the host's address is " + place.ip());
         }
-        SimListening made = new SimListening(this, acceptor, host(wanted.over()), wanted.over());
-        int port = host(wanted.over()).listen(all ? null : ip, wanted.endpoint().port(), made);
+        SimListener made = new SimListener(this, acceptor, host(wanted.kind()), wanted.kind());
+        int port = host(wanted.kind()).listen(all ? null : ip, wanted.endpoint().port(), made);
         if (port < 0) {
             throw cannotBind(address, "the port is taken");
         }
@@ -171,7 +171,7 @@ public final class SimLinkDriver implements LinkDriver {
     }
 
     /** Returns the explanation for an unsupported address. */
-    static String unknown(Multiaddr address) {
+    static String unsupportedReason(Multiaddr address) {
         boolean quic = address.components().stream().anyMatch(one -> one.protocol() == MultiaddrProtocol.QUIC_V1);
         return (quic ? "the simulated world has no QUIC unless SimulatedWorld.quic() is called; " : "")
                 + "expected /ip4/…/tcp/PORT with or without /ws";
@@ -201,11 +201,11 @@ public final class SimLinkDriver implements LinkDriver {
      */
     @Override
     public Dialing meet(Multiaddr address, LinkAcceptor connected, Dialing.Failure failure) {
-        Optional<TcpAddress> from = spoken(address).filter(to -> to.over() == TcpAddress.Over.QUIC);
+        Optional<TransportAddress> from = parseSupported(address).filter(to -> to.kind() == TransportAddress.Kind.QUIC);
         return from.isEmpty()
                 ? dialFromOwnPort(address, connected, failure)
-                : new SimOpening(
-                        time, () -> place.noise(ownPort(from.get()), from.get().endpoint()));
+                : new SimUdpPunch(
+                        time, () -> place.sendDummy(ownPort(from.get()), from.get().endpoint()));
     }
 
     @Override
@@ -214,10 +214,10 @@ public final class SimLinkDriver implements LinkDriver {
     }
 
     private Dialing dial(
-            Multiaddr address, LinkAcceptor connected, Dialing.Failure failure, ToIntFunction<TcpAddress> port) {
-        SimDialing attempt = new SimDialing(this, address, connected, failure, port);
+            Multiaddr address, LinkAcceptor connected, Dialing.Failure failure, ToIntFunction<TransportAddress> port) {
+        SimDial attempt = new SimDial(this, address, connected, failure, port);
         dialing.add(attempt);
-        time.soon(() -> attempt.begin(closed, spoken(address).orElse(null)));
+        time.soon(() -> attempt.begin(closed, parseSupported(address).orElse(null)));
         return attempt;
     }
 
@@ -228,7 +228,7 @@ public final class SimLinkDriver implements LinkDriver {
 
     @Override
     public LocalDiscovery discover(PeerId self, Consumer<? super MdnsEvent> events) {
-        LinkPlace.Datagrams datagrams = place.datagrams();
+        LinkEnvironment.Datagrams datagrams = place.datagrams();
         discovery = datagrams;
         return MdnsDiscovery.open(
                 datagrams,
@@ -239,16 +239,16 @@ public final class SimLinkDriver implements LinkDriver {
                 warning -> {});
     }
 
-    public void forget(SimDialing attempt) {
+    public void forget(SimDial attempt) {
         dialing.remove(attempt);
     }
 
-    public void forget(SimListening place) {
-        listening.remove(place);
+    public void forget(SimListener listener) {
+        listening.remove(listener);
     }
 
     /** Records that a link has closed, before its handler is notified. */
-    public void over(boolean served, String code) {
+    public void linkClosed(boolean served, String code) {
         if (served) {
             counts.closed(code);
         }
@@ -262,7 +262,7 @@ public final class SimLinkDriver implements LinkDriver {
 
     @Override
     public void close() {
-        LinkPlace.Datagrams begun = discovery;
+        LinkEnvironment.Datagrams begun = discovery;
         if (begun != null) {
             time.now(begun::close);
         }
@@ -276,7 +276,7 @@ public final class SimLinkDriver implements LinkDriver {
 
     /** Stops without notifying remote peers. */
     public void crash() {
-        LinkPlace.Datagrams begun = discovery;
+        LinkEnvironment.Datagrams begun = discovery;
         if (begun != null) {
             begun.kill();
         }

@@ -30,7 +30,7 @@ public final class SimLinkLoop implements LinkLoop {
     }
 
     /** Sets the source of delays for tasks submitted from other loops. Tasks remain in order. */
-    public void late(LongSupplier by) {
+    public void setLag(LongSupplier by) {
         lagNs = by;
     }
 
@@ -65,14 +65,14 @@ public final class SimLinkLoop implements LinkLoop {
     }
 
     /** Wraps a link handler so that it is called on this loop. */
-    public LinkHandler serving(LinkHandler handler) {
-        return lagNs == null ? handler : new OnLoop(handler);
+    public LinkHandler onThisLoop(LinkHandler handler) {
+        return lagNs == null ? handler : new LoopBoundHandler(handler);
     }
 
-    private final class OnLoop implements LinkHandler {
+    private final class LoopBoundHandler implements LinkHandler {
         private final LinkHandler user;
 
-        OnLoop(LinkHandler user) {
+        LoopBoundHandler(LinkHandler user) {
             this.user = user;
         }
 

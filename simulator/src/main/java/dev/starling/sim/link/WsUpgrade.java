@@ -17,14 +17,14 @@ public final class WsUpgrade implements LinkHandler {
     private static final String END = "\r\n\r\n";
 
     private final SimLink link;
-    private final String begins;
+    private final String expectedPrefix;
     private final Runnable opened;
     private final Consumer<String> failed;
     private final ByteArrayOutputStream head = new ByteArrayOutputStream();
 
-    private WsUpgrade(SimLink link, String begins, Runnable opened, Consumer<String> failed) {
+    private WsUpgrade(SimLink link, String expectedPrefix, Runnable opened, Consumer<String> failed) {
         this.link = link;
-        this.begins = begins;
+        this.expectedPrefix = expectedPrefix;
         this.opened = opened;
         this.failed = failed;
     }
@@ -33,7 +33,7 @@ public final class WsUpgrade implements LinkHandler {
     public static WsUpgrade dialer(SimLink link, Consumer<SimLink> opened, Consumer<String> failed) {
         byte[] key = new byte[16];
         link.loop().random().nextBytes(key);
-        say(
+        send(
                 link,
                 "GET / HTTP/1.1\r\nHost: " + link.connection().remote
                         + "\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
@@ -48,7 +48,7 @@ public final class WsUpgrade implements LinkHandler {
                 link,
                 "GET ",
                 () -> {
-                    say(
+                    send(
                             link,
                             "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
                                     + "Sec-WebSocket-Accept: s3pPLMBiTxaQ9kYGzzhZRbK+xOo=" + END);
@@ -57,7 +57,7 @@ public final class WsUpgrade implements LinkHandler {
                 code -> {});
     }
 
-    private static void say(SimLink link, String text) {
+    private static void send(SimLink link, String text) {
         link.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII)));
         link.flush();
     }
@@ -67,12 +67,12 @@ public final class WsUpgrade implements LinkHandler {
         while (data.hasRemaining() && head.size() < HEAD_BYTES_MAX) {
             head.write(data.get());
             String text = head.toString(StandardCharsets.US_ASCII);
-            if (!text.startsWith(begins.substring(0, Math.min(begins.length(), text.length())))) {
+            if (!text.startsWith(expectedPrefix.substring(0, Math.min(expectedPrefix.length(), text.length())))) {
                 break;
             }
             if (text.endsWith(END)) {
                 opened.run();
-                link.rest(data);
+                link.deliverRemainder(data);
                 return;
             }
         }

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * A parsed transport address: {@code /ip4|ip6/…/tcp/…} with or without {@code /ws}, or
  * {@code /ip4|ip6/…/udp/…/quic-v1}.
  */
-public record TcpAddress(Endpoint endpoint, Over over) {
+public record TransportAddress(Endpoint endpoint, Kind kind) {
     /** The transport that carries the bytes. */
-    public enum Over {
+    public enum Kind {
         TCP,
         WEB_SOCKET,
         QUIC
@@ -24,20 +24,20 @@ public record TcpAddress(Endpoint endpoint, Over over) {
     private static final Multiaddr QUIC = Multiaddr.parse("/quic-v1");
 
     /** Parses a multiaddr, and returns empty for other transports. */
-    public static Optional<TcpAddress> of(Multiaddr address) {
+    public static Optional<TransportAddress> of(Multiaddr address) {
         List<MultiaddrProtocol> all = address.withoutPeerId().map(Multiaddr::components).orElse(List.of()).stream()
                 .map(Multiaddr.Component::protocol)
                 .toList();
         if (all.size() < PORT) {
             return Optional.empty();
         }
-        Over over = over(all.get(1), all.subList(PORT, all.size()));
-        return over == null ? Optional.empty() : address.endpoint().map(endpoint -> new TcpAddress(endpoint, over));
+        Kind kind = kindOf(all.get(1), all.subList(PORT, all.size()));
+        return kind == null ? Optional.empty() : address.endpoint().map(endpoint -> new TransportAddress(endpoint, kind));
     }
 
-    private static @Nullable Over over(MultiaddrProtocol port, List<MultiaddrProtocol> rest) {
+    private static @Nullable Kind kindOf(MultiaddrProtocol port, List<MultiaddrProtocol> rest) {
         if (port == MultiaddrProtocol.UDP) {
-            return rest.equals(List.of(MultiaddrProtocol.QUIC_V1)) ? Over.QUIC : null;
+            return rest.equals(List.of(MultiaddrProtocol.QUIC_V1)) ? Kind.QUIC : null;
         }
         if (port != MultiaddrProtocol.TCP) {
             return null;
@@ -45,15 +45,15 @@ public record TcpAddress(Endpoint endpoint, Over over) {
         // Addresses that were resolved from a DNS name have that name in an /sni component before /ws.
         boolean webSocket = rest.equals(List.of(MultiaddrProtocol.WS))
                 || rest.equals(List.of(MultiaddrProtocol.SNI, MultiaddrProtocol.WS));
-        return webSocket ? Over.WEB_SOCKET : rest.isEmpty() ? Over.TCP : null;
+        return webSocket ? Kind.WEB_SOCKET : rest.isEmpty() ? Kind.TCP : null;
     }
 
     public boolean webSocket() {
-        return over == Over.WEB_SOCKET;
+        return kind == Kind.WEB_SOCKET;
     }
 
     public Multiaddr multiaddr() {
-        return switch (over) {
+        return switch (kind) {
             case TCP -> Multiaddr.of(endpoint, "tcp");
             case WEB_SOCKET -> Multiaddr.of(endpoint, "tcp").encapsulate(WS);
             case QUIC -> Multiaddr.of(endpoint, "udp").encapsulate(QUIC);

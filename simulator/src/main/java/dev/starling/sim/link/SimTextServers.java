@@ -13,12 +13,12 @@ import java.util.Map;
  * The registry of simulated text servers, which stand in for WebSocket servers. Messages have a fixed latency and are
  * never lost.
  */
-public final class SimTexts {
+public final class SimTextServers {
     private static final long ONE_WAY_NS = Duration.ofMillis(20).toNanos();
 
     private final Map<URI, TextServer> servers = new HashMap<>();
 
-    public SimTexts() {}
+    public SimTextServers() {}
 
     /** Registers a server at an address. */
     public void serve(URI address, TextServer server) {
@@ -29,12 +29,12 @@ public final class SimTexts {
         if (!String.valueOf(address.getScheme()).startsWith("ws")) {
             throw new PeerException(PeerException.Code.BAD_ADDRESS, address + " is not a WebSocket URL");
         }
-        Talk talk = new Talk(loop, address, handler);
-        talk.later(talk::begin);
-        return talk;
+        ClientSide client = new ClientSide(loop, address, handler);
+        client.later(client::begin);
+        return client;
     }
 
-    private final class Talk implements TextLink {
+    private final class ClientSide implements TextLink {
         private final LinkLoop loop;
         private final URI address;
         private final Handler handler;
@@ -47,7 +47,7 @@ public final class SimTexts {
         };
         private boolean over;
 
-        Talk(LinkLoop loop, URI address, Handler handler) {
+        ClientSide(LinkLoop loop, URI address, Handler handler) {
             this.loop = loop;
             this.address = address;
             this.handler = handler;
@@ -64,7 +64,7 @@ public final class SimTexts {
                 return;
             }
             handler.opened();
-            visit = server.enter(new Face(this));
+            visit = server.enter(new ServerSide(this));
         }
 
         private void end(String reason) {
@@ -97,21 +97,21 @@ public final class SimTexts {
     }
 
     /** The server's handle to a connection. */
-    private record Face(Talk talk) implements TextServer.Visitor {
+    private record ServerSide(ClientSide client) implements TextServer.Visitor {
         @Override
         public void send(String text) {
-            talk.later(() -> {
-                if (!talk.over) {
-                    talk.handler.received(text);
+            client.later(() -> {
+                if (!client.over) {
+                    client.handler.received(text);
                 }
             });
         }
 
         @Override
         public void dismiss(String reason) {
-            talk.later(() -> {
-                talk.visit.left();
-                talk.end(reason);
+            client.later(() -> {
+                client.visit.left();
+                client.end(reason);
             });
         }
     }

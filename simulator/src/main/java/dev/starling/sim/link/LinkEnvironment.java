@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The services that a simulated link driver needs from its host and from the simulator. */
-public interface LinkPlace {
+public interface LinkEnvironment {
     VirtualTime time();
 
     /** Returns the number that identifies the peer in the trace and in random streams. */
@@ -29,7 +29,7 @@ public interface LinkPlace {
     TcpHost quic();
 
     /** Sends a dummy datagram that opens a NAT mapping. */
-    void noise(int port, Endpoint to);
+    void sendDummy(int port, Endpoint to);
 
     /** Returns a random stream derived from the simulation's seed. */
     SplittableRandom random(String purpose, long number);
@@ -46,7 +46,7 @@ public interface LinkPlace {
     Resolving resolve(Multiaddr address, LinkLoop loop, Consumer<? super DnsaddrOutput.Done> answer);
 
     /** Returns the simulated text servers. */
-    SimTexts texts();
+    SimTextServers texts();
 
     /** Returns an additional datagram driver on this host. */
     Datagrams datagrams();

@@ -5,7 +5,7 @@ import dev.starling.sim.time.Happening;
 import dev.starling.sim.time.VirtualTime;
 
 /** Opens a NAT mapping by sending a dummy datagram every 100 ms, until it is cancelled or ten seconds have passed. */
-final class SimOpening implements Dialing {
+final class SimUdpPunch implements Dialing {
     private static final long GAP_NS = 100_000_000L;
     private static final int COUNT = 100;
 
@@ -13,7 +13,7 @@ final class SimOpening implements Dialing {
     private final Happening datagram;
     private int left = COUNT;
 
-    SimOpening(VirtualTime time, Happening datagram) {
+    SimUdpPunch(VirtualTime time, Happening datagram) {
         this.time = time;
         this.datagram = datagram;
         time.soon(this::next);

@@ -10,14 +10,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated listener on one port of a node's host. */
-public final class SimListening implements Listening, TcpHost.Listener {
+public final class SimListener implements Listening, TcpHost.Listener {
     private final SimLinkDriver driver;
     private final LinkAcceptor acceptor;
     private final TcpHost host;
-    private final TcpAddress.Over over;
+    private final TransportAddress.Kind over;
     private @Nullable Endpoint at;
 
-    public SimListening(SimLinkDriver driver, LinkAcceptor acceptor, TcpHost host, TcpAddress.Over over) {
+    public SimListener(SimLinkDriver driver, LinkAcceptor acceptor, TcpHost host, TransportAddress.Kind over) {
         this.driver = driver;
         this.acceptor = acceptor;
         this.host = host;
@@ -31,7 +31,7 @@ public final class SimListening implements Listening, TcpHost.Listener {
     @Override
     public void accepted(TcpConnection connection) {
         SimLink link = new SimLink(driver, connection);
-        if (over == TcpAddress.Over.WEB_SOCKET) {
+        if (over == TransportAddress.Kind.WEB_SOCKET) {
             link.webSocket();
             link.handler(WsUpgrade.listener(link, () -> serve(link)));
         } else {
@@ -45,7 +45,7 @@ public final class SimListening implements Listening, TcpHost.Listener {
     }
 
     /** Returns the port if this listener uses the given transport, and otherwise 0. */
-    public int port(TcpAddress.Over wanted) {
+    public int port(TransportAddress.Kind wanted) {
         Endpoint bound = at;
         return over != wanted || bound == null ? 0 : bound.port();
     }
@@ -53,7 +53,7 @@ public final class SimListening implements Listening, TcpHost.Listener {
     @Override
     public List<Multiaddr> addresses() {
         Endpoint bound = at;
-        return bound == null ? List.of() : List.of(new TcpAddress(bound, over).multiaddr());
+        return bound == null ? List.of() : List.of(new TransportAddress(bound, over).multiaddr());
     }
 
     @Override

@@ -13,24 +13,24 @@ import org.jspecify.annotations.Nullable;
  * A simulated dial: a TCP connection, followed by the WebSocket upgrade for {@code /ws}. It reports its result once,
  * unless it is cancelled.
  */
-public final class SimDialing implements Dialing, TcpConnection.Opening {
+public final class SimDial implements Dialing, TcpConnection.Opening {
     private final SimLinkDriver driver;
     private final Multiaddr address;
     private final LinkAcceptor acceptor;
     private final Failure failure;
-    private final ToIntFunction<TcpAddress> port;
+    private final ToIntFunction<TransportAddress> port;
     private @Nullable TcpConnection connection;
     private @Nullable SimLink link;
     private boolean webSocket;
     private boolean done;
 
     /** @param port returns the local port for a destination, or 0 for any port */
-    public SimDialing(
+    public SimDial(
             SimLinkDriver driver,
             Multiaddr address,
             LinkAcceptor acceptor,
             Failure failure,
-            ToIntFunction<TcpAddress> port) {
+            ToIntFunction<TransportAddress> port) {
         this.port = port;
         this.driver = driver;
         this.address = address;
@@ -39,7 +39,7 @@ public final class SimDialing implements Dialing, TcpConnection.Opening {
     }
 
     /** Sends the SYN. A null address stands for an unsupported one. */
-    public void begin(boolean closed, @Nullable TcpAddress to) {
+    public void begin(boolean closed, @Nullable TransportAddress to) {
         if (done) {
             return;
         }
@@ -52,7 +52,7 @@ public final class SimDialing implements Dialing, TcpConnection.Opening {
         } else {
             webSocket = to.webSocket();
             int from = port.applyAsInt(to);
-            TcpHost host = driver.host(to.over());
+            TcpHost host = driver.host(to.kind());
             connection = host.connect(from, to.endpoint(), this);
             if (connection == null && from != 0) {
                 connection = host.connect(0, to.endpoint(), this);
@@ -74,13 +74,13 @@ public final class SimDialing implements Dialing, TcpConnection.Opening {
         link = opened;
         if (webSocket) {
             opened.webSocket();
-            opened.handler(WsUpgrade.dialer(opened, this::serves, this::failed));
+            opened.handler(WsUpgrade.dialer(opened, this::complete, this::failed));
         } else {
-            serves(opened);
+            complete(opened);
         }
     }
 
-    private void serves(SimLink opened) {
+    private void complete(SimLink opened) {
         done = true;
         driver.forget(this);
         driver.counts().dialed();
@@ -100,7 +100,7 @@ public final class SimDialing implements Dialing, TcpConnection.Opening {
     /** Returns a hint for dials to loopback, the most common mistake when a program is moved into the simulator. */
     private String hint(String code) {
         boolean own = code.equals("refused")
-                && TcpAddress.of(address)
+                && TransportAddress.of(address)
                         .filter(to -> to.endpoint().ip().isLoopback())
                         .isPresent();
         return own

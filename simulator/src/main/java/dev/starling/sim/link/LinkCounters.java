@@ -4,7 +4,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The counters for one peer's byte streams. */
-public final class LinkCounts {
+public final class LinkCounters {
     private final SortedMap<String, Long> byCode = new TreeMap<>();
     private long dialed;
     private long accepted;
