@@ -8,7 +8,7 @@ import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Resolving;
 import dev.starling.sim.link.LinkEnvironment;
 import dev.starling.sim.link.SimTextServers;
-import dev.starling.sim.tcp.TcpHost;
+import dev.starling.sim.tcp.TcpStack;
 import dev.starling.sim.time.VirtualTime;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -32,12 +32,12 @@ record NodeLinkEnvironment(Simulator simulator, SimNode<?, ?> node) implements L
     }
 
     @Override
-    public TcpHost tcp() {
+    public TcpStack tcp() {
         return node.host.tcp(simulator.wire());
     }
 
     @Override
-    public @Nullable TcpHost quic() {
+    public @Nullable TcpStack quic() {
         return simulator.hasQuic() ? node.host.quic(simulator.wire()) : null;
     }
 

@@ -2,11 +2,11 @@ package dev.starling.sim;
 
 import dev.starling.core.Endpoint;
 import dev.starling.sim.chance.RandomStreams;
-import dev.starling.sim.tcp.Segment;
+import dev.starling.sim.tcp.TcpSegment;
 import dev.starling.sim.tcp.TcpConnection;
-import dev.starling.sim.tcp.TcpNumbers;
-import dev.starling.sim.tcp.TcpPlace;
-import dev.starling.sim.tcp.TcpWire;
+import dev.starling.sim.tcp.TcpParameters;
+import dev.starling.sim.tcp.TcpNode;
+import dev.starling.sim.tcp.TcpNetwork;
 import dev.starling.sim.time.VirtualTime;
 import java.util.Arrays;
 import java.util.SplittableRandom;
@@ -15,7 +15,7 @@ import java.util.SplittableRandom;
  * Delivers TCP segments over the same NATs, links, partitions and rules as datagrams. A lost segment is reported to its
  * sender.
  */
-final class SegmentNetwork implements TcpWire {
+final class SegmentNetwork implements TcpNetwork {
     /** The time slice that one stream gets on a limited uplink before another has its turn. */
     private static final long TURN_NS = 5_000_000;
 
@@ -25,7 +25,7 @@ final class SegmentNetwork implements TcpWire {
     private final SplittableRandom lossRandom;
     private final long[] lost = new long[Drop.values().length];
     private TcpModel model = TcpModel.LINUX;
-    private TcpNumbers parameters = model.parameters();
+    private TcpParameters parameters = model.parameters();
 
     SegmentNetwork(Simulator simulator, DatagramNetwork network, PacketRouter routes, RandomStreams streams) {
         this.simulator = simulator;
@@ -35,7 +35,7 @@ final class SegmentNetwork implements TcpWire {
     }
 
     /** Returns the host of a connection endpoint, which is always a host of this network. */
-    private static SimHost host(TcpPlace place) {
+    private static SimHost host(TcpNode place) {
         return place instanceof SimHost.Quic(SimHost host) ? host : (SimHost) place;
     }
 
@@ -45,7 +45,7 @@ final class SegmentNetwork implements TcpWire {
     }
 
     @Override
-    public TcpNumbers model() {
+    public TcpParameters model() {
         return parameters;
     }
 
@@ -64,12 +64,12 @@ final class SegmentNetwork implements TcpWire {
     }
 
     @Override
-    public int segmentBytes(TcpPlace host) {
+    public int segmentBytes(TcpNode host) {
         return model.segmentBytes(host(host).site.model(network.model()));
     }
 
     @Override
-    public int flightBytes(TcpPlace host, long wanted) {
+    public int flightBytes(TcpNode host, long wanted) {
         LinkModel link = host(host).site.model(network.model());
         int segment = model.segmentBytes(link);
         long most = Math.min(wanted, model.flightBytes());
@@ -81,19 +81,19 @@ final class SegmentNetwork implements TcpWire {
     }
 
     @Override
-    public long oneWayNs(TcpPlace from, TcpPlace to) {
+    public long oneWayNs(TcpNode from, TcpNode to) {
         NetworkSite here = host(from).site;
         return network.baseNs(
                 here.model(network.model()), here.outermost(), host(to).site.outermost());
     }
 
     @Override
-    public boolean cut(TcpPlace one, TcpPlace other) {
+    public boolean isPartitioned(TcpNode one, TcpNode other) {
         return network.isPartitioned(host(one).site.outermost(), host(other).site.outermost());
     }
 
     @Override
-    public long send(Segment segment) {
+    public long send(TcpSegment segment) {
         long nowNs = simulator.nowNs();
         segment.sentNs = nowNs;
         if (segment.firstSentNs < 0) {
@@ -118,12 +118,12 @@ final class SegmentNetwork implements TcpWire {
         return nowNs;
     }
 
-    private void lands(Segment segment, SimHost host, Endpoint from, Endpoint to) {
+    private void lands(TcpSegment segment, SimHost host, Endpoint from, Endpoint to) {
         simulator.schedule(simulator.nowNs() + DatagramNetwork.LOCAL_NS, segment.lands(host, from, to));
     }
 
     /** Sends a segment from the sender's outermost site to the destination's site. */
-    private long onPath(Segment segment, NetworkSite here, Endpoint from) {
+    private long onPath(TcpSegment segment, NetworkSite here, Endpoint from) {
         long nowNs = simulator.nowNs();
         NetworkSite home = host(segment.host).site;
         LinkModel link = home.model(network.model());
@@ -151,13 +151,13 @@ final class SegmentNetwork implements TcpWire {
         return leavesNs;
     }
 
-    private int wireBytes(Segment segment, LinkModel link) {
+    private int wireBytes(TcpSegment segment, LinkModel link) {
         int each = model.segmentBytes(link);
         int segments = Math.max(1, (segment.length + each - 1) / each);
         return segment.length + segments * TcpModel.HEADER_BYTES;
     }
 
-    private void applyRules(Segment segment, NetworkSite here, NetworkSite there, Endpoint from, long arrivesNs) {
+    private void applyRules(TcpSegment segment, NetworkSite here, NetworkSite there, Endpoint from, long arrivesNs) {
         byte[] data = segment.copy();
         FaultInjector.Outcome outcome = network.faults()
                 .apply(new Rule.Passing(
@@ -170,7 +170,7 @@ final class SegmentNetwork implements TcpWire {
                         true,
                         network.faults().random()));
         TcpConnection owner = segment.owner;
-        if (outcome.reset() && owner != null && segment.kind != Segment.Kind.RST) {
+        if (outcome.reset() && owner != null && segment.kind != TcpSegment.Kind.RST) {
             owner.tornDown();
         } else if (outcome.dropped()) {
             lose(segment, Drop.RULE, arrivesNs);
@@ -185,7 +185,7 @@ final class SegmentNetwork implements TcpWire {
     /**
      * Applies loss to each segment of a flight independently. Adjacent segments with the same outcome remain one event.
      */
-    private void applyLoss(Segment flight, Endpoint from, long arrivesNs) {
+    private void applyLoss(TcpSegment flight, Endpoint from, long arrivesNs) {
         NetworkSite home = host(flight.host).site;
         LinkModel link = home.model(network.model());
         boolean burst = network.inBurst(home, link);
@@ -202,7 +202,7 @@ final class SegmentNetwork implements TcpWire {
         for (int i = 1; i <= count; i++) {
             boolean next = i < count && lossRandom.nextDouble() < share;
             if (i == count || next != missing) {
-                Segment part = flight.part(begin * each, Math.min(i * each, flight.length));
+                TcpSegment part = flight.part(begin * each, Math.min(i * each, flight.length));
                 if (missing) {
                     lose(part, reason, arrivesNs);
                 } else {
@@ -216,7 +216,7 @@ final class SegmentNetwork implements TcpWire {
 
     /** Handles a segment at the end of its path, where a limited downlink adds another queue. */
     @Override
-    public void arrives(Segment segment) {
+    public void arrives(TcpSegment segment) {
         long nowNs = simulator.nowNs();
         AddressOwner target = routes.internet(segment.to());
         if (target == null) {
@@ -241,12 +241,12 @@ final class SegmentNetwork implements TcpWire {
     }
 
     /** Queues a flight on a limited downlink, which delivers it in parts. */
-    private void queueOnDownlink(Segment segment, NetworkSite there, LinkModel link) {
+    private void queueOnDownlink(TcpSegment segment, NetworkSite there, LinkModel link) {
         int each = model.segmentBytes(link);
         int turn = Math.clamp(turnBytes(link.downBitsPerSecond()) / each, 1, Short.MAX_VALUE) * each;
         int at = 0;
         do {
-            Segment part = segment.part(at, Math.min(segment.length, at + turn));
+            TcpSegment part = segment.part(at, Math.min(segment.length, at + turn));
             at += turn;
             long doneNs = there.link().downNs(simulator.nowNs(), wireBytes(part, link), link);
             if (doneNs < 0) {
@@ -259,7 +259,7 @@ final class SegmentNetwork implements TcpWire {
 
     /** Passes a segment through the receiver's NATs. */
     @Override
-    public void inwards(Segment segment) {
+    public void inwards(TcpSegment segment) {
         long nowNs = simulator.nowNs();
         AddressOwner target = routes.internet(segment.to());
         if (target == null) {
@@ -276,7 +276,7 @@ final class SegmentNetwork implements TcpWire {
 
     /** Delivers a segment to a host. A host that is down does not respond. */
     @Override
-    public void deliver(Segment segment, TcpPlace place, Endpoint from, Endpoint to) {
+    public void deliver(TcpSegment segment, TcpNode place, Endpoint from, Endpoint to) {
         SimHost host = host(place);
         if (!host.isUp()) {
             lose(segment, Drop.UNREACHABLE, simulator.nowNs());
@@ -296,7 +296,7 @@ final class SegmentNetwork implements TcpWire {
         (segment.host.datagrams() ? host.quic(this) : host.tcp(this)).receive(segment, from, to);
     }
 
-    private static PacketType packetType(Segment segment) {
+    private static PacketType packetType(TcpSegment segment) {
         if (segment.host.datagrams()) {
             return PacketType.DATAGRAM;
         }
@@ -317,17 +317,17 @@ final class SegmentNetwork implements TcpWire {
     }
 
     @Override
-    public void loseInQueue(Segment segment) {
+    public void loseInQueue(TcpSegment segment) {
         lose(segment, Drop.QUEUE, simulator.nowNs());
     }
 
     /** Records a loss at a time that may be in the future, and notifies the sender. */
-    void lose(Segment segment, Drop reason, long atNs) {
+    void lose(TcpSegment segment, Drop reason, long atNs) {
         lost[reason.ordinal()]++;
         simulator.trace().event(simulator.nowNs(), Simulator.LOST + reason.ordinal(), host(segment.host).site.number);
         TcpConnection owner = segment.owner;
         if (owner != null) {
-            segment.lostByChance = isTransient(reason);
+            segment.lossWasTransient = isTransient(reason);
             owner.lost(segment, Math.max(atNs, simulator.nowNs()));
         }
     }

@@ -2,8 +2,8 @@ package dev.starling.sim;
 
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
-import dev.starling.sim.tcp.TcpHost;
-import dev.starling.sim.tcp.TcpPlace;
+import dev.starling.sim.tcp.TcpStack;
+import dev.starling.sim.tcp.TcpNode;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A simulated host with an IP address and its open ports. Most hosts have one or two sockets, so the table is a small
  * array.
  */
-final class SimHost implements AddressOwner, TcpPlace {
+final class SimHost implements AddressOwner, TcpNode {
     private static final int FIRST_EPHEMERAL = 32_768;
     private static final int EPHEMERAL = 28_232;
 
@@ -24,7 +24,7 @@ final class SimHost implements AddressOwner, TcpPlace {
     private int nodes;
 
     /** The endpoint of this host's simulated QUIC connections. */
-    record Quic(SimHost host) implements TcpPlace {
+    record Quic(SimHost host) implements TcpNode {
         @Override
         public IpAddress ip() {
             return host.ip;
@@ -36,8 +36,8 @@ final class SimHost implements AddressOwner, TcpPlace {
         }
     }
 
-    private @Nullable TcpHost tcp;
-    private @Nullable TcpHost quic;
+    private @Nullable TcpStack tcp;
+    private @Nullable TcpStack quic;
     /** An optional second address, used only for datagrams. */
     private @Nullable IpAddress second;
 
@@ -59,7 +59,7 @@ final class SimHost implements AddressOwner, TcpPlace {
     /** Unregisters a node. After the last one, the host is down and its connections are dropped silently. */
     void nodeStopped() {
         nodes--;
-        for (TcpHost left : new TcpHost[] {tcp, quic}) {
+        for (TcpStack left : new TcpStack[] {tcp, quic}) {
             if (nodes == 0 && left != null) {
                 left.crash();
             }
@@ -72,20 +72,20 @@ final class SimHost implements AddressOwner, TcpPlace {
     }
 
     /** Returns this host's TCP stack, which is created on first use. */
-    TcpHost tcp(SegmentNetwork wire) {
-        TcpHost made = tcp;
+    TcpStack tcp(SegmentNetwork wire) {
+        TcpStack made = tcp;
         if (made == null) {
-            made = new TcpHost(this, wire);
+            made = new TcpStack(this, wire);
             tcp = made;
         }
         return made;
     }
 
     /** Returns this host's simulated QUIC stack, which is created on first use. */
-    TcpHost quic(SegmentNetwork wire) {
-        TcpHost made = quic;
+    TcpStack quic(SegmentNetwork wire) {
+        TcpStack made = quic;
         if (made == null) {
-            made = new TcpHost(new Quic(this), wire);
+            made = new TcpStack(new Quic(this), wire);
             quic = made;
         }
         return made;

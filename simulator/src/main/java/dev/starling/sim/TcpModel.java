@@ -1,6 +1,6 @@
 package dev.starling.sim;
 
-import dev.starling.sim.tcp.TcpNumbers;
+import dev.starling.sim.tcp.TcpParameters;
 import java.time.Duration;
 
 /**
@@ -110,8 +110,8 @@ public record TcpModel(
     }
 
     /** Returns the parameters that a single connection needs. */
-    TcpNumbers parameters() {
-        return new TcpNumbers(windowBytesMax, receiveBytes, receiveBytesMax, rtoBeyondRtt, giveUp, synRetries);
+    TcpParameters parameters() {
+        return new TcpParameters(windowBytesMax, receiveBytes, receiveBytesMax, rtoBeyondRtt, giveUp, synRetries);
     }
 
     /** Returns the payload of a segment on a path with the given model. */

@@ -8,7 +8,7 @@ import dev.starling.peer.PeerException;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.Listening;
 import dev.starling.sim.tcp.TcpConnection;
-import dev.starling.sim.tcp.TcpHost;
+import dev.starling.sim.tcp.TcpStack;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -253,10 +253,10 @@ class LinkConnectTest {
 
     @Test
     void both_may_dial_each_other_at_once_from_the_ports_they_listen_on() {
-        TcpHost one = from.node().host.tcp(simulator.wire());
-        TcpHost other = to.node().host.tcp(simulator.wire());
+        TcpStack one = from.node().host.tcp(simulator.wire());
+        TcpStack other = to.node().host.tcp(simulator.wire());
         long[] opened = new long[2];
-        class Opens implements TcpConnection.Opening {
+        class Opens implements TcpConnection.DialListener {
             private final int number;
 
             Opens(int number) {

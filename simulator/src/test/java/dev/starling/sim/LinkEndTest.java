@@ -292,7 +292,7 @@ class LinkEndTest {
         from.node().kill();
         simulator.add(from, from.node().host, nothing -> {});
         boolean[] connected = new boolean[1];
-        from.node().host.tcp(simulator.wire()).connect(port, at.endpoint().orElseThrow(), new TcpConnection.Opening() {
+        from.node().host.tcp(simulator.wire()).connect(port, at.endpoint().orElseThrow(), new TcpConnection.DialListener() {
             @Override
             public void connected(TcpConnection connection) {
                 connected[0] = true;

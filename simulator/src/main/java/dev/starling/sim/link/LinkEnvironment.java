@@ -7,7 +7,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.link.DatagramDriver;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.peer.link.Resolving;
-import dev.starling.sim.tcp.TcpHost;
+import dev.starling.sim.tcp.TcpStack;
 import dev.starling.sim.time.VirtualTime;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -22,11 +22,11 @@ public interface LinkEnvironment {
 
     IpAddress ip();
 
-    TcpHost tcp();
+    TcpStack tcp();
 
     /** Returns the host's simulated QUIC stack, or null if QUIC is disabled. */
     @Nullable
-    TcpHost quic();
+    TcpStack quic();
 
     /** Sends a dummy datagram that opens a NAT mapping. */
     void sendDummy(int port, Endpoint to);

@@ -5,7 +5,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.link.Dialing;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.sim.tcp.TcpConnection;
-import dev.starling.sim.tcp.TcpHost;
+import dev.starling.sim.tcp.TcpStack;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A simulated dial: a TCP connection, followed by the WebSocket upgrade for {@code /ws}. It reports its result once,
  * unless it is cancelled.
  */
-public final class SimDial implements Dialing, TcpConnection.Opening {
+public final class SimDial implements Dialing, TcpConnection.DialListener {
     private final SimLinkDriver driver;
     private final Multiaddr address;
     private final LinkAcceptor acceptor;
@@ -52,7 +52,7 @@ public final class SimDial implements Dialing, TcpConnection.Opening {
         } else {
             webSocket = to.webSocket();
             int from = port.applyAsInt(to);
-            TcpHost host = driver.host(to.kind());
+            TcpStack host = driver.host(to.kind());
             connection = host.connect(from, to.endpoint(), this);
             if (connection == null && from != 0) {
                 connection = host.connect(0, to.endpoint(), this);

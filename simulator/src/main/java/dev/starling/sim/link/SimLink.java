@@ -7,13 +7,13 @@ import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.sim.tcp.TcpConnection;
-import dev.starling.sim.tcp.TcpUser;
+import dev.starling.sim.tcp.TcpConnectionListener;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated link. Its methods never call the handler directly; the event in which the call takes effect does. */
-public final class SimLink implements Link, TcpUser {
+public final class SimLink implements Link, TcpConnectionListener {
     private final SimLinkDriver driver;
     private final TcpConnection connection;
     private final SimLinkLoop loop;
@@ -154,7 +154,7 @@ public final class SimLink implements Link, TcpUser {
 
     /** Called when bytes have been sent, possibly followed by the FIN. */
     @Override
-    public void left(int bytes) {
+    public void sent(int bytes) {
         if (isOver()) {
             return;
         }
@@ -170,7 +170,7 @@ public final class SimLink implements Link, TcpUser {
     }
 
     private void closeIfFinished() {
-        if (connection.sending.ended() && connection.receiving.told()) {
+        if (connection.sending.ended() && connection.receiving.endDelivered()) {
             over("finished", "both sides have finished");
         }
     }

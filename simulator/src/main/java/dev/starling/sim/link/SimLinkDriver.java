@@ -18,7 +18,7 @@ import dev.starling.peer.link.LocalDiscovery;
 import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
 import dev.starling.peer.local.MdnsDiscovery;
-import dev.starling.sim.tcp.TcpHost;
+import dev.starling.sim.tcp.TcpStack;
 import dev.starling.sim.time.Happening;
 import dev.starling.sim.time.VirtualTime;
 import java.net.URI;
@@ -41,8 +41,8 @@ public final class SimLinkDriver implements LinkDriver {
 
     private final LinkEnvironment place;
     private final VirtualTime time;
-    private final TcpHost tcp;
-    private final @Nullable TcpHost quic;
+    private final TcpStack tcp;
+    private final @Nullable TcpStack quic;
     private final SimLinkLoop loop;
     /** The event loops that links use in rotation, or an empty list if they share the host's loop. */
     private final List<SimLinkLoop> loops = new ArrayList<>(0);
@@ -90,8 +90,8 @@ public final class SimLinkDriver implements LinkDriver {
     }
 
     /** Returns the stack that handles the given transport. */
-    public TcpHost host(TransportAddress.Kind over) {
-        TcpHost udp = quic;
+    public TcpStack host(TransportAddress.Kind over) {
+        TcpStack udp = quic;
         return over == TransportAddress.Kind.QUIC && udp != null ? udp : tcp;
     }
 

@@ -5,19 +5,19 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.peer.link.LinkAcceptor;
 import dev.starling.peer.link.Listening;
 import dev.starling.sim.tcp.TcpConnection;
-import dev.starling.sim.tcp.TcpHost;
+import dev.starling.sim.tcp.TcpStack;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated listener on one port of a node's host. */
-public final class SimListener implements Listening, TcpHost.Listener {
+public final class SimListener implements Listening, TcpStack.Listener {
     private final SimLinkDriver driver;
     private final LinkAcceptor acceptor;
-    private final TcpHost host;
+    private final TcpStack host;
     private final TransportAddress.Kind over;
     private @Nullable Endpoint at;
 
-    public SimListener(SimLinkDriver driver, LinkAcceptor acceptor, TcpHost host, TransportAddress.Kind over) {
+    public SimListener(SimLinkDriver driver, LinkAcceptor acceptor, TcpStack host, TransportAddress.Kind over) {
         this.driver = driver;
         this.acceptor = acceptor;
         this.host = host;

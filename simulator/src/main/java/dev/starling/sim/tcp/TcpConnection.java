@@ -5,7 +5,7 @@ import dev.starling.sim.time.VirtualTime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kernel state of one end of a simulated TCP connection. It outlives its {@link TcpUser} until the remote side has
+ * The kernel state of one end of a simulated TCP connection. It outlives its {@link TcpConnectionListener} until the remote side has
  * received everything.
  *
  * <pre>
@@ -20,7 +20,7 @@ public final class TcpConnection {
     private static final long SECOND = 1_000_000_000;
 
     /** The callback for the result of a dial. */
-    public interface Opening {
+    public interface DialListener {
         void connected(TcpConnection connection);
 
         void failed(String code);
@@ -33,32 +33,32 @@ public final class TcpConnection {
         GONE
     }
 
-    public final TcpHost host;
+    public final TcpStack host;
     public final Endpoint local;
     public final Endpoint remote;
     public final long begunNs;
-    public final Sending sending;
-    public final Receiving receiving;
+    public final TcpSender sending;
+    public final TcpReceiver receiving;
     private State state = State.SYN_SENT;
-    private @Nullable Opening opening;
-    private @Nullable TcpUser link;
+    private @Nullable DialListener dialListener;
+    private @Nullable TcpConnectionListener link;
     /** The remote host, once a segment has arrived from it. */
-    private @Nullable TcpPlace other;
+    private @Nullable TcpNode other;
 
     private @Nullable TcpConnection otherEnd;
-    private boolean otherHasAll;
+    private boolean allDelivered;
 
-    public TcpConnection(TcpHost host, Endpoint local, Endpoint remote, @Nullable Opening opening) {
+    public TcpConnection(TcpStack host, Endpoint local, Endpoint remote, @Nullable DialListener dialListener) {
         this.host = host;
         this.local = local;
         this.remote = remote;
-        this.opening = opening;
+        this.dialListener = dialListener;
         begunNs = host.wire.time().nowNs();
-        sending = new Sending(this);
-        receiving = new Receiving(this);
+        sending = new TcpSender(this);
+        receiving = new TcpReceiver(this);
     }
 
-    public TcpWire wire() {
+    public TcpNetwork wire() {
         return host.wire;
     }
 
@@ -67,12 +67,12 @@ public final class TcpConnection {
     }
 
     /** Sets the user that reads and writes this connection. */
-    public void serve(TcpUser value) {
+    public void serve(TcpConnectionListener value) {
         link = value;
     }
 
     @Nullable
-    public TcpUser link() {
+    public TcpConnectionListener link() {
         return link;
     }
 
@@ -82,20 +82,20 @@ public final class TcpConnection {
 
     /** Returns the round-trip time without queueing, in nanoseconds. */
     public long roundTripNs() {
-        TcpPlace there = other;
+        TcpNode there = other;
         return there == null ? SECOND : wire().oneWayNs(host.host, there) + wire().oneWayNs(there, host.host);
     }
 
     public void dial() {
-        wire().send(Segment.control(Segment.Kind.SYN, this));
+        wire().send(TcpSegment.control(TcpSegment.Kind.SYN, this));
     }
 
-    private void say(Segment.Kind kind) {
-        wire().send(Segment.control(kind, this));
+    private void sendControl(TcpSegment.Kind kind) {
+        wire().send(TcpSegment.control(kind, this));
     }
 
     /** Handles a segment for this connection. */
-    public void receive(Segment segment) {
+    public void receive(TcpSegment segment) {
         other = segment.host;
         switch (segment.kind) {
             case SYN -> syn(segment);
@@ -107,34 +107,34 @@ public final class TcpConnection {
                     receiving.arrives(segment);
                 }
             }
-            case RST -> ends(opening != null ? "refused" : "reset", "the other side has reset the connection");
+            case RST -> fail(dialListener != null ? "refused" : "reset", "the other side has reset the connection");
         }
     }
 
-    private void syn(Segment segment) {
+    private void syn(TcpSegment segment) {
         switch (state) {
             case SYN_SENT, SYN_RECEIVED -> {
                 otherEnd = segment.owner;
                 // In SYN_SENT, this is a simultaneous open (RFC 9293 §3.5).
                 state = State.SYN_RECEIVED;
-                say(Segment.Kind.SYN_ACK);
+                sendControl(TcpSegment.Kind.SYN_ACK);
             }
             case ESTABLISHED, GONE -> {
                 if (segment.owner == otherEnd) {
                     return;
                 }
                 // The remote host has lost this connection and is opening a new one.
-                ends("reset", "the other side has restarted the connection");
+                fail("reset", "the other side has restarted the connection");
                 host.receive(segment, segment.from(), segment.to());
             }
         }
     }
 
-    private void synAck(Segment segment) {
+    private void synAck(TcpSegment segment) {
         if (state == State.SYN_SENT) {
             state = State.ESTABLISHED;
             otherEnd = segment.owner;
-            say(Segment.Kind.ACK);
+            sendControl(TcpSegment.Kind.ACK);
             connected();
         } else {
             answered();
@@ -149,8 +149,8 @@ public final class TcpConnection {
     }
 
     private void connected() {
-        Opening dialed = opening;
-        opening = null;
+        DialListener dialed = dialListener;
+        dialListener = null;
         if (dialed == null) {
             host.established(this);
         } else {
@@ -159,7 +159,7 @@ public final class TcpConnection {
     }
 
     /** Called when a segment of this connection has been lost, or will be at a future time. */
-    public void lost(Segment segment, long atNs) {
+    public void lost(TcpSegment segment, long atNs) {
         if (gone()) {
             return;
         }
@@ -167,33 +167,33 @@ public final class TcpConnection {
             case SYN, SYN_ACK, ACK ->
                 time().schedule(
                                 Math.max(time().nowNs(), segment.sentNs + (SECOND << segment.attempts)),
-                                segment.isMissed());
+                                segment.lossDetected());
             case DATA -> sending.lost(segment, atNs);
             case RST -> {}
         }
     }
 
     /** Called when the sender has detected a loss. */
-    public void missed(Segment segment) {
+    public void onLossDetected(TcpSegment segment) {
         if (gone()) {
             return;
         }
         switch (segment.kind) {
             case SYN, SYN_ACK, ACK -> {
                 if (segment.attempts >= wire().model().synRetries()) {
-                    ends("timeout", "no answer after " + segment.attempts + " retransmissions");
+                    fail("timeout", "no answer after " + segment.attempts + " retransmissions");
                 } else if (state == stateOf(segment.kind)) {
                     segment.attempts++;
                     wire().send(segment);
                 }
             }
-            case DATA -> sending.missed(segment);
+            case DATA -> sending.onLossDetected(segment);
             case RST -> {}
         }
     }
 
     /** Returns the state in which a handshake segment is still retransmitted. */
-    private static State stateOf(Segment.Kind kind) {
+    private static State stateOf(TcpSegment.Kind kind) {
         return switch (kind) {
             case SYN -> State.SYN_SENT;
             case SYN_ACK -> State.SYN_RECEIVED;
@@ -202,21 +202,21 @@ public final class TcpConnection {
     }
 
     /** Called when the remote side has received all data including the FIN. */
-    public void otherHasAll() {
-        otherHasAll = true;
-        forget();
+    public void markAllDelivered() {
+        allDelivered = true;
+        removeIfComplete();
     }
 
     /** Removes the connection once both directions are complete. */
-    public void forget() {
-        if (otherHasAll && receiving.complete() && !gone()) {
-            goes();
+    public void removeIfComplete() {
+        if (allDelivered && receiving.complete() && !gone()) {
+            remove();
         }
     }
 
-    private void goes() {
+    private void remove() {
         state = State.GONE;
-        opening = null;
+        dialListener = null;
         host.remove(this);
     }
 
@@ -224,11 +224,11 @@ public final class TcpConnection {
     public void abort() {
         if (!gone()) {
             boolean known = state != State.SYN_SENT;
-            goes();
+            remove();
             sending.drop();
             receiving.drop();
             if (known) {
-                say(Segment.Kind.RST);
+                sendControl(TcpSegment.Kind.RST);
             }
         }
     }
@@ -238,50 +238,50 @@ public final class TcpConnection {
      */
     public void tornDown() {
         time().soon(() -> {
-            Opening dialed = opening;
+            DialListener dialed = dialListener;
             abort();
             if (dialed != null) {
                 dialed.failed("reset");
             }
-            tell("reset", "the connection was reset in the network");
+            notifyUser("reset", "the connection was reset in the network");
         });
     }
 
     /** Closes the connection because its host is stopping, with or without a reset. */
-    public void closedByHost(boolean tells) {
-        Opening dialed = opening;
-        if (tells) {
+    public void closedByHost(boolean sendReset) {
+        DialListener dialed = dialListener;
+        if (sendReset) {
             abort();
         } else {
-            goes();
+            remove();
         }
         time().now(() -> {
             if (dialed != null) {
                 dialed.failed("closed");
             }
-            tell(tells ? "aborted" : "crashed", tells ? "the peer is closed" : "the host is down");
+            notifyUser(sendReset ? "aborted" : "crashed", sendReset ? "the peer is closed" : "the host is down");
         });
     }
 
-    private void tell(String code, String reason) {
-        TcpUser user = link;
+    private void notifyUser(String code, String reason) {
+        TcpConnectionListener user = link;
         if (user != null) {
             user.over(code, reason);
         }
     }
 
     /** Ends the connection because of the remote side or the path. */
-    public void ends(String code, String reason) {
+    public void fail(String code, String reason) {
         if (gone()) {
             return;
         }
-        Opening dialed = opening;
-        goes();
+        DialListener dialed = dialListener;
+        remove();
         sending.drop();
         receiving.drop();
         if (dialed != null) {
             dialed.failed(code);
         }
-        tell(code, reason);
+        notifyUser(code, reason);
     }
 }

@@ -1,6 +1,6 @@
 /**
  * Simulates TCP connections, windows and retransmissions. Paths are modelled by the implementation of
- * {@link dev.starling.sim.tcp.TcpWire}.
+ * {@link dev.starling.sim.tcp.TcpNetwork}.
  */
 @NullMarked
 package dev.starling.sim.tcp;

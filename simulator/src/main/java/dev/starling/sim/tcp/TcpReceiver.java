@@ -11,29 +11,29 @@ import org.jspecify.annotations.Nullable;
  * The receiving half of a simulated TCP connection. It reorders flights and buffers them while the application does not
  * read.
  */
-public final class Receiving implements Happening {
+public final class TcpReceiver implements Happening {
     /** The interval at which a window update is retried during a partition. */
-    private static final long AGAIN_NS = 1_000_000_000;
+    private static final long WINDOW_UPDATE_RETRY_NS = 1_000_000_000;
 
     private final TcpConnection connection;
-    private @Nullable TreeMap<Long, Segment> early;
-    private @Nullable Deque<Segment> unread;
+    private @Nullable TreeMap<Long, TcpSegment> outOfOrder;
+    private @Nullable Deque<TcpSegment> unread;
     private @Nullable TcpConnection sender;
     /** The sequence number up to which all data has arrived. */
     private long expected;
     /** The sequence number up to which the application has read. */
     private long read;
 
-    private int room;
+    private int window;
     private long measuredNs;
     private long measuredFrom;
     private boolean complete;
-    private boolean told;
+    private boolean endDelivered;
     private boolean reading = true;
 
-    public Receiving(TcpConnection connection) {
+    public TcpReceiver(TcpConnection connection) {
         this.connection = connection;
-        room = connection.wire().model().receiveBytes();
+        window = connection.wire().model().receiveBytes();
     }
 
     /** Returns whether all data up to the FIN has arrived. */
@@ -42,22 +42,22 @@ public final class Receiving implements Happening {
     }
 
     /** Returns whether the application has been notified of the end of the stream. */
-    public boolean told() {
-        return told;
+    public boolean endDelivered() {
+        return endDelivered;
     }
 
     /** Handles an arriving flight. */
-    public void arrives(Segment flight) {
+    public void arrives(TcpSegment flight) {
         TcpConnection from = flight.owner;
         if (from == null) {
             return;
         }
         sender = from;
         if (flight.seq > expected) {
-            TreeMap<Long, Segment> later = early;
+            TreeMap<Long, TcpSegment> later = outOfOrder;
             if (later == null) {
                 later = new TreeMap<>();
-                early = later;
+                outOfOrder = later;
             }
             later.put(flight.seq, flight);
         } else if (flight.end() > expected) {
@@ -66,53 +66,53 @@ public final class Receiving implements Happening {
         }
         acknowledge(flight, from);
         if (complete) {
-            from.otherHasAll();
-            connection.forget();
+            from.markAllDelivered();
+            connection.removeIfComplete();
         }
     }
 
-    private void take(Segment flight) {
-        Segment next = flight;
+    private void take(TcpSegment flight) {
+        TcpSegment next = flight;
         while (next != null) {
             expected = next.end();
             complete |= next.fin;
-            Deque<Segment> queue = unread;
+            Deque<TcpSegment> queue = unread;
             if (queue == null) {
                 queue = new ArrayDeque<>(2);
                 unread = queue;
             }
             queue.add(next);
-            TreeMap<Long, Segment> later = early;
+            TreeMap<Long, TcpSegment> later = outOfOrder;
             next = later == null ? null : later.remove(expected);
             if (later != null && later.isEmpty()) {
-                early = null;
+                outOfOrder = null;
             }
         }
     }
 
-    private void acknowledge(Segment flight, TcpConnection from) {
-        TcpPlace own = connection.host.host;
-        if (connection.wire().cut(own, from.host.host)) {
+    private void acknowledge(TcpSegment flight, TcpConnection from) {
+        TcpNode own = connection.host.host;
+        if (connection.wire().isPartitioned(own, from.host.host)) {
             // The flight has arrived, but its acknowledgement is lost, so the sender retransmits it.
-            flight.lostByChance = false;
+            flight.lossWasTransient = false;
             from.lost(flight, connection.time().nowNs());
             return;
         }
         long atNs = connection.time().nowNs() + connection.wire().oneWayNs(own, from.host.host);
-        from.sending.ack(atNs, flight.length, read + room);
+        from.sending.ack(atNs, flight.length, read + window);
     }
 
     /** Delivers buffered data while the application is reading. */
     private boolean deliver() {
-        TcpUser link = connection.link();
-        Deque<Segment> queue = unread;
+        TcpConnectionListener link = connection.link();
+        Deque<TcpSegment> queue = unread;
         if (link == null || queue == null) {
             return false;
         }
         boolean any = false;
         boolean end = false;
         while (reading && !link.isOver() && !queue.isEmpty()) {
-            Segment flight = queue.remove();
+            TcpSegment flight = queue.remove();
             read += flight.length;
             end |= flight.fin;
             if (flight.length > 0) {
@@ -129,7 +129,7 @@ public final class Receiving implements Happening {
             link.pause();
         }
         if (end) {
-            told = true;
+            endDelivered = true;
             link.ended();
         }
         return any;
@@ -142,8 +142,8 @@ public final class Receiving implements Happening {
             return;
         }
         long twice = 2 * (read - measuredFrom);
-        if (twice > room) {
-            room = (int) Math.min(twice, connection.wire().model().receiveBytesMax());
+        if (twice > window) {
+            window = (int) Math.min(twice, connection.wire().model().receiveBytesMax());
         }
         measuredNs = now;
         measuredFrom = read;
@@ -152,7 +152,7 @@ public final class Receiving implements Happening {
     /** Discards all buffered data. */
     public void drop() {
         unread = null;
-        early = null;
+        outOfOrder = null;
     }
 
     /** Enables or suspends delivery to the application. */
@@ -162,29 +162,29 @@ public final class Receiving implements Happening {
         if (resumes) {
             connection.time().soon(() -> {
                 if (deliver()) {
-                    tellRoom();
+                    sendWindowUpdate();
                 }
             });
         }
     }
 
     /** Sends a window update to a sender that may be waiting for it. */
-    private void tellRoom() {
+    private void sendWindowUpdate() {
         TcpConnection from = sender;
         if (from == null || connection.gone()) {
             return;
         }
-        TcpPlace own = connection.host.host;
+        TcpNode own = connection.host.host;
         long now = connection.time().nowNs();
-        if (connection.wire().cut(own, from.host.host)) {
-            connection.time().schedule(now + AGAIN_NS, this);
+        if (connection.wire().isPartitioned(own, from.host.host)) {
+            connection.time().schedule(now + WINDOW_UPDATE_RETRY_NS, this);
         } else {
-            from.sending.ack(now + connection.wire().oneWayNs(own, from.host.host), 0, read + room);
+            from.sending.ack(now + connection.wire().oneWayNs(own, from.host.host), 0, read + window);
         }
     }
 
     @Override
     public void happen() {
-        tellRoom();
+        sendWindowUpdate();
     }
 }

@@ -3,7 +3,7 @@ package dev.starling.sim.tcp;
 import dev.starling.core.IpAddress;
 
 /** A host as seen by simulated TCP. */
-public interface TcpPlace {
+public interface TcpNode {
     /** Returns the host's address. */
     IpAddress ip();
 

@@ -4,35 +4,35 @@ import dev.starling.core.Endpoint;
 import dev.starling.sim.time.VirtualTime;
 
 /** The network that carries the segments of simulated TCP connections. */
-public interface TcpWire {
+public interface TcpNetwork {
     VirtualTime time();
 
-    TcpNumbers model();
+    TcpParameters model();
 
     /** Returns the payload size of a host's segments. */
-    int segmentBytes(TcpPlace host);
+    int segmentBytes(TcpNode host);
 
     /** Returns the maximum flight size of a host, in whole segments, if its window would allow {@code wanted} bytes. */
-    int flightBytes(TcpPlace host, long wanted);
+    int flightBytes(TcpNode host, long wanted);
 
     /** Returns the one-way latency between two hosts, without queueing and jitter. */
-    long oneWayNs(TcpPlace from, TcpPlace to);
+    long oneWayNs(TcpNode from, TcpNode to);
 
     /** Returns whether a partition separates two hosts. */
-    boolean cut(TcpPlace one, TcpPlace other);
+    boolean isPartitioned(TcpNode one, TcpNode other);
 
     /** Sends a segment and returns the time at which its last bit leaves the host. */
-    long send(Segment segment);
+    long send(TcpSegment segment);
 
     /** Handles a segment at the end of its path. */
-    void arrives(Segment segment);
+    void arrives(TcpSegment segment);
 
     /** Handles a segment that has left the downlink's queue. */
-    void inwards(Segment segment);
+    void inwards(TcpSegment segment);
 
     /** Delivers a segment to its host. */
-    void deliver(Segment segment, TcpPlace host, Endpoint from, Endpoint to);
+    void deliver(TcpSegment segment, TcpNode host, Endpoint from, Endpoint to);
 
     /** Drops a SYN because the listener's backlog is full. */
-    void loseInQueue(Segment segment);
+    void loseInQueue(TcpSegment segment);
 }

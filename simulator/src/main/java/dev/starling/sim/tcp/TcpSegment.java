@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A control segment or a flight of data segments that travels as one event. The same object goes from the sender to the
  * receiver, or back to the sender for retransmission.
  */
-public final class Segment implements Happening {
+public final class TcpSegment implements Happening {
     /** The type of a segment. */
     public enum Kind {
         SYN,
@@ -34,8 +34,8 @@ public final class Segment implements Happening {
     private static final byte[] NOTHING = {};
 
     public final Kind kind;
-    private final TcpWire wire;
-    public final TcpPlace host;
+    private final TcpNetwork wire;
+    public final TcpNode host;
     /** The sending connection, or null for a reset in response to an unknown connection. */
     public final @Nullable TcpConnection owner;
 
@@ -56,19 +56,19 @@ public final class Segment implements Happening {
     public long sentNs;
     public int attempts;
     /** Whether the last loss was transient, and not caused by an unreachable destination. */
-    public boolean lostByChance = true;
+    public boolean lossWasTransient = true;
     /** Whether only a timeout can detect the loss, because no later data has revealed it. */
     public boolean timedOut;
 
     private Step step = Step.ARRIVES;
     private Endpoint from;
     private Endpoint to;
-    private @Nullable TcpPlace landing;
+    private @Nullable TcpNode landing;
 
-    private Segment(
+    private TcpSegment(
             Kind kind,
-            TcpWire wire,
-            TcpPlace host,
+            TcpNetwork wire,
+            TcpNode host,
             @Nullable TcpConnection owner,
             Endpoint local,
             Endpoint remote,
@@ -93,28 +93,28 @@ public final class Segment implements Happening {
     }
 
     /** Returns a segment without data. */
-    public static Segment control(Kind kind, TcpConnection owner) {
-        TcpHost at = owner.host;
-        return new Segment(kind, at.wire, at.host, owner, owner.local, owner.remote, 0, NOTHING, 0, 0, false);
+    public static TcpSegment control(Kind kind, TcpConnection owner) {
+        TcpStack at = owner.host;
+        return new TcpSegment(kind, at.wire, at.host, owner, owner.local, owner.remote, 0, NOTHING, 0, 0, false);
     }
 
     /** Returns the reset for a segment that belongs to no connection. */
-    public static Segment stray(TcpHost at, Endpoint local, Endpoint remote) {
-        return new Segment(Kind.RST, at.wire, at.host, null, local, remote, 0, NOTHING, 0, 0, false);
+    public static TcpSegment resetForUnknown(TcpStack at, Endpoint local, Endpoint remote) {
+        return new TcpSegment(Kind.RST, at.wire, at.host, null, local, remote, 0, NOTHING, 0, 0, false);
     }
 
-    public static Segment data(TcpConnection owner, long seq, byte[] data, int offset, int length, boolean fin) {
-        TcpHost at = owner.host;
-        return new Segment(
+    public static TcpSegment data(TcpConnection owner, long seq, byte[] data, int offset, int length, boolean fin) {
+        TcpStack at = owner.host;
+        return new TcpSegment(
                 Kind.DATA, at.wire, at.host, owner, owner.local, owner.remote, seq, data, offset, length, fin);
     }
 
     /** Returns a range of this flight, for a part that has a different outcome from the rest. */
-    public Segment part(int begin, int end) {
+    public TcpSegment part(int begin, int end) {
         if (begin == 0 && end == length) {
             return this;
         }
-        Segment part = new Segment(
+        TcpSegment part = new TcpSegment(
                 kind,
                 wire,
                 host,
@@ -159,19 +159,19 @@ public final class Segment implements Happening {
         return to;
     }
 
-    public Segment arrives(Endpoint seen) {
+    public TcpSegment arrives(Endpoint seen) {
         step = Step.ARRIVES;
         from = seen;
         to = remote;
         return this;
     }
 
-    public Segment leavesQueue() {
+    public TcpSegment leavesQueue() {
         step = Step.LEAVES_QUEUE;
         return this;
     }
 
-    public Segment lands(TcpPlace at, Endpoint seen, Endpoint inner) {
+    public TcpSegment lands(TcpNode at, Endpoint seen, Endpoint inner) {
         step = Step.LANDS;
         landing = at;
         from = seen;
@@ -179,7 +179,7 @@ public final class Segment implements Happening {
         return this;
     }
 
-    public Segment isMissed() {
+    public TcpSegment lossDetected() {
         step = Step.IS_MISSED;
         return this;
     }
@@ -190,7 +190,7 @@ public final class Segment implements Happening {
             case ARRIVES -> wire.arrives(this);
             case LEAVES_QUEUE -> wire.inwards(this);
             case LANDS -> {
-                TcpPlace at = landing;
+                TcpNode at = landing;
                 if (at != null) {
                     wire.deliver(this, at, from, to);
                 }
@@ -198,7 +198,7 @@ public final class Segment implements Happening {
             case IS_MISSED -> {
                 TcpConnection sender = owner;
                 if (sender != null) {
-                    sender.missed(this);
+                    sender.onLossDetected(this);
                 }
             }
         }

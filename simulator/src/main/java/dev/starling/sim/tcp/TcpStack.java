@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The TCP stack of one host, which demultiplexes segments and allocates ports. Its ports are independent of UDP ports.
  */
-public final class TcpHost {
+public final class TcpStack {
     private static final int FIRST_EPHEMERAL = 32_768;
     private static final int EPHEMERAL = 28_232;
     /** The maximum number of half-open connections. As in Linux, further SYNs are dropped silently. */
@@ -28,20 +28,20 @@ public final class TcpHost {
     }
 
     /** A listening port, bound to one address or to all. */
-    private record Open(@Nullable IpAddress only, Listener listener) {
+    private record ListeningPort(@Nullable IpAddress only, Listener listener) {
         boolean at(IpAddress ip) {
             return only == null || only.equals(ip);
         }
     }
 
-    public final TcpPlace host;
-    public final TcpWire wire;
+    public final TcpNode host;
+    public final TcpNetwork wire;
     private final Map<Key, TcpConnection> connections = new LinkedHashMap<>(2);
     private final Map<Key, TcpConnection> halfOpen = new LinkedHashMap<>(2);
-    private final Map<Integer, Open> listeners = new TreeMap<>();
+    private final Map<Integer, ListeningPort> listeners = new TreeMap<>();
     private int next;
 
-    public TcpHost(TcpPlace host, TcpWire wire) {
+    public TcpStack(TcpNode host, TcpNetwork wire) {
         this.host = host;
         this.wire = wire;
     }
@@ -60,7 +60,7 @@ public final class TcpHost {
     public int listen(@Nullable IpAddress only, int wanted, Listener listener) {
         int port = wanted == 0 ? freeToListen() : listeners.containsKey(wanted) ? -1 : wanted;
         if (port > 0) {
-            listeners.put(port, new Open(only, listener));
+            listeners.put(port, new ListeningPort(only, listener));
         }
         return port;
     }
@@ -86,7 +86,7 @@ public final class TcpHost {
      * @return the connection, or null if no local port is free for this destination
      */
     @Nullable
-    public TcpConnection connect(int port, Endpoint remote, TcpConnection.Opening opening) {
+    public TcpConnection connect(int port, Endpoint remote, TcpConnection.DialListener opening) {
         IpAddress ip = remote.ip().isLoopback() ? remote.ip() : host.ip();
         Endpoint local = port == 0 ? freeToConnect(ip, remote) : new Endpoint(ip, port);
         if (local == null || connections.containsKey(new Key(local, remote))) {
@@ -113,21 +113,21 @@ public final class TcpHost {
     }
 
     /** Handles an arriving segment. */
-    public void receive(Segment segment, Endpoint from, Endpoint to) {
+    public void receive(TcpSegment segment, Endpoint from, Endpoint to) {
         TcpConnection connection = connections.get(new Key(to, from));
         if (connection != null) {
             connection.receive(segment);
-        } else if (segment.kind == Segment.Kind.SYN) {
+        } else if (segment.kind == TcpSegment.Kind.SYN) {
             begin(segment, from, to);
-        } else if (segment.kind != Segment.Kind.RST) {
-            wire.send(Segment.stray(this, to, from));
+        } else if (segment.kind != TcpSegment.Kind.RST) {
+            wire.send(TcpSegment.resetForUnknown(this, to, from));
         }
     }
 
-    private void begin(Segment syn, Endpoint from, Endpoint to) {
-        Open open = listeners.get(to.port());
+    private void begin(TcpSegment syn, Endpoint from, Endpoint to) {
+        ListeningPort open = listeners.get(to.port());
         if (open == null || !open.at(to.ip())) {
-            wire.send(Segment.stray(this, to, from));
+            wire.send(TcpSegment.resetForUnknown(this, to, from));
             return;
         }
         if (halfOpen.size() >= HALF_OPEN_MAX && !dropsOldestHalfOpen()) {
@@ -153,7 +153,7 @@ public final class TcpHost {
     /** Called when an inbound connection has completed its handshake. */
     public void established(TcpConnection connection) {
         halfOpen.remove(key(connection));
-        Open open = listeners.get(connection.local.port());
+        ListeningPort open = listeners.get(connection.local.port());
         if (open == null) {
             connection.abort();
         } else {

@@ -3,7 +3,7 @@ package dev.starling.sim.tcp;
 import java.nio.ByteBuffer;
 
 /** Receives the events of a simulated TCP connection. */
-public interface TcpUser {
+public interface TcpConnectionListener {
     /** Returns whether the listener accepts no more data. */
     boolean isOver();
 
@@ -17,7 +17,7 @@ public interface TcpUser {
     void ended();
 
     /** Called when this many bytes have been sent, possibly followed by the FIN. */
-    void left(int bytes);
+    void sent(int bytes);
 
     /** Called when the connection has ended. */
     void over(String code, String reason);

@@ -3,7 +3,7 @@ package dev.starling.sim.tcp;
 import java.time.Duration;
 
 /** The parameters of {@link dev.starling.sim.TcpModel} that a connection needs. That class documents them. */
-public record TcpNumbers(
+public record TcpParameters(
         int windowBytesMax,
         int receiveBytes,
         int receiveBytesMax,

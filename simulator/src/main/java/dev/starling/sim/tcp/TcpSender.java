@@ -7,11 +7,11 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sending half of a simulated TCP connection, configured by {@link TcpNumbers}. It buffers copies of written data
+ * The sending half of a simulated TCP connection, configured by {@link TcpParameters}. It buffers copies of written data
  * until the windows allow sending. After that, only the flights hold the data.
  */
-public final class Sending implements Happening {
-    private static final int FIRST_SEGMENTS = 10;
+public final class TcpSender implements Happening {
+    private static final int INITIAL_WINDOW_SEGMENTS = 10;
     private static final long RTO_MAX_NS = 120_000_000_000L;
 
     /**
@@ -27,7 +27,7 @@ public final class Sending implements Happening {
 
     private @Nullable Deque<Ack> acks;
     /** The lost segments that wait for retransmission. */
-    private @Nullable Deque<Segment> missing;
+    private @Nullable Deque<TcpSegment> retransmitQueue;
 
     private long writtenBytes;
     /** The sequence number up to which data has been flushed and may be sent. */
@@ -37,7 +37,7 @@ public final class Sending implements Happening {
     /** The known right edge of the receive window. */
     private long edge;
     /** The number of bytes that have been sent and not acknowledged. */
-    private long underWay;
+    private long inFlight;
 
     /**
      * The peak of the data in flight in the last round trip, and the sequence number whose acknowledgement ends that
@@ -66,12 +66,12 @@ public final class Sending implements Happening {
     private boolean ending;
     private boolean ended;
 
-    public Sending(TcpConnection connection) {
+    public TcpSender(TcpConnection connection) {
         this.connection = connection;
-        TcpNumbers model = connection.wire().model();
+        TcpParameters model = connection.wire().model();
         edge = model.receiveBytes();
         int segment = connection.wire().segmentBytes(connection.host.host);
-        window = Math.min((long) FIRST_SEGMENTS * segment, model.windowBytesMax());
+        window = Math.min((long) INITIAL_WINDOW_SEGMENTS * segment, model.windowBytesMax());
     }
 
     /** Buffers a copy of the data. */
@@ -119,7 +119,7 @@ public final class Sending implements Happening {
     /** Discards all unsent data. */
     public void drop() {
         written = null;
-        missing = null;
+        retransmitQueue = null;
         acks = null;
     }
 
@@ -135,7 +135,7 @@ public final class Sending implements Happening {
         }
         takeAcks();
         int left = 0;
-        while (repeat() && (flushed > sent || (ending && !ended))) {
+        while (retransmit() && (flushed > sent || (ending && !ended))) {
             int bytes = next();
             if (bytes < 0) {
                 break;
@@ -143,9 +143,9 @@ public final class Sending implements Happening {
             transmit(bytes);
             left += bytes;
         }
-        TcpUser link = connection.link();
+        TcpConnectionListener link = connection.link();
         if (link != null && (left > 0 || ended)) {
-            link.left(left);
+            link.sent(left);
         }
     }
 
@@ -155,16 +155,16 @@ public final class Sending implements Happening {
             wake(busyUntilNs);
             return -1;
         }
-        TcpWire wire = connection.wire();
+        TcpNetwork wire = connection.wire();
         int each = wire.segmentBytes(connection.host.host);
-        int bytes = (int) Math.min(flushed - sent, wire.flightBytes(connection.host.host, share(each)));
-        long room = Math.min(window - underWay, edge - sent);
+        int bytes = (int) Math.min(flushed - sent, wire.flightBytes(connection.host.host, maxFlight(each)));
+        long room = Math.min(window - inFlight, edge - sent);
         if (bytes <= room) {
             return bytes;
         }
         // Wait for a part of the window to open, so that large flights do not degrade into small ones.
         long worthwhile = Math.min(bytes, Math.max(each, window / 8));
-        if (room >= worthwhile || (room > 0 && underWay == 0)) {
+        if (room >= worthwhile || (room > 0 && inFlight == 0)) {
             return (int) (room < each ? room : room / each * each);
         }
         awaitAck();
@@ -175,8 +175,8 @@ public final class Sending implements Happening {
      * Returns the maximum flight size. A window above the initial size takes at least four flights, because real
      * acknowledgements are spread out.
      */
-    private long share(int each) {
-        return Math.max((long) FIRST_SEGMENTS * each, window / 4);
+    private long maxFlight(int each) {
+        return Math.max((long) INITIAL_WINDOW_SEGMENTS * each, window / 4);
     }
 
     private void awaitAck() {
@@ -191,17 +191,17 @@ public final class Sending implements Happening {
     private void transmit(int bytes) {
         boolean last = ending && sent + bytes == writtenBytes;
         byte[] head = written == null ? null : written.peek();
-        Segment flight;
+        TcpSegment flight;
         if (head != null && head.length - headAt >= bytes) {
-            flight = Segment.data(connection, sent, head, headAt, bytes, last);
+            flight = TcpSegment.data(connection, sent, head, headAt, bytes, last);
             consume(bytes);
         } else {
             byte[] data = new byte[bytes];
             gather(data);
-            flight = Segment.data(connection, sent, data, 0, bytes, last);
+            flight = TcpSegment.data(connection, sent, data, 0, bytes, last);
         }
         sent += bytes;
-        underWay += bytes;
+        inFlight += bytes;
         notePeak();
         ended |= last;
         busyUntilNs = connection.wire().send(flight);
@@ -209,8 +209,8 @@ public final class Sending implements Happening {
 
     /** Tracks how much of the window was used in the last round trip. */
     private void notePeak() {
-        if (underWay > peak || sent - underWay >= peakUntil) {
-            peak = underWay;
+        if (inFlight > peak || sent - inFlight >= peakUntil) {
+            peak = inFlight;
             peakUntil = sent;
         }
     }
@@ -282,7 +282,7 @@ public final class Sending implements Happening {
             if (2 * peak >= window) {
                 grow(first.bytes());
             }
-            underWay -= first.bytes();
+            inFlight -= first.bytes();
             first = known.peek();
         }
         if (first == null) {
@@ -305,54 +305,54 @@ public final class Sending implements Happening {
     }
 
     /** Schedules the detection of a lost flight or part of a flight. */
-    public void lost(Segment segment, long atNs) {
-        segment.timedOut = !segment.lostByChance || segment.attempts > 0;
+    public void lost(TcpSegment segment, long atNs) {
+        segment.timedOut = !segment.lossWasTransient || segment.attempts > 0;
         long knownNs = segment.timedOut ? timeoutNs(segment) : atNs + connection.roundTripNs() / 2;
-        connection.time().schedule(Math.max(nowNs(), knownNs), segment.isMissed());
+        connection.time().schedule(Math.max(nowNs(), knownNs), segment.lossDetected());
     }
 
-    private long timeoutNs(Segment segment) {
+    private long timeoutNs(TcpSegment segment) {
         long first = connection.roundTripNs()
                 + connection.wire().model().rtoBeyondRtt().toNanos();
-        long patienceNs = Math.min(first << Math.min(segment.attempts, 16), RTO_MAX_NS);
+        long rtoNs = Math.min(first << Math.min(segment.attempts, 16), RTO_MAX_NS);
         long endNs = segment.firstSentNs + connection.wire().model().giveUp().toNanos();
-        return Math.min(segment.sentNs + patienceNs, endNs);
+        return Math.min(segment.sentNs + rtoNs, endNs);
     }
 
     /** Handles a detected loss, after later data has arrived or the timeout has elapsed. */
-    public void missed(Segment segment) {
+    public void onLossDetected(TcpSegment segment) {
         if (!segment.timedOut && sent <= segment.end()) {
             segment.timedOut = true;
-            connection.time().schedule(Math.max(nowNs(), timeoutNs(segment)), segment.isMissed());
+            connection.time().schedule(Math.max(nowNs(), timeoutNs(segment)), segment.lossDetected());
             return;
         }
         if (segment.timedOut
                 && nowNs() - segment.firstSentNs
                         >= connection.wire().model().giveUp().toNanos()) {
-            connection.ends("timeout", "bytes were not acknowledged in time");
+            connection.fail("timeout", "bytes were not acknowledged in time");
             return;
         }
         if (segment.seq >= recover) {
             shrink(segment.timedOut);
         }
         segment.attempts++;
-        underWay -= segment.length;
-        Deque<Segment> waiting = missing;
+        inFlight -= segment.length;
+        Deque<TcpSegment> waiting = retransmitQueue;
         if (waiting == null) {
             waiting = new ArrayDeque<>(2);
-            missing = waiting;
+            retransmitQueue = waiting;
         }
         waiting.add(segment);
         pump();
     }
 
     /** Sends retransmissions first, as far as the window allows (RFC 6675 §5). Returns false if the window is full. */
-    private boolean repeat() {
-        Deque<Segment> waiting = missing;
+    private boolean retransmit() {
+        Deque<TcpSegment> waiting = retransmitQueue;
         while (waiting != null) {
-            Segment first = waiting.element();
+            TcpSegment first = waiting.element();
             int each = connection.wire().segmentBytes(connection.host.host);
-            long room = underWay == 0 ? Math.max(window, each) : window - underWay;
+            long room = inFlight == 0 ? Math.max(window, each) : window - inFlight;
             if (room < Math.min(first.length, each)) {
                 awaitAck();
                 return false;
@@ -364,9 +364,9 @@ public final class Sending implements Happening {
             }
             if (waiting.isEmpty()) {
                 waiting = null;
-                missing = null;
+                retransmitQueue = null;
             }
-            underWay += bytes;
+            inFlight += bytes;
             connection.wire().send(first.part(0, bytes));
         }
         return true;
