@@ -73,7 +73,7 @@ final class SimDatagramRun<C, E> implements DatagramRun<C> {
      */
     @Override
     public void onLoop(Runnable task) {
-        if (!simulator.time().happening() && commands.isEmpty()) {
+        if (!simulator.time().inEvent() && commands.isEmpty()) {
             task.run();
             return;
         }

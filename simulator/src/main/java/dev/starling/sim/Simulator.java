@@ -7,7 +7,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.core.Machine;
 import dev.starling.sim.chance.RandomStreams;
 import dev.starling.sim.link.SimTextServers;
-import dev.starling.sim.time.Happening;
+import dev.starling.sim.time.SimEvent;
 import dev.starling.sim.time.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -53,7 +53,7 @@ public final class Simulator {
     private long loopLagNs;
     private boolean quic;
     private final OutputStack outbox = new OutputStack();
-    private final ArrayDeque<Happening> afterwards = new ArrayDeque<>();
+    private final ArrayDeque<SimEvent> afterwards = new ArrayDeque<>();
     private boolean happening;
     private long nowNs;
     private int nodes;
@@ -89,17 +89,17 @@ public final class Simulator {
         }
 
         @Override
-        public void schedule(long timeNs, Happening event) {
+        public void schedule(long timeNs, SimEvent event) {
             Simulator.this.schedule(timeNs, event);
         }
 
         @Override
-        public void soon(Happening event) {
+        public void soon(SimEvent event) {
             Simulator.this.soon(event);
         }
 
         @Override
-        public void now(Happening event) {
+        public void now(SimEvent event) {
             Simulator.this.now(event);
         }
 
@@ -109,7 +109,7 @@ public final class Simulator {
         }
 
         @Override
-        public boolean happening() {
+        public boolean inEvent() {
             return happening;
         }
 
@@ -453,7 +453,7 @@ public final class Simulator {
             case DatagramNetwork.InFlight flight -> network.arrive(flight);
             case SimNode<?, ?> node -> node.tick();
             case DatagramNetwork.Arrival arrival -> network.arrive(arrival);
-            case Happening happening -> happening.happen();
+            case SimEvent happening -> happening.fire();
             case Runnable task -> {
                 trace.event(nowNs, TASK, 0);
                 task.run();
@@ -464,16 +464,16 @@ public final class Simulator {
 
     private void finishMoment() {
         while (true) {
-            Happening next = afterwards.poll();
+            SimEvent next = afterwards.poll();
             if (next == null) {
                 return;
             }
-            next.happen();
+            next.fire();
         }
     }
 
     /** Runs an event immediately after the current one, before all other events with the same time. */
-    void soon(Happening event) {
+    void soon(SimEvent event) {
         if (happening) {
             afterwards.add(event);
         } else {
@@ -482,7 +482,7 @@ public final class Simulator {
     }
 
     /** Runs an event immediately if no event is running, and otherwise after the current one. */
-    void now(Happening event) {
+    void now(SimEvent event) {
         if (happening) {
             afterwards.add(event);
         } else {

@@ -19,7 +19,7 @@ import dev.starling.peer.link.Resolving;
 import dev.starling.peer.link.TextLink;
 import dev.starling.peer.local.MdnsDiscovery;
 import dev.starling.sim.tcp.TcpStack;
-import dev.starling.sim.time.Happening;
+import dev.starling.sim.time.SimEvent;
 import dev.starling.sim.time.VirtualTime;
 import java.net.URI;
 import java.util.ArrayList;
@@ -288,12 +288,12 @@ public final class SimLinkDriver implements LinkDriver {
         });
     }
 
-    private void end(Happening ending) {
+    private void end(SimEvent ending) {
         if (closed) {
             return;
         }
         closed = true;
-        ending.happen();
+        ending.fire();
         listening.clear();
         time.now(() -> {
             List.copyOf(dialing).forEach(attempt -> attempt.failed("closed"));

@@ -4,7 +4,7 @@ import dev.starling.core.Env;
 import dev.starling.peer.link.LinkHandler;
 import dev.starling.peer.link.LinkLoop;
 import dev.starling.sim.handler.SimHandler;
-import dev.starling.sim.time.Happening;
+import dev.starling.sim.time.SimEvent;
 import dev.starling.sim.time.VirtualTime;
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
@@ -104,7 +104,7 @@ public final class SimLinkLoop implements LinkLoop {
 
     @Override
     public boolean inLoop() {
-        return (lagNs == null ? time.happening() : running) && !SimHandler.isHandler();
+        return (lagNs == null ? time.inEvent() : running) && !SimHandler.isHandler();
     }
 
     @Override
@@ -130,7 +130,7 @@ public final class SimLinkLoop implements LinkLoop {
     /**
      * A timer with at most one queued event, unless its deadline is moved earlier. A later deadline is only recorded.
      */
-    private final class SimTimer implements Timer, Happening {
+    private final class SimTimer implements Timer, SimEvent {
         private final Runnable task;
         private long deadlineNs = Env.NEVER;
         private long pendingNs = Env.NEVER;
@@ -157,7 +157,7 @@ public final class SimLinkLoop implements LinkLoop {
         }
 
         @Override
-        public void happen() {
+        public void fire() {
             if (pendingNs != time.nowNs()) {
                 return;
             }

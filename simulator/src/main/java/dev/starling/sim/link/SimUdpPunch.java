@@ -1,7 +1,7 @@
 package dev.starling.sim.link;
 
 import dev.starling.peer.link.Dialing;
-import dev.starling.sim.time.Happening;
+import dev.starling.sim.time.SimEvent;
 import dev.starling.sim.time.VirtualTime;
 
 /** Opens a NAT mapping by sending a dummy datagram every 100 ms, until it is cancelled or ten seconds have passed. */
@@ -10,10 +10,10 @@ final class SimUdpPunch implements Dialing {
     private static final int COUNT = 100;
 
     private final VirtualTime time;
-    private final Happening datagram;
+    private final SimEvent datagram;
     private int left = COUNT;
 
-    SimUdpPunch(VirtualTime time, Happening datagram) {
+    SimUdpPunch(VirtualTime time, SimEvent datagram) {
         this.time = time;
         this.datagram = datagram;
         time.soon(this::next);
@@ -21,7 +21,7 @@ final class SimUdpPunch implements Dialing {
 
     private void next() {
         if (left-- > 0) {
-            datagram.happen();
+            datagram.fire();
             time.schedule(time.nowNs() + GAP_NS, this::next);
         }
     }

@@ -1,6 +1,6 @@
 package dev.starling.sim.tcp;
 
-import dev.starling.sim.time.Happening;
+import dev.starling.sim.time.SimEvent;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The receiving half of a simulated TCP connection. It reorders flights and buffers them while the application does not
  * read.
  */
-public final class TcpReceiver implements Happening {
+public final class TcpReceiver implements SimEvent {
     /** The interval at which a window update is retried during a partition. */
     private static final long WINDOW_UPDATE_RETRY_NS = 1_000_000_000;
 
@@ -184,7 +184,7 @@ public final class TcpReceiver implements Happening {
     }
 
     @Override
-    public void happen() {
+    public void fire() {
         sendWindowUpdate();
     }
 }

@@ -1,7 +1,7 @@
 package dev.starling.sim.tcp;
 
 import dev.starling.core.Endpoint;
-import dev.starling.sim.time.Happening;
+import dev.starling.sim.time.SimEvent;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A control segment or a flight of data segments that travels as one event. The same object goes from the sender to the
  * receiver, or back to the sender for retransmission.
  */
-public final class TcpSegment implements Happening {
+public final class TcpSegment implements SimEvent {
     /** The type of a segment. */
     public enum Kind {
         SYN,
@@ -185,7 +185,7 @@ public final class TcpSegment implements Happening {
     }
 
     @Override
-    public void happen() {
+    public void fire() {
         switch (step) {
             case ARRIVES -> wire.arrives(this);
             case LEAVES_QUEUE -> wire.inwards(this);

@@ -1,6 +1,6 @@
 package dev.starling.sim.tcp;
 
-import dev.starling.sim.time.Happening;
+import dev.starling.sim.time.SimEvent;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The sending half of a simulated TCP connection, configured by {@link TcpParameters}. It buffers copies of written data
  * until the windows allow sending. After that, only the flights hold the data.
  */
-public final class TcpSender implements Happening {
+public final class TcpSender implements SimEvent {
     private static final int INITIAL_WINDOW_SEGMENTS = 10;
     private static final long RTO_MAX_NS = 120_000_000_000L;
 
@@ -247,7 +247,7 @@ public final class TcpSender implements Happening {
     }
 
     @Override
-    public void happen() {
+    public void fire() {
         if (wakeNs == nowNs()) {
             wakeNs = Long.MAX_VALUE;
             pump();

@@ -15,23 +15,23 @@ public interface VirtualTime {
     void at(long timeNs, Runnable task);
 
     /** Schedules an event that is not recorded in the trace automatically. */
-    void schedule(long timeNs, Happening thing);
+    void schedule(long timeNs, SimEvent event);
 
     /** Runs an event immediately after the current one, before all other events with the same time. */
-    void soon(Happening thing);
+    void soon(SimEvent event);
 
     /** Runs an event immediately if no event is running, and otherwise after the current one. */
-    void now(Happening thing);
+    void now(SimEvent event);
 
     /** Records in the trace that a task is running. */
     void noteTask();
 
     /** Returns whether an event is running, in which case the caller is part of it. */
-    boolean happening();
+    boolean inEvent();
 
     /** Returns the time after the given duration, or {@link Long#MAX_VALUE} if that exceeds a hundred years. */
     long after(Duration duration);
 
     /** Runs until a condition is true, for at most the given time. Returns the final value of the condition. */
-    boolean runUntil(BooleanSupplier done, Duration atMost);
+    boolean runUntil(BooleanSupplier done, Duration timeout);
 }
