@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * reorder messages its snapshots are inconsistent; use {@link LaiYangMachine} there.
  */
 public final class ChandyLamportMachine implements Machine<SnapshotInput, SnapshotOutput> {
-    private final Snapshots snapshots;
+    private final SnapshotTracker snapshots;
     private long taken;
 
     /**
@@ -28,7 +28,7 @@ public final class ChandyLamportMachine implements Machine<SnapshotInput, Snapsh
      *     bytes
      */
     public ChandyLamportMachine(Bytes self, SnapshotConfig config, Supplier<Bytes> state) {
-        snapshots = new Snapshots(self, config, state);
+        snapshots = new SnapshotTracker(self, config, state);
     }
 
     /** Returns the number of messages dropped because they were invalid, exceeded a limit or had no route. */
@@ -61,7 +61,7 @@ public final class ChandyLamportMachine implements Machine<SnapshotInput, Snapsh
     }
 
     private void send(Bytes to, Bytes payload, Env<? super SnapshotOutput> env) {
-        Snapshots.Neighbour neighbour = snapshots.neighbours.get(to);
+        SnapshotTracker.Neighbour neighbour = snapshots.neighbours.get(to);
         if (neighbour == null || payload.length() > snapshots.config.payloadBytesMax()) {
             snapshots.reject();
             return;
@@ -75,7 +75,7 @@ public final class ChandyLamportMachine implements Machine<SnapshotInput, Snapsh
             return;
         }
         SnapshotId id = new SnapshotId(snapshots.self, ++taken);
-        Cut cut = snapshots.record(id, snapshots.config.deadline().toMillis(), env);
+        LocalSnapshot cut = snapshots.record(id, snapshots.config.deadline().toMillis(), env);
         snapshots.collect(id, cut, env);
         env.out(new SnapshotOutput.Recorded(id, snapshots.self));
         snapshots.claim(cut, id, 0, env);
@@ -87,7 +87,7 @@ public final class ChandyLamportMachine implements Machine<SnapshotInput, Snapsh
             case Carried(long epoch, long sequence, Bytes payload) -> {
                 // The order is not checked. FIFO delivery is the caller's responsibility, and consistency checkers
                 // detect violations.
-                for (Map.Entry<SnapshotId, Cut> each : snapshots.cuts()) {
+                for (Map.Entry<SnapshotId, LocalSnapshot> each : snapshots.cuts()) {
                     each.getValue().add(from, payload);
                 }
                 env.out(new SnapshotOutput.Deliver(from, payload));
@@ -99,9 +99,9 @@ public final class ChandyLamportMachine implements Machine<SnapshotInput, Snapsh
 
     private void marker(Bytes from, Marker marker, Env<? super SnapshotOutput> env) {
         SnapshotId id = marker.id();
-        Cut cut = snapshots.cut(id);
+        LocalSnapshot cut = snapshots.cut(id);
         if (cut == null) {
-            if (snapshots.over(id) || snapshots.full() || id.initiator().equals(snapshots.self)) {
+            if (snapshots.hasEnded(id) || snapshots.full() || id.initiator().equals(snapshots.self)) {
                 snapshots.reject();
                 return;
             }
@@ -110,7 +110,7 @@ public final class ChandyLamportMachine implements Machine<SnapshotInput, Snapsh
             snapshots.claim(cut, id, marker.depth() + 1, env);
         }
         cut.marker(from);
-        Cut.Route route = cut.routes().get(id);
+        LocalSnapshot.Route route = cut.routes().get(id);
         if (route != null) {
             route.marker(from, marker.depth());
         }

@@ -28,7 +28,7 @@ public final class LaiYangMachine implements Machine<SnapshotInput, SnapshotOutp
     /** The largest epoch jump that is accepted. No honest process is further ahead. */
     private static final long EPOCHS_AHEAD_MAX = 1 << 20;
 
-    private final Snapshots snapshots;
+    private final SnapshotTracker snapshots;
     private long epoch;
     private boolean waiting;
 
@@ -40,7 +40,7 @@ public final class LaiYangMachine implements Machine<SnapshotInput, SnapshotOutp
      *     bytes
      */
     public LaiYangMachine(Bytes self, SnapshotConfig config, Supplier<Bytes> state) {
-        snapshots = new Snapshots(self, config, state);
+        snapshots = new SnapshotTracker(self, config, state);
     }
 
     /** Returns the number of messages dropped because they were invalid, exceeded a limit or had no route. */
@@ -57,7 +57,7 @@ public final class LaiYangMachine implements Machine<SnapshotInput, SnapshotOutp
     public void handle(SnapshotInput input, Env<? super SnapshotOutput> env) {
         switch (input) {
             case SnapshotInput.Received(Bytes from, SnapshotMessage message) -> {
-                Snapshots.Neighbour neighbour = snapshots.neighbours.get(from);
+                SnapshotTracker.Neighbour neighbour = snapshots.neighbours.get(from);
                 if (neighbour != null) {
                     received(from, neighbour, message, env);
                 } else {
@@ -106,8 +106,8 @@ public final class LaiYangMachine implements Machine<SnapshotInput, SnapshotOutp
     }
 
     private void begin(Env<? super SnapshotOutput> env) {
-        enter(epoch + 1, snapshots.self, snapshots.config.deadline().toMillis(), env);
-        Cut cut = snapshots.cut(key(epoch));
+        enterEpoch(epoch + 1, snapshots.self, snapshots.config.deadline().toMillis(), env);
+        LocalSnapshot cut = snapshots.cut(key(epoch));
         if (cut != null) {
             SnapshotId id = new SnapshotId(snapshots.self, epoch);
             snapshots.collect(id, cut, env);
@@ -120,7 +120,7 @@ public final class LaiYangMachine implements Machine<SnapshotInput, SnapshotOutp
     }
 
     private void send(Bytes to, Bytes payload, Env<? super SnapshotOutput> env) {
-        Snapshots.Neighbour neighbour = snapshots.neighbours.get(to);
+        SnapshotTracker.Neighbour neighbour = snapshots.neighbours.get(to);
         if (neighbour == null || payload.length() > snapshots.config.payloadBytesMax()) {
             snapshots.reject();
             return;
@@ -129,19 +129,19 @@ public final class LaiYangMachine implements Machine<SnapshotInput, SnapshotOutp
     }
 
     private void received(
-            Bytes from, Snapshots.Neighbour neighbour, SnapshotMessage message, Env<? super SnapshotOutput> env) {
+            Bytes from, SnapshotTracker.Neighbour neighbour, SnapshotMessage message, Env<? super SnapshotOutput> env) {
         long defaultMs = snapshots.config.deadline().toMillis();
         switch (message) {
-            case Hello(long theirs) -> enter(theirs, from, defaultMs, env);
-            case Carried(long theirs, long sequence, Bytes payload) -> {
+            case Hello(long remoteEpoch) -> enterEpoch(remoteEpoch, from, defaultMs, env);
+            case Carried(long remoteEpoch, long sequence, Bytes payload) -> {
                 // Enter the epoch before counting or delivering the message, because it was sent after the sender's
                 // cut.
-                if (!enter(theirs, from, defaultMs, env) || !neighbour.received.add(sequence)) {
+                if (!enterEpoch(remoteEpoch, from, defaultMs, env) || !neighbour.received.add(sequence)) {
                     snapshots.reject();
                     return;
                 }
-                for (Map.Entry<SnapshotId, Cut> each : snapshots.cuts()) {
-                    if (theirs < each.getKey().number()) {
+                for (Map.Entry<SnapshotId, LocalSnapshot> each : snapshots.cuts()) {
+                    if (remoteEpoch < each.getKey().number()) {
                         each.getValue().add(from, payload);
                     }
                 }
@@ -156,30 +156,30 @@ public final class LaiYangMachine implements Machine<SnapshotInput, SnapshotOutp
      * Records the state for an epoch that another process has started. Returns false if the epoch is implausibly far
      * ahead.
      */
-    private boolean enter(long theirs, Bytes from, long withinMs, Env<? super SnapshotOutput> env) {
-        if (theirs <= epoch) {
+    private boolean enterEpoch(long remoteEpoch, Bytes from, long withinMs, Env<? super SnapshotOutput> env) {
+        if (remoteEpoch <= epoch) {
             return true;
         }
-        if (theirs - epoch > EPOCHS_AHEAD_MAX) {
+        if (remoteEpoch - epoch > EPOCHS_AHEAD_MAX) {
             return false;
         }
-        for (long each = Math.max(epoch + 1, theirs - EPOCHS_BACK + 1); each <= theirs; each++) {
+        for (long each = Math.max(epoch + 1, remoteEpoch - EPOCHS_BACK + 1); each <= remoteEpoch; each++) {
             if (!snapshots.full()) {
                 snapshots.record(key(each), withinMs, env);
             }
         }
-        epoch = theirs;
-        env.out(new SnapshotOutput.Recorded(new SnapshotId(from, theirs), from));
+        epoch = remoteEpoch;
+        env.out(new SnapshotOutput.Recorded(new SnapshotId(from, remoteEpoch), from));
         return true;
     }
 
     private void marker(Bytes from, Marker marker, Env<? super SnapshotOutput> env) {
         SnapshotId id = marker.id();
-        if (!enter(id.number(), from, marker.withinMs(), env)) {
+        if (!enterEpoch(id.number(), from, marker.withinMs(), env)) {
             snapshots.reject();
             return;
         }
-        Cut cut = snapshots.cut(key(id.number()));
+        LocalSnapshot cut = snapshots.cut(key(id.number()));
         if (cut == null) {
             snapshots.reject();
             return;
@@ -190,13 +190,13 @@ public final class LaiYangMachine implements Machine<SnapshotInput, SnapshotOutp
                 return;
             }
             if (cut.routes().isEmpty()) {
-                cut.until(env.nowNs(), marker.withinMs());
+                cut.setDeadlines(env.nowNs(), marker.withinMs());
             }
             snapshots.claim(cut, id, marker.depth() + 1, env);
             cut.claimed();
         }
         cut.marker(from, marker.sent());
-        Cut.Route route = cut.routes().get(id);
+        LocalSnapshot.Route route = cut.routes().get(id);
         if (route != null) {
             route.marker(from, marker.depth());
         }

@@ -172,13 +172,13 @@ public final class SnapshotCodec {
             Status status = Status.values()[number(Status.values().length - 1)];
             boolean open = number(1) == 1;
             long count = number(Long.MAX_VALUE);
-            int kept = number(data.length - at);
-            if (kept > count) {
+            int stored = number(data.length - at);
+            if (stored > count) {
                 throw new IllegalArgumentException(
-                        "a channel lists " + kept + " messages, more than its count of " + count);
+                        "a channel lists " + stored + " messages, more than its count of " + count);
             }
-            List<Bytes> content = new ArrayList<>(kept);
-            for (int i = 0; i < kept; i++) {
+            List<Bytes> content = new ArrayList<>(stored);
+            for (int i = 0; i < stored; i++) {
                 content.add(bytes());
             }
             return new Channel(from, status, open, count, content);

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Collects the process records of one snapshot at its initiator. */
-final class Collecting {
+final class RecordCollector {
     private record Arrived(ProcessRecord process, int version, long afterNs) {}
 
     private final SnapshotId id;
@@ -18,13 +18,13 @@ final class Collecting {
     final long endsNs;
     private final TreeMap<Bytes, Arrived> arrived = new TreeMap<>();
 
-    Collecting(SnapshotId id, long startedNs, long endsNs) {
+    RecordCollector(SnapshotId id, long startedNs, long endsNs) {
         this.id = id;
         this.startedNs = startedNs;
         this.endsNs = endsNs;
     }
 
-    void take(ProcessRecord process, int version, long nowNs) {
+    void add(ProcessRecord process, int version, long nowNs) {
         Arrived before = arrived.get(process.name());
         if (before == null || before.version() < version) {
             arrived.put(process.name(), new Arrived(process, version, nowNs - startedNs));
@@ -36,7 +36,7 @@ final class Collecting {
      * lists the channel too. A neighbour that does not list it recorded its state before the channel opened, and its
      * updated record is in flight. Closed channels need no record.
      */
-    boolean settled() {
+    boolean isComplete() {
         for (Arrived each : arrived.values()) {
             for (Channel channel : each.process().incoming()) {
                 Arrived other = arrived.get(channel.from());

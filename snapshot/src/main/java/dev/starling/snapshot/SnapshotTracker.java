@@ -21,16 +21,16 @@ import org.jspecify.annotations.Nullable;
  * The logic that both snapshot algorithms share: it tracks the neighbours and the cuts in progress, and routes records
  * to the initiators.
  */
-final class Snapshots {
+final class SnapshotTracker {
     private static final int ENDED_MAX = 1024;
 
     /** The number of application messages sent to a neighbour, and the sequence numbers received from it. */
     static final class Neighbour {
         long sent;
-        final Arrivals received;
+        final ReceiveWindow received;
 
         Neighbour(int reorderedMax) {
-            received = new Arrivals(reorderedMax);
+            received = new ReceiveWindow(reorderedMax);
         }
     }
 
@@ -39,13 +39,13 @@ final class Snapshots {
     final TreeMap<Bytes, Neighbour> neighbours = new TreeMap<>();
     private final Supplier<Bytes> state;
     /** The cuts in progress. Chandy–Lamport keys them by snapshot id, and Lai–Yang by epoch with an empty initiator. */
-    private final Map<SnapshotId, Cut> cuts = new LinkedHashMap<>();
+    private final Map<SnapshotId, LocalSnapshot> cuts = new LinkedHashMap<>();
 
     private final Set<SnapshotId> ended = new LinkedHashSet<>();
-    private final Map<SnapshotId, Collecting> collecting = new LinkedHashMap<>();
+    private final Map<SnapshotId, RecordCollector> collecting = new LinkedHashMap<>();
     private long rejected;
 
-    Snapshots(Bytes self, SnapshotConfig config, Supplier<Bytes> state) {
+    SnapshotTracker(Bytes self, SnapshotConfig config, Supplier<Bytes> state) {
         if (self.isEmpty() || self.length() > SnapshotCodec.NAME_BYTES_MAX) {
             throw new IllegalArgumentException(
                     "a name must have 1 to " + SnapshotCodec.NAME_BYTES_MAX + " bytes, not " + self.length());
@@ -63,12 +63,12 @@ final class Snapshots {
         rejected++;
     }
 
-    Iterable<Map.Entry<SnapshotId, Cut>> cuts() {
+    Iterable<Map.Entry<SnapshotId, LocalSnapshot>> cuts() {
         return cuts.entrySet();
     }
 
     @Nullable
-    Cut cut(SnapshotId key) {
+    LocalSnapshot cut(SnapshotId key) {
         return cuts.get(key);
     }
 
@@ -76,7 +76,7 @@ final class Snapshots {
         return cuts.size() >= config.cutsMax();
     }
 
-    boolean over(SnapshotId key) {
+    boolean hasEnded(SnapshotId key) {
         return ended.contains(key);
     }
 
@@ -90,7 +90,7 @@ final class Snapshots {
     }
 
     /** Records the local state and starts to record all channels. */
-    Cut record(SnapshotId key, long withinMs, Env<?> env) {
+    LocalSnapshot record(SnapshotId key, long withinMs, Env<?> env) {
         Bytes now = state.get();
         if (now.length() > config.stateBytesMax()) {
             throw new IllegalStateException(
@@ -98,31 +98,31 @@ final class Snapshots {
         }
         Map<Bytes, Long> sent = new TreeMap<>();
         neighbours.forEach((peer, neighbour) -> sent.put(peer, neighbour.sent));
-        Cut cut = new Cut(now, sent, config.recordedBytesMax());
+        LocalSnapshot cut = new LocalSnapshot(now, sent, config.recordedBytesMax());
         neighbours.forEach((peer, neighbour) -> cut.record(peer, neighbour.received.count()));
-        cut.until(env.nowNs(), withinMs);
+        cut.setDeadlines(env.nowNs(), withinMs);
         cuts.put(key, cut);
         return cut;
     }
 
     /** Registers an initiator for a cut and sends its marker to all neighbours. */
-    void claim(Cut cut, SnapshotId id, int depth, Env<? super SnapshotOutput> env) {
-        cut.routes().put(id, new Cut.Route(depth));
+    void claim(LocalSnapshot cut, SnapshotId id, int depth, Env<? super SnapshotOutput> env) {
+        cut.routes().put(id, new LocalSnapshot.Route(depth));
         for (Bytes peer : neighbours.keySet()) {
-            mark(cut, id, peer, env);
+            sendMarker(cut, id, peer, env);
         }
     }
 
-    private void mark(Cut cut, SnapshotId id, Bytes peer, Env<? super SnapshotOutput> env) {
-        Cut.Route route = cut.routes().get(id);
+    private void sendMarker(LocalSnapshot cut, SnapshotId id, Bytes peer, Env<? super SnapshotOutput> env) {
+        LocalSnapshot.Route route = cut.routes().get(id);
         if (route != null) {
             long withinMs = Math.max(0, (cut.reportByNs - env.nowNs()) / 1_000_000);
             env.out(new SnapshotOutput.Send(peer, new Marker(id, route.depth, cut.sentBefore(peer), withinMs)));
         }
     }
 
-    void collect(SnapshotId id, Cut cut, Env<?> env) {
-        collecting.put(id, new Collecting(id, env.nowNs(), cut.forgetAtNs));
+    void collect(SnapshotId id, LocalSnapshot cut, Env<?> env) {
+        collecting.put(id, new RecordCollector(id, env.nowNs(), cut.forgetAtNs));
     }
 
     /** Adds a neighbour. Returns false if the limit is reached or the peer is already a neighbour. */
@@ -132,11 +132,11 @@ final class Snapshots {
             return false;
         }
         neighbours.put(peer, new Neighbour(config.reorderedMax()));
-        for (Cut cut : cuts.values()) {
+        for (LocalSnapshot cut : cuts.values()) {
             if (env.nowNs() < cut.reportByNs) {
                 // The marker must precede all other messages, or they would be received before the neighbour's cut.
                 cut.record(peer, 0);
-                cut.routes().keySet().forEach(id -> mark(cut, id, peer, env));
+                cut.routes().keySet().forEach(id -> sendMarker(cut, id, peer, env));
             }
         }
         return true;
@@ -144,9 +144,9 @@ final class Snapshots {
 
     void close(Bytes peer, Env<? super SnapshotOutput> env) {
         neighbours.remove(peer);
-        for (Cut cut : cuts.values()) {
+        for (LocalSnapshot cut : cuts.values()) {
             cut.closed(peer);
-            for (Map.Entry<SnapshotId, Cut.Route> each : cut.routes().entrySet()) {
+            for (Map.Entry<SnapshotId, LocalSnapshot.Route> each : cut.routes().entrySet()) {
                 if (each.getValue().closed(peer) && cut.version() > 0) {
                     send(cut, each.getKey(), cut.version(), env);
                 }
@@ -156,7 +156,7 @@ final class Snapshots {
 
     /** Sends the records that are due and ends the finished snapshots. It runs after every input. */
     void settle(Env<? super SnapshotOutput> env) {
-        for (Cut cut : cuts.values()) {
+        for (LocalSnapshot cut : cuts.values()) {
             if (cut.due()) {
                 int version = cut.nextVersion();
                 cut.routes().keySet().forEach(id -> send(cut, id, version, env));
@@ -166,18 +166,18 @@ final class Snapshots {
     }
 
     /** Sends the local record to one initiator. */
-    void send(Cut cut, SnapshotId id, int version, Env<? super SnapshotOutput> env) {
+    void send(LocalSnapshot cut, SnapshotId id, int version, Env<? super SnapshotOutput> env) {
         Report report = new Report(id, version, cut.result(self));
-        Collecting mine = collecting.get(id);
-        if (mine != null) {
-            mine.take(report.process(), version, env.nowNs());
+        RecordCollector collector = collecting.get(id);
+        if (collector != null) {
+            collector.add(report.process(), version, env.nowNs());
         } else {
             forward(cut, report, env);
         }
     }
 
-    private void forward(Cut cut, Report report, Env<? super SnapshotOutput> env) {
-        Cut.Route route = cut.routes().get(report.id());
+    private void forward(LocalSnapshot cut, Report report, Env<? super SnapshotOutput> env) {
+        LocalSnapshot.Route route = cut.routes().get(report.id());
         Optional<Bytes> next = route == null ? Optional.empty() : route.next();
         if (next.isPresent()) {
             env.out(new SnapshotOutput.Send(next.get(), report));
@@ -188,27 +188,27 @@ final class Snapshots {
 
     /** Handles another process's record, which is forwarded unless this process is the initiator. */
     void received(SnapshotId key, Report report, Env<? super SnapshotOutput> env) {
-        Cut cut = cuts.get(key);
-        Cut.Route route = cut == null ? null : cut.routes().get(report.id());
+        LocalSnapshot cut = cuts.get(key);
+        LocalSnapshot.Route route = cut == null ? null : cut.routes().get(report.id());
         boolean over = report.id().initiator().equals(self) && !collecting.containsKey(report.id());
         if (cut == null || route == null || report.process().name().equals(self)) {
             rejected++;
-        } else if (!over && route.pass(report.process().name(), report.version())) {
-            Collecting mine = collecting.get(report.id());
-            if (mine == null) {
+        } else if (!over && route.markForwarded(report.process().name(), report.version())) {
+            RecordCollector collector = collecting.get(report.id());
+            if (collector == null) {
                 forward(cut, report, env);
             } else {
-                mine.take(report.process(), report.version(), env.nowNs());
+                collector.add(report.process(), report.version(), env.nowNs());
             }
         }
     }
 
     void tick(Env<? super SnapshotOutput> env) {
-        Iterator<Map.Entry<SnapshotId, Cut>> each = cuts.entrySet().iterator();
+        Iterator<Map.Entry<SnapshotId, LocalSnapshot>> each = cuts.entrySet().iterator();
         while (each.hasNext()) {
-            Map.Entry<SnapshotId, Cut> next = each.next();
+            Map.Entry<SnapshotId, LocalSnapshot> next = each.next();
             if (env.nowNs() >= next.getValue().reportByNs) {
-                next.getValue().late();
+                next.getValue().markLate();
             }
             if (env.nowNs() >= next.getValue().forgetAtNs) {
                 each.remove();
@@ -225,17 +225,17 @@ final class Snapshots {
     }
 
     private void finish(Env<? super SnapshotOutput> env) {
-        List<Collecting> over = new ArrayList<>();
-        collecting.values().removeIf(each -> (each.settled() || env.nowNs() >= each.endsNs) && over.add(each));
+        List<RecordCollector> over = new ArrayList<>();
+        collecting.values().removeIf(each -> (each.isComplete() || env.nowNs() >= each.endsNs) && over.add(each));
         over.forEach(each -> env.out(new SnapshotOutput.Done(each.report(env.nowNs()))));
     }
 
     long deadlineNs() {
         long next = Env.NEVER;
-        for (Cut cut : cuts.values()) {
+        for (LocalSnapshot cut : cuts.values()) {
             next = Math.min(next, cut.complete() ? cut.forgetAtNs : cut.reportByNs);
         }
-        for (Collecting each : collecting.values()) {
+        for (RecordCollector each : collecting.values()) {
             next = Math.min(next, each.endsNs);
         }
         return next;

@@ -3,7 +3,7 @@ package dev.starling.snapshot;
 import java.util.TreeSet;
 
 /** The sequence numbers received on a channel. It counts each message once, regardless of duplicates and reordering. */
-final class Arrivals {
+final class ReceiveWindow {
     private final int beyondMax;
     private final TreeSet<Long> beyond = new TreeSet<>();
     private long upTo;
@@ -13,7 +13,7 @@ final class Arrivals {
      *
      * @param beyondMax the maximum number of messages that may arrive ahead of a missing one
      */
-    Arrivals(int beyondMax) {
+    ReceiveWindow(int beyondMax) {
         this.beyondMax = beyondMax;
     }
 

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The recording of one incoming channel: the messages that were in flight at the cut. */
-final class Recording {
+final class ChannelRecording {
     /** The number of messages received before the local cut. */
     private final long before;
 
@@ -17,7 +17,7 @@ final class Recording {
     private @Nullable Status ended;
     private boolean closed;
 
-    Recording(long before) {
+    ChannelRecording(long before) {
         this.before = before;
     }
 
@@ -28,11 +28,11 @@ final class Recording {
     /**
      * Counts a message that was sent before the sender's cut.
      *
-     * @param keep whether its payload fits within the limit and is stored
+     * @param store whether its payload fits within the limit and is stored
      */
-    void add(Bytes payload, boolean keep) {
+    void add(Bytes payload, boolean store) {
         after++;
-        if (keep) {
+        if (store) {
             content.add(payload);
         }
     }

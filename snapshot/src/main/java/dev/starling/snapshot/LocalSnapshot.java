@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * One process's part of a snapshot: its recorded state, its channel recordings, and the routes back to the initiators.
  */
-final class Cut {
+final class LocalSnapshot {
     /** The route to an initiator: the neighbours whose markers showed that they are closer to it than this process. */
     static final class Route {
         final int depth;
         private final TreeMap<Bytes, Integer> nearer = new TreeMap<>();
         /** The latest record version of each process that was forwarded on this route. */
-        private final Map<Bytes, Integer> passed = new TreeMap<>();
+        private final Map<Bytes, Integer> forwardedVersions = new TreeMap<>();
 
         private @Nullable Bytes last;
 
@@ -57,23 +57,23 @@ final class Cut {
         }
 
         /** Records a version, and returns whether it is newer than those forwarded before. */
-        boolean pass(Bytes process, int version) {
-            Integer before = passed.get(process);
+        boolean markForwarded(Bytes process, int version) {
+            Integer before = forwardedVersions.get(process);
             if (before != null && before >= version) {
                 return false;
             }
-            passed.put(process, version);
+            forwardedVersions.put(process, version);
             return true;
         }
     }
 
     private final Bytes state;
     private final Map<Bytes, Long> sentBefore;
-    private final int keptBytesMax;
-    private final TreeMap<Bytes, Recording> channels = new TreeMap<>();
+    private final int storedBytesMax;
+    private final TreeMap<Bytes, ChannelRecording> channels = new TreeMap<>();
     private final Map<Bytes, Long> expected = new TreeMap<>();
     private final Map<SnapshotId, Route> routes = new LinkedHashMap<>();
-    private int keptBytes;
+    private int storedBytes;
     private int version;
     private boolean reported;
     long reportByNs;
@@ -84,20 +84,20 @@ final class Cut {
      *
      * @param sentBefore the number of messages sent to each neighbour before the cut
      */
-    Cut(Bytes state, Map<Bytes, Long> sentBefore, int keptBytesMax) {
+    LocalSnapshot(Bytes state, Map<Bytes, Long> sentBefore, int storedBytesMax) {
         this.state = state;
         this.sentBefore = new TreeMap<>(sentBefore);
-        this.keptBytesMax = keptBytesMax;
+        this.storedBytesMax = storedBytesMax;
     }
 
     /** Sets the deadlines. The process forwards the records of others for a quarter longer than it records. */
-    void until(long nowNs, long withinMs) {
+    void setDeadlines(long nowNs, long withinMs) {
         reportByNs = nowNs + withinMs * 1_000_000;
         forgetAtNs = reportByNs + withinMs * 250_000 + 1;
     }
 
     void record(Bytes from, long receivedBefore) {
-        channels.putIfAbsent(from, new Recording(receivedBefore));
+        channels.putIfAbsent(from, new ChannelRecording(receivedBefore));
         reported = false;
     }
 
@@ -111,13 +111,13 @@ final class Cut {
 
     /** Records a message that was sent before the sender's cut. */
     void add(Bytes from, Bytes payload) {
-        Recording channel = channels.get(from);
+        ChannelRecording channel = channels.get(from);
         if (channel == null || !channel.open()) {
             return;
         }
-        boolean keep = keptBytes + payload.length() <= keptBytesMax;
-        keptBytes += keep ? payload.length() : 0;
-        channel.add(payload, keep);
+        boolean store = storedBytes + payload.length() <= storedBytesMax;
+        storedBytes += store ? payload.length() : 0;
+        channel.add(payload, store);
         Long sent = expected.get(from);
         if (sent != null && channel.hasAll(sent)) {
             channel.end(Status.COMPLETE);
@@ -131,7 +131,7 @@ final class Cut {
 
     /** Handles a marker on a reordering channel, with the number of messages sent before it. */
     void marker(Bytes from, long sent) {
-        Recording channel = channels.get(from);
+        ChannelRecording channel = channels.get(from);
         if (channel != null && channel.hasAll(sent)) {
             channel.end(Status.COMPLETE);
         } else {
@@ -140,7 +140,7 @@ final class Cut {
     }
 
     void closed(Bytes peer) {
-        Recording channel = channels.get(peer);
+        ChannelRecording channel = channels.get(peer);
         if (channel != null) {
             channel.close();
             reported = false;
@@ -149,19 +149,19 @@ final class Cut {
     }
 
     private void end(Bytes from, Status status) {
-        Recording channel = channels.get(from);
+        ChannelRecording channel = channels.get(from);
         if (channel != null) {
             channel.end(status);
         }
     }
 
     /** Marks all channels that are still being recorded as late when the deadline has passed. */
-    void late() {
+    void markLate() {
         channels.values().forEach(channel -> channel.end(Status.LATE));
     }
 
     boolean complete() {
-        return channels.values().stream().noneMatch(Recording::open);
+        return channels.values().stream().noneMatch(ChannelRecording::open);
     }
 
     /**
