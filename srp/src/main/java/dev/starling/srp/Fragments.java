@@ -46,7 +46,7 @@ final class Fragments {
      * @param metaJson a JSON object in ASCII, which is unused for a single packet
      * @throws IllegalArgumentException if the head does not fit into a packet
      */
-    static List<SrpPacket> cut(SrpPacket template, Bytes sealed, long tsMs, Bytes metaJson) {
+    static List<SrpPacket> split(SrpPacket template, Bytes sealed, long tsMs, Bytes metaJson) {
         if (sealed.length() <= BYTES_EACH) {
             return List.of(template.with()
                     .index(-1)
@@ -123,9 +123,9 @@ final class Fragments {
         if (!before.endsWith(added)) {
             return packet;
         }
-        String kept = before.substring(0, before.length() - added.length());
-        kept = kept.endsWith(",") ? kept.substring(0, kept.length() - 1) : kept;
-        Bytes message = Bytes.wrap((kept + text.substring(metaEnd)).getBytes(StandardCharsets.ISO_8859_1));
+        String stripped = before.substring(0, before.length() - added.length());
+        stripped = stripped.endsWith(",") ? stripped.substring(0, stripped.length() - 1) : stripped;
+        Bytes message = Bytes.wrap((stripped + text.substring(metaEnd)).getBytes(StandardCharsets.ISO_8859_1));
         return packet.packetId().equals(PacketIds.first(message))
                 ? packet.with().message(message).build()
                 : packet;
@@ -151,9 +151,9 @@ final class Fragments {
                 JsonToken token = parser.nextToken();
                 switch (name) {
                     case "meta" -> meta = token == JsonToken.START_OBJECT;
-                    case "size" -> size = whole(parser, token);
-                    case "indexes" -> indexes = whole(parser, token);
-                    case "ts" -> tsMs = whole(parser, token);
+                    case "size" -> size = nonNegativeInteger(parser, token);
+                    case "indexes" -> indexes = nonNegativeInteger(parser, token);
+                    case "ts" -> tsMs = nonNegativeInteger(parser, token);
                     default -> {}
                 }
                 parser.skipChildren();
@@ -164,12 +164,12 @@ final class Fragments {
         } catch (JacksonException malformed) {
             return null;
         }
-        boolean sound = meta && tsMs >= 0 && indexes >= 1 && indexes <= fragmentsMax && size >= 1;
-        return sound && size <= indexes * BYTES_EACH ? new Head(size, (int) indexes, tsMs) : null;
+        boolean valid = meta && tsMs >= 0 && indexes >= 1 && indexes <= fragmentsMax && size >= 1;
+        return valid && size <= indexes * BYTES_EACH ? new Head(size, (int) indexes, tsMs) : null;
     }
 
     /** Returns the current token as a non-negative integer of at most 16 digits, as JavaScript writes them, or −1. */
-    private static long whole(JsonParser parser, JsonToken token) {
+    private static long nonNegativeInteger(JsonParser parser, JsonToken token) {
         if (token != JsonToken.VALUE_NUMBER_INT || parser.getStringLength() > 16) {
             return -1;
         }

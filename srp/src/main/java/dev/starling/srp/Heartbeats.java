@@ -18,9 +18,9 @@ final class Heartbeats {
     static final Bytes BYE = Bytes.utf8("bye");
 
     private static final long SECOND = 1_000_000_000L;
-    private static final int LOOKS_A_TICK = 30;
+    private static final int CHECKS_PER_TICK = 30;
     /** The number of unanswered heartbeats after which a peer is dropped. */
-    private static final int GONE_AFTER = 5;
+    private static final int UNANSWERED_MAX = 5;
 
     private static final long RETRY_NS = 1_500_000_000L;
 
@@ -28,20 +28,20 @@ final class Heartbeats {
      * The number of packets sent to a silent peer before it is pinged. The next constant is how long sending continues
      * without a response.
      */
-    private static final int ASKED_AFTER = 128;
+    private static final int PING_AFTER_PACKETS = 128;
 
-    private static final long PATIENCE_NS = 2 * SECOND;
-    private static final long ASKED_AGAIN_NS = 40_000_000L;
+    private static final long RESPONSE_TIMEOUT_NS = 2 * SECOND;
+    private static final long PING_INTERVAL_NS = 40_000_000L;
 
     private final SrpContext context;
-    private final Contacts contacts;
-    private final Moves moves;
+    private final PingHandler pingHandler;
+    private final Moves migrations;
     private long nextNs = Env.NEVER;
 
-    Heartbeats(SrpContext context, Contacts contacts, Moves moves) {
+    Heartbeats(SrpContext context, PingHandler pingHandler, Moves migrations) {
         this.context = context;
-        this.contacts = contacts;
-        this.moves = moves;
+        this.pingHandler = pingHandler;
+        this.migrations = migrations;
     }
 
     void start() {
@@ -53,9 +53,9 @@ final class Heartbeats {
     }
 
     /** Sends a heartbeat with the current groups to the connected Starling peers. */
-    void tellGroups() {
+    void announceGroups() {
         if (context.ready()) {
-            context.peers.where(peer -> peer.direct() && peer.starling).forEach(this::ask);
+            context.peers.where(peer -> peer.direct() && peer.starling).forEach(this::sendHeartbeat);
         }
     }
 
@@ -63,9 +63,9 @@ final class Heartbeats {
      * Sends a heartbeat to all connected peers from the current address. Peers that observe a new address then also
      * send there.
      */
-    void tellWhere() {
+    void announceAddress() {
         if (context.ready()) {
-            context.peers.where(KnownPeer::direct).forEach(this::ask);
+            context.peers.where(KnownPeer::direct).forEach(this::sendHeartbeat);
         }
     }
 
@@ -75,31 +75,31 @@ final class Heartbeats {
         if (now < nextNs) {
             return false;
         }
-        nextNs = now + Math.max(SECOND, context.config.timers().keepalive() / LOOKS_A_TICK);
+        nextNs = now + Math.max(SECOND, context.config.timers().keepalive() / CHECKS_PER_TICK);
         context.expire();
-        contacts.expire();
+        pingHandler.expire();
         for (KnownPeer peer : context.peers.where(KnownPeer::connected)) {
             if (peer.direct()) {
-                beat(peer, now);
+                checkPeer(peer, now);
             } else if (!peer.heardSince(now - context.config.timers().peerExpiry())) {
-                contacts.drop(peer);
+                pingHandler.drop(peer);
             }
         }
         return true;
     }
 
-    private void beat(KnownPeer peer, long now) {
+    private void checkPeer(KnownPeer peer, long now) {
         Endpoint before = peer.endpoint;
-        if (moves.isDone(peer, now)) {
+        if (migrations.isDone(peer, now)) {
             abandon(before);
-            contacts.alive(peer, peer.provenNs);
+            pingHandler.alive(peer, peer.provenNs);
             context.emit(
                     new SrpEvent.Connected(peer.id, peer.endpoint, NatType.of(peer.natBits), SrpEvent.Path.DIRECT));
         }
         int missed = peer.unanswered;
         long expiry = context.config.timers().peerExpiry();
-        if (missed >= GONE_AFTER || !peer.heardSince(now - expiry) || now - peer.provenNs >= expiry) {
-            contacts.drop(peer);
+        if (missed >= UNANSWERED_MAX || !peer.heardSince(now - expiry) || now - peer.provenNs >= expiry) {
+            pingHandler.drop(peer);
             abandon(peer.endpoint);
             return;
         }
@@ -108,13 +108,13 @@ final class Heartbeats {
         boolean young = now - peer.directNs < 3 * context.config.timers().heartbeat();
         // A peer that chooses its feeders receives only packets that it has asked for, so it can always use the idle
         // period.
-        boolean calm = peer.starling && peer.heartbeatNs == 0 && !young && (peer.choosesFeeders || context.isCalm());
-        long period = peer.period(context.config.timers().heartbeat(), calm, context.selfId);
+        boolean idle = peer.starling && peer.heartbeatNs == 0 && !young && (peer.choosesFeeders || context.isIdle());
+        long period = peer.period(context.config.timers().heartbeat(), idle, context.selfId);
         boolean silent = now - peer.heardNs >= period || now - peer.sentNs >= period;
         // Datagrams can be spoofed, so even a busy peer must revalidate its address periodically.
-        boolean unproven = now - peer.provenNs >= expiry / (calm ? 2 : 4);
+        boolean unproven = now - peer.provenNs >= expiry / (idle ? 2 : 4);
         if (missed > 0 ? now - peer.beatNs >= RETRY_NS : silent || unproven) {
-            ask(peer);
+            sendHeartbeat(peer);
         }
     }
 
@@ -127,39 +127,39 @@ final class Heartbeats {
     }
 
     /** Sends a heartbeat to a peer. It is repeated until the peer responds or is dropped. */
-    void ask(KnownPeer peer) {
+    void sendHeartbeat(KnownPeer peer) {
         peer.beatNs = context.now();
-        contacts.memberships.forgetUntold(peer);
+        pingHandler.memberships.expireMemberships(peer);
         if (context.natBits == 0 || peer.natBits == 0) {
             // A reference peer without a NAT type would answer a plain ping with a pong that reference peers reject
             // (§16).
             context.send(
                     peer,
-                    contacts.connectionPing(contacts.expectPong(peer.endpoint, peer.socket, false)),
+                    pingHandler.connectionPing(pingHandler.expectPong(peer.endpoint, peer.socket, false)),
                     SendClass.CONTROL);
         } else {
-            ping(peer, contacts.expectPong(peer.endpoint, peer.socket, false), contacts.greetings.again(peer));
+            ping(peer, pingHandler.expectPong(peer.endpoint, peer.socket, false), pingHandler.extensions.forHeartbeat(peer));
         }
         peer.unanswered++;
     }
 
     /** Sends the pings that measure busy paths (§20). They do not count as heartbeats if they go unanswered. */
     void measure() {
-        for (Paces.Due due; (due = context.paces.nextPing(context.now())) != null; ) {
+        for (Paces.Due due; (due = context.congestion.nextPing(context.now())) != null; ) {
             KnownPeer peer = context.peers.at(due.to());
             if (peer == null || !peer.direct()) {
                 continue;
             }
-            String pingId = contacts.expectPong(peer, due.mark());
+            String pingId = pingHandler.expectPong(peer, due.mark());
             if (context.natBits == 0 || peer.natBits == 0) {
-                context.send(peer, contacts.connectionPing(pingId), SendClass.CONTROL);
+                context.send(peer, pingHandler.connectionPing(pingId), SendClass.CONTROL);
             } else {
-                ping(peer, pingId, contacts.greetings.counting());
+                ping(peer, pingId, pingHandler.extensions.forMeasurement());
             }
         }
     }
 
-    private void ping(KnownPeer peer, String pingId, Bytes greeting) {
+    private void ping(KnownPeer peer, String pingId, Bytes extension) {
         SrpBody.Ping body = new PingBuilder(context.selfId)
                 .natType(context.natBits)
                 .pingId(pingId)
@@ -168,9 +168,9 @@ final class Heartbeats {
                 .build();
         SrpPacket packet = context.control(SrpType.PING, body)
                 .clusterId(context.setup.clusterId())
-                .usr1(greeting)
-                .usr2(contacts.memberships.need(null))
-                .usr3(context.groupMarks())
+                .usr1(extension)
+                .usr2(pingHandler.memberships.need(null))
+                .usr3(context.groupFilter())
                 .usr4(context.mark())
                 .build();
         context.send(peer, packet, SendClass.CONTROL);
@@ -180,7 +180,7 @@ final class Heartbeats {
      * Announces the shutdown to the connected Starling peers, so that they stop sending to this peer and introducing
      * others to it.
      */
-    void farewell() {
+    void announceShutdown() {
         for (KnownPeer peer : context.peers.where(peer -> peer.direct() && peer.starling)) {
             SrpBody.Ping body = new PingBuilder(context.selfId)
                     .uptime(context.uptimeMs())
@@ -199,10 +199,10 @@ final class Heartbeats {
      * Handles a peer's shutdown announcement. Because it may be forged, traffic to the peer stops at once, but the peer
      * is dropped only if it misses a heartbeat.
      */
-    void leaving(KnownPeer peer) {
+    void onBye(KnownPeer peer) {
         if (peer.direct()) {
-            ask(peer);
-            peer.unanswered = GONE_AFTER - 1;
+            sendHeartbeat(peer);
+            peer.unanswered = UNANSWERED_MAX - 1;
         }
     }
 
@@ -215,25 +215,25 @@ final class Heartbeats {
             peer.unheardFromNs = peer.heardNs;
             peer.unheard = 0;
         }
-        if (peer.unheard < ASKED_AFTER) {
+        if (peer.unheard < PING_AFTER_PACKETS) {
             peer.unheard++;
             peer.wordAskedNs = context.now();
         }
-        if (peer.unheard == ASKED_AFTER && peer.beatNs <= context.now() - ASKED_AGAIN_NS) {
+        if (peer.unheard == PING_AFTER_PACKETS && peer.beatNs <= context.now() - PING_INTERVAL_NS) {
             // Responses may be lost in the relayed traffic itself, so ping often but count it as one unanswered
             // heartbeat.
             int unanswered = Math.max(1, peer.unanswered);
-            ask(peer);
+            sendHeartbeat(peer);
             peer.unanswered = unanswered;
         }
     }
 
     /** Returns whether packets may be sent to the peer, because it is alive and no response is overdue. */
-    boolean hears(KnownPeer peer) {
-        boolean owes = peer.elsewhere == null
-                && peer.unheard >= ASKED_AFTER
+    boolean isResponsive(KnownPeer peer) {
+        boolean overdue = peer.elsewhere == null
+                && peer.unheard >= PING_AFTER_PACKETS
                 && peer.heardNs <= peer.unheardFromNs
-                && context.now() - peer.wordAskedNs >= PATIENCE_NS;
-        return !owes && contacts.alive(peer);
+                && context.now() - peer.wordAskedNs >= RESPONSE_TIMEOUT_NS;
+        return !overdue && pingHandler.alive(peer);
     }
 }

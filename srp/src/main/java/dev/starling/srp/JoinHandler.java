@@ -55,15 +55,15 @@ final class JoinHandler {
     private static final int NEAR_JOINS = 2;
 
     /** A JOIN whose sender has a pending address challenge. */
-    private record Waiting(int socket, SrpPacket packet, SrpBody.Join join) {}
+    private record DeferredJoin(int socket, SrpPacket packet, SrpBody.Join join) {}
 
     private final SrpContext context;
-    private final Contacts contacts;
+    private final PingHandler pingHandler;
     private final Multicast multicast;
-    private final Traversal traversal;
-    private final Bootstraps bootstraps;
-    private final Introductions introductions;
-    private final ExpiringMap<Endpoint, Waiting> waiting;
+    private final NatTraversal traversal;
+    private final BootstrapDialer bootstraps;
+    private final Introducer intros;
+    private final ExpiringMap<Endpoint, DeferredJoin> waiting;
     private final RateTable<Bytes> rates;
     private int early = EARLY_NS.length;
     private long earlySinceNs;
@@ -74,13 +74,13 @@ final class JoinHandler {
     private int unchangedTicks;
 
     JoinHandler(
-            SrpContext context, Contacts contacts, Multicast multicast, Traversal traversal, Bootstraps bootstraps) {
+            SrpContext context, PingHandler pingHandler, Multicast multicast, NatTraversal traversal, BootstrapDialer bootstraps) {
         this.bootstraps = bootstraps;
         this.context = context;
-        this.contacts = contacts;
+        this.pingHandler = pingHandler;
         this.multicast = multicast;
         this.traversal = traversal;
-        introductions = new Introductions(context, contacts);
+        intros = new Introducer(context, pingHandler);
         waiting = new ExpiringMap<>(Math.max(WAITING, context.config.limits().peers()));
         rates = RateTable.perSecond(
                 JOINS_PER_SECOND, JOINS_AT_ONCE, context.config.limits().peers());
@@ -99,7 +99,7 @@ final class JoinHandler {
     }
 
     /** Schedules a series of early JOINs, for example after the NAT type was detected or a group was joined. */
-    void soon() {
+    void scheduleEarlyJoins() {
         early = 0;
         // A random phase desynchronizes peers that start together.
         tick = context.random().nextInt(SETTLED_TICKS);
@@ -130,12 +130,12 @@ final class JoinHandler {
         int every = settled ? SETTLED_TICKS : neighbours > 0 && unchangedTicks == UNCHANGED_TICKS ? 2 : 1;
         boolean full = context.peers.neighbours() >= context.config.limits().degree();
         for (ClusterKeys keys : context.groups.keys()) {
-            boolean seeks = contacts.memberships.seeks(Groups.idOf(keys));
+            boolean seeks = pingHandler.memberships.seeks(JoinedGroups.idOf(keys));
             boolean first = isEarly && early <= NEAR_JOINS;
             // Relay JOINs rarely, because a group may stay small and later members search on their own.
             boolean near = !seeksNone() && (isEarly ? first : settled && tick % FAR_TICKS != 0);
             if (isEarly ? first || seeks || !full : tick % every == 0) {
-                join(keys, !seeks ? Introductions.ENOUGH : near ? Introductions.NEAR : SrpPacket.UNSET);
+                join(keys, !seeks ? Introducer.ENOUGH : near ? Introducer.NEAR : SrpPacket.UNSET);
             }
         }
         nextNs = early < EARLY_NS.length
@@ -147,7 +147,7 @@ final class JoinHandler {
     void expire() {
         waiting.expire(context.now());
         rates.expire(context.now());
-        introductions.expire();
+        intros.expire();
     }
 
     /** Returns whether this peer connects only to configured peers and to peers that initiate the connection. */
@@ -173,7 +173,7 @@ final class JoinHandler {
                 .clusterId(keys.clusterId())
                 .subclusterId(keys.subclusterId())
                 .usr1(reach)
-                .usr2(contacts.memberships.need(Groups.idOf(keys)))
+                .usr2(pingHandler.memberships.need(JoinedGroups.idOf(keys)))
                 .usr4(context.mark())
                 .build();
         context.seenPackets.remember(
@@ -212,7 +212,7 @@ final class JoinHandler {
         } else if (rates.take(sender.id, 1, context.now())) {
             context.seenPackets.remember(
                     seen, context.now() + 2 * context.config.timers().keepalive());
-            take(packet, join, sender);
+            process(packet, join, sender);
         } else {
             context.reject(SrpRejection.RATE, "joins of " + from);
         }
@@ -228,42 +228,42 @@ final class JoinHandler {
             context.reject(SrpRejection.UNSOLICITED, "join relayed by an unconnected peer");
             return;
         }
-        waiting.put(from, new Waiting(socket, packet, join), context.now() + WAITING_NS);
-        contacts.challenge(from, socket);
+        waiting.put(from, new DeferredJoin(socket, packet, join), context.now() + WAITING_NS);
+        pingHandler.challenge(from, socket);
     }
 
     /** Processes the deferred JOIN of a peer whose address is now validated. */
     void connected(KnownPeer peer) {
-        Waiting held = waiting.remove(peer.endpoint, context.now());
+        DeferredJoin held = waiting.remove(peer.endpoint, context.now());
         if (held != null) {
             onJoin(held.socket(), peer.endpoint, held.packet(), held.join());
         }
     }
 
     /** Introduces a peer that has no slot here to other peers. */
-    void outplaced(KnownPeer peer) {
-        introductions.outplaced(peer);
+    void onDisplaced(KnownPeer peer) {
+        intros.onDisplaced(peer);
     }
 
-    private void take(SrpPacket packet, SrpBody.Join join, KnownPeer sender) {
-        GroupId group = Groups.idOf(packet);
+    private void process(SrpPacket packet, SrpBody.Join join, KnownPeer sender) {
+        GroupId group = JoinedGroups.idOf(packet);
         KnownPeer requester = context.peers.get(join.requesterPeerId());
         // A rendezvous reply names the group of the peer that it replies to.
         if (requester != null
                 && join.rendezvousRequesterPeerId() == null
                 && (requester == sender || context.groups.joined(group))) {
-            contacts.memberships.announced(requester, group);
+            pingHandler.memberships.announced(requester, group);
         }
         if (context.groups.joined(group)) {
             context.emit(new SrpEvent.Joined(packet.clusterId(), packet.subclusterId(), join.requesterPeerId()));
         }
-        if (!credible(packet, join, sender)) {
+        if (!hasValidRendezvous(packet, join, sender)) {
             return;
         }
         replyToRendezvous(packet, join);
         boolean far =
-                !packet.usr1().equals(Introductions.NEAR) && !packet.usr1().equals(Introductions.ENOUGH);
-        if (introduce(packet, join, sender) && speaksForItself(packet, join, sender) && far) {
+                !packet.usr1().equals(Introducer.NEAR) && !packet.usr1().equals(Introducer.ENOUGH);
+        if (introduce(packet, join, sender) && announcesOwnAddress(packet, join, sender) && far) {
             relay(packet, join, sender.endpoint);
         }
     }
@@ -272,7 +272,7 @@ final class JoinHandler {
      * Returns whether a JOIN has no rendezvous or an acceptable one. The relay that added the rendezvous must have
      * named its own address.
      */
-    private boolean credible(SrpPacket packet, SrpBody.Join join, KnownPeer sender) {
+    private boolean hasValidRendezvous(SrpPacket packet, SrpBody.Join join, KnownPeer sender) {
         IpAddress address = join.rendezvousAddress();
         Integer port = join.rendezvousPort();
         if (address == null || port == null) {
@@ -286,7 +286,7 @@ final class JoinHandler {
     }
 
     /** Returns whether a joiner announces its validated address. This cannot be checked for a relayed JOIN. */
-    private boolean speaksForItself(SrpPacket packet, SrpBody.Join join, KnownPeer sender) {
+    private boolean announcesOwnAddress(SrpPacket packet, SrpBody.Join join, KnownPeer sender) {
         if (packet.hops() > 1 || join.address().equals(sender.endpoint.ip())) {
             return true;
         }
@@ -346,7 +346,7 @@ final class JoinHandler {
      * reference peer accepts any peer of its cluster.
      */
     private boolean isWanted(SrpPacket join) {
-        return (SrpContext.marked(join) && context.peers.neighbours() >= SETTLED_DEGREE)
+        return (SrpContext.isFromStarling(join) && context.peers.neighbours() >= SETTLED_DEGREE)
                 ? context.groups.joined(join)
                 : context.groups.inCluster(join.clusterId());
     }
@@ -359,13 +359,13 @@ final class JoinHandler {
                 && join.rendezvousPeerId().equals(context.selfId)) {
             KnownPeer requester = context.peers.get(wanted);
             if (requester != null && requester.direct()) {
-                introductions.pair(packet, join, sender, requester);
+                intros.pair(packet, join, sender, requester);
             }
             return false;
         }
         // Beyond the first hop the sender is not the joiner, so the joiner's address is not validated.
         if (packet.hops() <= Math.min(1, context.config.relay().joinIntroHops())) {
-            introductions.toSome(packet, join, sender);
+            intros.introduceToSome(packet, join, sender);
         }
         return true;
     }
@@ -373,14 +373,14 @@ final class JoinHandler {
     private void relay(SrpPacket packet, SrpBody.Join join, Endpoint from) {
         if (packet.hops()
                 >= Math.min(SrpContext.HOPS_MAX, context.config.relay().joinRelayHops())) {
-            tellFewMembers(packet, join, from);
+            forwardToSmallGroup(packet, join, from);
             return;
         }
-        if (introductions.areScarce()) {
+        if (intros.isRationed()) {
             context.reject(SrpRejection.RATE, "joins to relay");
             // At the first hop, the JOIN has no rendezvous yet to which the members could reply.
             if (packet.hops() > 1) {
-                tellFewMembers(packet, join, from);
+                forwardToSmallGroup(packet, join, from);
             }
             return;
         }
@@ -410,16 +410,16 @@ final class JoinHandler {
      * Forwards a JOIN that has reached its hop limit to the known members of a small group, which it would otherwise
      * miss in a large network. Members of large groups find each other without this.
      */
-    private void tellFewMembers(SrpPacket packet, SrpBody.Join join, Endpoint from) {
-        GroupId group = Groups.idOf(packet);
+    private void forwardToSmallGroup(SrpPacket packet, SrpBody.Join join, Endpoint from) {
+        GroupId group = JoinedGroups.idOf(packet);
         if (packet.hops() < SrpContext.HOPS_MAX
                 && !context.groups.joined(group)
-                && context.peers.countIn(group) <= Memberships.COMPANIONS) {
+                && context.peers.countIn(group) <= GroupMembership.MEMBERS_WANTED) {
             List<KnownPeer> members = context.peers.drawFrom(
                     group,
-                    Memberships.COMPANIONS,
+                    GroupMembership.MEMBERS_WANTED,
                     context.random(),
-                    peer -> contacts.alive(peer)
+                    peer -> pingHandler.alive(peer)
                             && !peer.endpoint.equals(from)
                             && !peer.id.equals(join.requesterPeerId()));
             multicast.sendTo(packet, members);
@@ -455,17 +455,17 @@ final class JoinHandler {
         if (!context.dialable(to, from)) {
             return;
         }
-        bootstraps.heard(intro.requesterPeerId(), to, intro.natType(), from);
+        bootstraps.recordAddress(intro.requesterPeerId(), to, intro.natType(), from);
         KnownPeer known = context.peers.get(intro.requesterPeerId());
         if ((known != null && known.direct()) || traversal.attempting(intro.requesterPeerId())) {
             return;
         }
-        GroupId group = Groups.idOf(packet);
+        GroupId group = JoinedGroups.idOf(packet);
         boolean companion =
-                !seeksNone() && Introductions.together(packet, intro, introducer) && contacts.memberships.seeks(group);
-        int wanted = !seeksNone() && contacts.memberships.needed(packet)
+                !seeksNone() && Introducer.isSameGroup(packet, intro, introducer) && pingHandler.memberships.seeks(group);
+        int wanted = !seeksNone() && pingHandler.memberships.needed(packet)
                 ? 2 * context.config.limits().degreeMax()
-                : context.config.limits().degree() + (companion ? Memberships.COMPANIONS : 0);
+                : context.config.limits().degree() + (companion ? GroupMembership.MEMBERS_WANTED : 0);
         if (context.peers.neighbours() >= wanted) {
             context.reject(SrpRejection.ENOUGH_PEERS, "degree");
             return;

@@ -30,7 +30,7 @@ final class Multicast {
      * The peers that receive the local fragmented message currently being sent without having chosen this peer as a
      * feeder.
      */
-    private List<KnownPeer> unasked = List.of();
+    private List<KnownPeer> extraTargets = List.of();
 
     Multicast(SrpContext context, Heartbeats heartbeats, Feeds feeds) {
         this.feeds = feeds;
@@ -72,7 +72,7 @@ final class Multicast {
      * Sends a message to some random peers, leaving out those that recover missing packets by comparing caches with
      * this peer.
      */
-    void atRandom(SrpPacket packet) {
+    void sendToRandomPeers(SrpPacket packet) {
         if (!feeds.chooses() || context.peers.anyUnchoosing()) {
             List<KnownPeer> chosen = targets(packet, List.of(), List.of());
             chosen.removeIf(peer -> peer.choosesFeeders && feeds.chooses());
@@ -88,12 +88,12 @@ final class Multicast {
     List<KnownPeer> firstTargets(SrpPacket packet) {
         List<KnownPeer> chosen = fed(null);
         boolean same = packet.index() > 0
-                && !(chosen.isEmpty() && unasked.isEmpty())
-                && unasked.stream().allMatch(heartbeats::hears);
+                && !(chosen.isEmpty() && extraTargets.isEmpty())
+                && extraTargets.stream().allMatch(heartbeats::isResponsive);
         if (same) {
-            unasked.stream().filter(peer -> !chosen.contains(peer)).forEach(chosen::add);
+            extraTargets.stream().filter(peer -> !chosen.contains(peer)).forEach(chosen::add);
         }
-        int asked = chosen.size();
+        int subscriberCount = chosen.size();
         int enough = context.config.relay().fanout() + 2;
         for (KnownPeer peer : targets(packet, List.of(), List.of())) {
             boolean wanted = !peer.choosesFeeders || (!same && (peer.indexed || chosen.size() < enough));
@@ -102,8 +102,8 @@ final class Multicast {
             }
         }
         if (packet.index() >= 0 && !same) {
-            unasked = chosen.stream()
-                    .skip(asked)
+            extraTargets = chosen.stream()
+                    .skip(subscriberCount)
                     .filter(peer -> peer.choosesFeeders)
                     .toList();
         }
@@ -113,7 +113,7 @@ final class Multicast {
     private List<KnownPeer> fed(@Nullable Endpoint except) {
         List<KnownPeer> chosen = new ArrayList<>();
         for (KnownPeer peer : feeds.fed()) {
-            if (peer.choosesFeeders && !peer.endpoint.equals(except) && heartbeats.hears(peer)) {
+            if (peer.choosesFeeders && !peer.endpoint.equals(except) && heartbeats.isResponsive(peer)) {
                 chosen.add(peer);
             }
         }
@@ -159,26 +159,26 @@ final class Multicast {
      * every packet sets the rate. For a slower peer the packets wait in the queue, and it eventually gets them from
      * others.
      */
-    boolean hasRoom(SendClass as) {
+    boolean hasCapacity(SendClass sendClass) {
         List<KnownPeer> steady = fed(null);
-        if (as == SendClass.FRAGMENT) {
-            unasked.stream().filter(heartbeats::hears).forEach(steady::add);
+        if (sendClass == SendClass.FRAGMENT) {
+            extraTargets.stream().filter(heartbeats::isResponsive).forEach(steady::add);
         }
-        return steady.stream().anyMatch(peer -> !context.isBacklogged(peer, as))
-                || context.peers.anyDirect(peer -> (steady.isEmpty() || isDrawnAnew(peer, as))
-                        && heartbeats.hears(peer)
-                        && !context.isBacklogged(peer, as));
+        return steady.stream().anyMatch(peer -> !context.isBacklogged(peer, sendClass))
+                || context.peers.anyDirect(peer -> (steady.isEmpty() || isDrawnPerPacket(peer, sendClass))
+                        && heartbeats.isResponsive(peer)
+                        && !context.isBacklogged(peer, sendClass));
     }
 
-    private static boolean isDrawnAnew(KnownPeer peer, SendClass as) {
-        return !peer.choosesFeeders || (peer.indexed && as == SendClass.PUBLISH);
+    private static boolean isDrawnPerPacket(KnownPeer peer, SendClass sendClass) {
+        return !peer.choosesFeeders || (peer.indexed && sendClass == SendClass.PUBLISH);
     }
 
     /** Draws the random targets for the next copy of a packet. Each call draws independently. */
     private List<KnownPeer> targets(SrpPacket packet, Collection<Endpoint> ignore, Collection<Bytes> except) {
         SrpConfig.Relay relay = context.config.relay();
         Predicate<KnownPeer> eligible =
-                peer -> heartbeats.hears(peer) && !ignore.contains(peer.endpoint) && !except.contains(peer.id);
+                peer -> heartbeats.isResponsive(peer) && !ignore.contains(peer.endpoint) && !except.contains(peer.id);
         List<KnownPeer> chosen = new ArrayList<>(context.peers.draw(relay.fanout(), context.random(), eligible));
         Predicate<KnownPeer> other = peer -> eligible.test(peer) && !chosen.contains(peer);
         if (relay.indexed() && chosen.stream().noneMatch(peer -> peer.indexed)) {
@@ -186,9 +186,9 @@ final class Multicast {
         }
         if (relay.sameCluster()) {
             List<KnownPeer> same = context.setup.indexed() && packet.type() == SrpType.PUBLISH
-                    ? lonelyFirst(context.peers.drawFrom(
-                            Groups.idOf(packet), CANDIDATES * MEMBERS_OF_INDEXED, context.random(), other))
-                    : context.peers.drawFrom(Groups.idOf(packet), 1, context.random(), other);
+                    ? preferFewConnections(context.peers.drawFrom(
+                            JoinedGroups.idOf(packet), CANDIDATES * MEMBERS_OF_INDEXED, context.random(), other))
+                    : context.peers.drawFrom(JoinedGroups.idOf(packet), 1, context.random(), other);
             chosen.addAll(
                     same.isEmpty()
                             ? context.peers.draw(
@@ -202,7 +202,7 @@ final class Multicast {
      * Returns a limited number of members, preferring those with few connections. These would otherwise get a message
      * late, while the others also get it from each other.
      */
-    private static List<KnownPeer> lonelyFirst(List<KnownPeer> members) {
+    private static List<KnownPeer> preferFewConnections(List<KnownPeer> members) {
         members.sort(Comparator.comparing(peer -> !peer.lonely));
         return members.size() > MEMBERS_OF_INDEXED ? members.subList(0, MEMBERS_OF_INDEXED) : members;
     }

@@ -46,14 +46,14 @@ final class PacketIds {
     static Verdict verify(SrpPacket packet, @Nullable Bytes predecessorId) {
         return switch (packet.type()) {
             case PING, PONG, INTRO, SYNC -> verdict(isControl(packet));
-            case JOIN -> isControl(packet) ? Verdict.VALID : filledIn(packet);
-            case PUBLISH, STREAM -> chained(packet, predecessorId);
-            case QUERY -> isAnswer(packet) ? answered(packet, predecessorId) : verdict(isControl(packet));
+            case JOIN -> isControl(packet) ? Verdict.VALID : verifyRelayedJoin(packet);
+            case PUBLISH, STREAM -> verifyChained(packet, predecessorId);
+            case QUERY -> isResponse(packet) ? verifyResponse(packet, predecessorId) : verdict(isControl(packet));
         };
     }
 
     /** Verifies a JOIN to which the first public relay has added a rendezvous without changing the id. */
-    private static Verdict filledIn(SrpPacket join) {
+    private static Verdict verifyRelayedJoin(SrpPacket join) {
         Bytes id = join.packetId();
         return switch (JoinText.original(
                 join.message(), text -> id.equals(control(join.previousId(), text, join.nextId())))) {
@@ -64,7 +64,7 @@ final class PacketIds {
     }
 
     /** Returns whether a QUERY is a response. Any other value of {@code usr4} makes it a request. */
-    static boolean isAnswer(SrpPacket query) {
+    static boolean isResponse(SrpPacket query) {
         return query.usr4().equals(ANSWER);
     }
 
@@ -72,12 +72,12 @@ final class PacketIds {
      * Verifies a QUERY response. Its id is computed like a PUBLISH id if the application set it, and like a control
      * packet's if the encoder did.
      */
-    private static Verdict answered(SrpPacket packet, @Nullable Bytes predecessorId) {
-        Verdict verdict = chained(packet, predecessorId);
+    private static Verdict verifyResponse(SrpPacket packet, @Nullable Bytes predecessorId) {
+        Verdict verdict = verifyChained(packet, predecessorId);
         return verdict != Verdict.VALID && isControl(packet) ? Verdict.VALID : verdict;
     }
 
-    private static Verdict chained(SrpPacket packet, @Nullable Bytes predecessorId) {
+    private static Verdict verifyChained(SrpPacket packet, @Nullable Bytes predecessorId) {
         int index = packet.index();
         if (index < -1) {
             return Verdict.INVALID;

@@ -23,28 +23,28 @@ import org.jspecify.annotations.Nullable;
  * the original (§2 S).
  */
 final class PublishHandler {
-    private static final int GATE_TICKS = 6;
+    private static final int SEEN_TICKS = 6;
     /**
      * The time for which the id of a removed packet is remembered to prevent replays. By then all other copies have
      * expired (§16).
      */
-    private static final long FORGOTTEN_NS = Lifetime.MAX_MS * 1_000_000L;
+    private static final long REPLAY_GUARD_NS = Lifetime.MAX_MS * 1_000_000L;
 
     /**
      * The sender under which all unvalidated addresses share a single cache quota, because source addresses are easy to
      * spoof.
      */
-    private static final IpAddress STRANGERS = IpAddress.ANY;
+    private static final IpAddress UNVALIDATED_SENDERS = IpAddress.ANY;
 
     /** The callbacks for incoming packets. */
     interface Listener {
         void accepted(SrpPacket packet, Origin origin);
 
         /** Reports a duplicate of a known packet. */
-        void again(SrpPacket packet, Origin origin);
+        void duplicate(SrpPacket packet, Origin origin);
 
         /** Reports a fragment that was buffered because its predecessor is missing. */
-        void penned(SrpPacket packet, Origin origin);
+        void buffered(SrpPacket packet, Origin origin);
     }
 
     /**
@@ -56,21 +56,21 @@ final class PublishHandler {
     private final SrpContext context;
     private final Multicast multicast;
     private final Listener listener;
-    private final Chains chains;
-    private final Openings openings;
+    private final FragmentChains chains;
+    private final DeliveryQueue deliveries;
     /** The restored packets that have not been read and must still be delivered. The set is never iterated. */
     private Set<Bytes> unread = Set.of();
     /** The unread packets whose group has not been joined yet. */
-    private final Set<Bytes> owed = new HashSet<>(0);
+    private final Set<Bytes> undelivered = new HashSet<>(0);
 
     private long restoredOwnUntilNs = Env.NEVER;
 
-    PublishHandler(SrpContext context, Multicast multicast, Openings openings, Listener listener) {
-        this.openings = openings;
+    PublishHandler(SrpContext context, Multicast multicast, DeliveryQueue deliveries, Listener listener) {
+        this.deliveries = deliveries;
         this.context = context;
         this.multicast = multicast;
         this.listener = listener;
-        chains = new Chains(context.config.limits().fragments(), context.cache);
+        chains = new FragmentChains(context.config.limits().fragments(), context.cache);
     }
 
     /** Returns whether the packet is cached or was seen so recently that it is not wanted again. */
@@ -95,22 +95,22 @@ final class PublishHandler {
     }
 
     /** Returns whether the fragment after this packet is buffered. */
-    boolean pensNext(SrpPacket packet) {
-        return packet.index() >= 0 && chains.pens(packet, packet.index() + 1, context.now());
+    boolean isNextBuffered(SrpPacket packet) {
+        return packet.index() >= 0 && chains.isBuffered(packet, packet.index() + 1, context.now());
     }
 
     void onPublish(SrpPacket received, Origin origin) {
         if (knows(received.packetId())) {
             context.reject(SrpRejection.DUPLICATE);
-            listener.again(received, origin);
+            listener.duplicate(received, origin);
             return;
         }
         SrpPacket packet = Fragments.original(received);
         switch (chains.verify(packet, context.now())) {
             case INVALID -> context.reject(SrpRejection.BAD_ID, "publish");
             case UNKNOWN -> {
-                if (chains.pen(packet, origin, context.now())) {
-                    listener.penned(packet, origin);
+                if (chains.buffer(packet, origin, context.now())) {
+                    listener.buffered(packet, origin);
                 } else {
                     context.reject(SrpRejection.PEN_FULL);
                 }
@@ -126,7 +126,7 @@ final class PublishHandler {
         while (true) {
             accept(current, from);
             Bytes head = current.index() > 0 ? current.previousId() : current.packetId();
-            Chains.Penned<Origin> next =
+            FragmentChains.PendingFragment<Origin> next =
                     current.index() < 0 ? null : chains.release(head, current.index() + 1, context.now());
             if (next == null) {
                 return;
@@ -135,7 +135,7 @@ final class PublishHandler {
                 context.reject(SrpRejection.BAD_ID, "fragment");
                 return;
             }
-            SrpPacket aged = left(next.packet(), Lifetime.aged(next.packet().ttlMs(), context.now() - next.sinceNs()));
+            SrpPacket aged = withRemainingTtl(next.packet(), Lifetime.aged(next.packet().ttlMs(), context.now() - next.sinceNs()));
             if (aged == null) {
                 return;
             }
@@ -163,16 +163,16 @@ final class PublishHandler {
     void store(SrpPacket packet, @Nullable Endpoint from) {
         context.seenPackets.remember(
                 packet.packetId(),
-                context.now() + GATE_TICKS * context.config.timers().keepalive());
+                context.now() + SEEN_TICKS * context.config.timers().keepalive());
         if (context.now() >= restoredOwnUntilNs) {
             restoredOwnUntilNs = Env.NEVER;
             // The spared packets may include own and unread messages of a group that a later run joins.
             long spared = context.setup.indexed() ? 0 : context.config.limits().cacheBytes() / 2;
-            context.cache.markForeign(kept -> !context.groups.joined(kept), spared);
+            context.cache.markForeign(cached -> !context.groups.joined(cached), spared);
         }
         boolean own = from == null || context.groups.joined(packet);
         IpAddress sender =
-                from == null ? null : context.budget.isValidated(from, context.now()) ? from.ip() : STRANGERS;
+                from == null ? null : context.budget.isValidated(from, context.now()) ? from.ip() : UNVALIDATED_SENDERS;
         PacketCache.Outcome outcome = context.cache.insert(packet, context.now(), own, sender, context.random());
         if (packet.index() > 0) {
             chains.add(packet, context.now());
@@ -183,8 +183,8 @@ final class PublishHandler {
                 context.emit(new SrpEvent.Stored(packet, from));
                 if (!evicted.isEmpty()) {
                     // Otherwise a replay of an evicted packet would be delivered again (§16).
-                    evicted.forEach(id -> context.seenPackets.remember(id, context.now() + FORGOTTEN_NS));
-                    evicted.forEach(id -> context.evictions.add(id, context.now() + FORGOTTEN_NS));
+                    evicted.forEach(id -> context.seenPackets.remember(id, context.now() + REPLAY_GUARD_NS));
+                    evicted.forEach(id -> context.evictions.add(id, context.now() + REPLAY_GUARD_NS));
                     context.emit(new SrpEvent.Removed(evicted));
                 }
             }
@@ -194,18 +194,18 @@ final class PublishHandler {
         }
     }
 
-    private static @Nullable SrpPacket left(SrpPacket packet, long ttlMs) {
+    private static @Nullable SrpPacket withRemainingTtl(SrpPacket packet, long ttlMs) {
         return SrpPacketFields.INSTANCE.left(packet, ttlMs);
     }
 
     /** Verifies and caches the packets of the previous run, without delivering or relaying them. */
     void restore(List<SrpPacket> packets) {
         List<SrpPacket> ordered = new ArrayList<>();
-        List<Bytes> over = new ArrayList<>();
+        List<Bytes> discarded = new ArrayList<>();
         for (SrpPacket stored : packets) {
-            SrpPacket packet = left(stored, Lifetime.restored(stored.ttlMs(), context.epochMs()));
+            SrpPacket packet = withRemainingTtl(stored, Lifetime.restored(stored.ttlMs(), context.epochMs()));
             if (packet == null) {
-                over.add(stored.packetId());
+                discarded.add(stored.packetId());
             } else {
                 ordered.add(packet);
             }
@@ -215,12 +215,12 @@ final class PublishHandler {
             restoredOwnUntilNs = context.now() + (context.setup.indexed() ? 0 : REJOIN_NS);
         }
         // Sort by message with each head before its fragments, so that only the oldest messages are evicted.
-        Map<Bytes, Integer> places = new HashMap<>();
+        Map<Bytes, Integer> positions = new HashMap<>();
         ordered.stream()
                 .filter(packet -> packet.index() <= 0)
-                .forEach(packet -> places.putIfAbsent(packet.packetId(), places.size()));
+                .forEach(packet -> positions.putIfAbsent(packet.packetId(), positions.size()));
         ordered.sort(Comparator.<SrpPacket>comparingInt(
-                        packet -> places.getOrDefault(packet.index() > 0 ? packet.previousId() : packet.packetId(), -1))
+                        packet -> positions.getOrDefault(packet.index() > 0 ? packet.previousId() : packet.packetId(), -1))
                 .thenComparingInt(SrpPacket::index));
         for (SrpPacket packet : ordered) {
             if (packet.type() != SrpType.PUBLISH || context.cache.get(packet.packetId()) != null) {
@@ -234,13 +234,13 @@ final class PublishHandler {
                 }
             } else if (verdict == PacketIds.Verdict.UNKNOWN) {
                 context.reject(SrpRejection.BAD_COMPOSITION, "restored fragment without the one before it");
-                over.add(packet.packetId());
+                discarded.add(packet.packetId());
             } else {
                 context.reject(SrpRejection.BAD_ID, "restored");
             }
         }
-        if (!over.isEmpty()) {
-            context.emit(new SrpEvent.Removed(over));
+        if (!discarded.isEmpty()) {
+            context.emit(new SrpEvent.Removed(discarded));
         }
     }
 
@@ -249,11 +249,11 @@ final class PublishHandler {
         List<Bytes> gone = new ArrayList<>();
         for (SrpPacket packet : context.cache.expire(context.now(), 256)) {
             gone.add(packet.packetId());
-            long untilNs = context.now() + FORGOTTEN_NS + Lifetime.beyondUsualNs(packet.ttlMs());
+            long untilNs = context.now() + REPLAY_GUARD_NS + Lifetime.beyondUsualNs(packet.ttlMs());
             context.seenPackets.remember(packet.packetId(), untilNs);
             // A ttl of one millisecond marks a packet whose lifetime is over, which is not sent again.
             if (context.config.repair().rebroadcast() && packet.hops() < SrpContext.HOPS_MAX && packet.ttlMs() > 1) {
-                multicast.atRandom(packet);
+                multicast.sendToRandomPeers(packet);
             }
         }
         if (!gone.isEmpty()) {
@@ -266,23 +266,23 @@ final class PublishHandler {
      * left unread in a previous one.
      */
     void deliverCached(ClusterKeys keys) {
-        GroupId group = Groups.idOf(keys);
+        GroupId group = JoinedGroups.idOf(keys);
         List<SrpPacket> due = new ArrayList<>();
         for (Bytes id : context.cache.under("", Integer.MAX_VALUE)) {
             SrpPacket packet = context.cache.get(id);
-            if (packet == null || packet.index() > 0 || !Groups.idOf(packet).equals(group)) {
+            if (packet == null || packet.index() > 0 || !JoinedGroups.idOf(packet).equals(group)) {
                 continue;
             }
-            if ((owed.remove(id) || context.seenPackets.contains(id, context.now())) && !openings.wasDelivered(id)) {
+            if ((undelivered.remove(id) || context.seenPackets.contains(id, context.now())) && !deliveries.wasDelivered(id)) {
                 due.add(packet);
                 continue;
             }
             // The cache detects duplicate packets, but an attacker can refragment a message, so add it to the replay
             // window.
-            Groups.Strict strict = context.groups.of(keys).strict();
-            Openings.Sealed sealed = strict == null ? null : whole(packet);
+            JoinedGroups.StrictState strict = context.groups.of(keys).strict();
+            DeliveryQueue.EncryptedMessage sealed = strict == null ? null : completeMessage(packet);
             if (strict != null && sealed != null) {
-                strict.know(sealed.message());
+                strict.markSeen(sealed.message());
             }
         }
         due.sort(Comparator.comparingLong(packet -> context.cache.age(packet.packetId())));
@@ -291,24 +291,24 @@ final class PublishHandler {
 
     void unread(Set<Bytes> packetIds) {
         unread = Set.copyOf(packetIds);
-        owed.addAll(packetIds);
+        undelivered.addAll(packetIds);
     }
 
     /** Returns the ids of the messages that are present but will not be delivered from now on. */
     List<Bytes> past() {
         List<Bytes> ids = context.cache.ownAndRestored();
         ids.removeIf(unread::contains);
-        openings.delivered(ids::add);
+        deliveries.delivered(ids::add);
         return ids;
     }
 
     private void deliver(SrpPacket packet) {
-        Groups.Group group = context.groups.get(packet);
+        JoinedGroups.Group group = context.groups.get(packet);
         if (group == null || context.setup.indexed()) {
             return;
         }
         if (packet.index() < 0) {
-            openings.add(new Openings.Sealed(group, packet, packet.message(), packet.hops()));
+            deliveries.add(new DeliveryQueue.EncryptedMessage(group, packet, packet.message(), packet.hops()));
             return;
         }
         Bytes headId = packet.index() == 0 ? packet.packetId() : packet.previousId();
@@ -322,23 +322,23 @@ final class PublishHandler {
             context.reject(SrpRejection.BAD_COMPOSITION, "head");
             return;
         }
-        List<SrpPacket> fragments = chains.complete(headId, numbers.indexes(), context.now());
+        List<SrpPacket> fragments = chains.takeIfComplete(headId, numbers.indexes(), context.now());
         if (fragments != null) {
-            openings.add(new Openings.Sealed(group, head, Fragments.compose(numbers, fragments), packet.hops()));
+            deliveries.add(new DeliveryQueue.EncryptedMessage(group, head, Fragments.compose(numbers, fragments), packet.hops()));
         }
     }
 
     /** Decrypts a cached message of a joined group. Returns null if it is incomplete or cannot be decrypted. */
     SrpEvent.@Nullable Delivered read(Bytes packetId) {
         SrpPacket packet = context.cache.get(packetId);
-        Openings.Sealed sealed = packet == null ? null : whole(packet);
-        return sealed == null ? null : openings.open(sealed, /* once= */ false);
+        DeliveryQueue.EncryptedMessage sealed = packet == null ? null : completeMessage(packet);
+        return sealed == null ? null : deliveries.decrypt(sealed, /* once= */ false);
     }
 
-    private Openings.@Nullable Sealed whole(SrpPacket first) {
-        Groups.Group group = context.groups.get(first);
+    private DeliveryQueue.@Nullable EncryptedMessage completeMessage(SrpPacket first) {
+        JoinedGroups.Group group = context.groups.get(first);
         Bytes message = first.index() < 0 ? first.message() : composed(first);
-        return group == null || message == null ? null : new Openings.Sealed(group, first, message, first.hops());
+        return group == null || message == null ? null : new DeliveryQueue.EncryptedMessage(group, first, message, first.hops());
     }
 
     private @Nullable Bytes composed(SrpPacket head) {
@@ -346,7 +346,7 @@ final class PublishHandler {
                 ? Fragments.head(head.message(), context.config.limits().fragments())
                 : null;
         List<SrpPacket> fragments =
-                numbers == null ? null : chains.whole(head.packetId(), numbers.indexes(), context.now());
+                numbers == null ? null : chains.allFragments(head.packetId(), numbers.indexes(), context.now());
         return numbers == null || fragments == null ? null : Fragments.compose(numbers, fragments);
     }
 
@@ -355,7 +355,7 @@ final class PublishHandler {
         SrpPacket head = context.cache.get(headId);
         Bytes message = head == null || context.composed.knows(headId, context.now()) ? null : composed(head);
         if (head != null && message != null) {
-            context.learnNames(head, message);
+            context.learnComposedIds(head, message);
         }
     }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class Publisher {
     private static final int ID_LENGTH = 32;
     /** The validity period of a message to a single peer in a strict group. */
-    private static final int DIRECT_LIFE_MS = 60_000;
+    private static final int DIRECT_LIFETIME_MS = 60_000;
 
     /** The maximum number of packets that wait for a connection or for send capacity. */
     private static final int OUTBOX_MAX = 8192;
@@ -32,10 +32,10 @@ final class Publisher {
     private static final long PACE_NS = 4_000_000L;
 
     private final SrpContext context;
-    private final Contacts contacts;
+    private final PingHandler pingHandler;
     private final Multicast multicast;
     private final PublishHandler publishHandler;
-    private final Handovers handovers;
+    private final SyncPushQueue pushQueue;
     /**
      * The queue of single-packet messages. It alternates with the fragment queue, so a short message does not wait
      * behind a file.
@@ -50,15 +50,15 @@ final class Publisher {
 
     Publisher(
             SrpContext context,
-            Contacts contacts,
+            PingHandler pingHandler,
             Multicast multicast,
             PublishHandler publishHandler,
-            Handovers handovers) {
+            SyncPushQueue pushQueue) {
         this.context = context;
-        this.contacts = contacts;
+        this.pingHandler = pingHandler;
         this.multicast = multicast;
         this.publishHandler = publishHandler;
-        this.handovers = handovers;
+        this.pushQueue = pushQueue;
     }
 
     /** Returns the number of local packets that wait for a connection or for send capacity. */
@@ -67,7 +67,7 @@ final class Publisher {
     }
 
     /** Returns whether the packet has not been sent yet. */
-    boolean waits(Bytes packetId) {
+    boolean isUnsent(Bytes packetId) {
         return unsent.contains(packetId);
     }
 
@@ -75,7 +75,7 @@ final class Publisher {
     @Nullable
     List<Bytes> publish(SrpCommand.Publish command) {
         long packets = 1
-                + (command.message().length() + sealBytes(command.keys()) + SrpPacket.MESSAGE_MAX - 1L)
+                + (command.message().length() + encryptionOverhead(command.keys()) + SrpPacket.MESSAGE_MAX - 1L)
                         / SrpPacket.MESSAGE_MAX;
         if (packets > context.config.limits().fragments()) {
             fail(
@@ -105,8 +105,8 @@ final class Publisher {
         Bytes sealed = seal(context, template, command.keys(), command.event(), after, command.message());
         List<Bytes> ids = new ArrayList<>();
         List<SrpPacket> cut =
-                Fragments.cut(template.build(), sealed, context.epochMs(), Fragments.distinctMeta(sealed));
-        context.learnNames(cut.getFirst(), sealed);
+                Fragments.split(template.build(), sealed, context.epochMs(), Fragments.distinctMeta(sealed));
+        context.learnComposedIds(cut.getFirst(), sealed);
         for (SrpPacket packet : cut) {
             ids.add(packet.packetId());
             publishHandler.store(packet, null);
@@ -124,7 +124,7 @@ final class Publisher {
         context.emit(new SrpEvent.Failed(token, reason));
     }
 
-    static int sealBytes(ClusterKeys keys) {
+    static int encryptionOverhead(ClusterKeys keys) {
         return keys.isStrict() ? StrictSeal.OVERHEAD : GroupCipher.OVERHEAD;
     }
 
@@ -141,8 +141,8 @@ final class Publisher {
             @Nullable String event,
             Bytes about,
             Bytes message) {
-        Groups.Group group = context.groups.of(keys);
-        Groups.Strict strict = group.strict();
+        JoinedGroups.Group group = context.groups.of(keys);
+        JoinedGroups.StrictState strict = group.strict();
         Bytes eventHash = event == null ? SrpPacket.UNSET : EventSignature.eventHash(event);
         Identity identity = context.setup.identity();
         if (strict == null) {
@@ -153,12 +153,12 @@ final class Publisher {
         }
         SrpPacket frame = packet.build();
         boolean direct = frame.type() == SrpType.STREAM;
-        int lifeMs = direct ? DIRECT_LIFE_MS : (int) (Lifetime.ns(frame.ttlMs()) / 1_000_000);
-        StrictSeal.Letter letter =
-                new StrictSeal.Letter(direct, context.epochMs() + lifeMs, lifeMs, eventHash, about, message);
-        Bytes sealed = strict.seal().seal(identity, letter, context.random());
+        int lifetimeMs = direct ? DIRECT_LIFETIME_MS : (int) (Lifetime.ns(frame.ttlMs()) / 1_000_000);
+        StrictSeal.Letter content =
+                new StrictSeal.Letter(direct, context.epochMs() + lifetimeMs, lifetimeMs, eventHash, about, message);
+        Bytes sealed = strict.seal().seal(identity, content, context.random());
         if (!direct) {
-            strict.know(sealed);
+            strict.markSeen(sealed);
         }
         return sealed;
     }
@@ -193,13 +193,13 @@ final class Publisher {
             return;
         }
         nextNs = Env.NEVER;
-        if (!context.ready() || !context.peers.anyDirect(contacts::alive)) {
+        if (!context.ready() || !context.peers.anyDirect(pingHandler::alive)) {
             return;
         }
         // If no peer can take more, as on a slow link, the remaining packets wait.
-        while (!context.isSendingAllItMay()) {
-            boolean single = !singles.isEmpty() && multicast.hasRoom(SendClass.PUBLISH);
-            boolean fragment = !fragments.isEmpty() && multicast.hasRoom(SendClass.FRAGMENT);
+        while (!context.isRateLimited()) {
+            boolean single = !singles.isEmpty() && multicast.hasCapacity(SendClass.PUBLISH);
+            boolean fragment = !fragments.isEmpty() && multicast.hasCapacity(SendClass.FRAGMENT);
             if (!single && !fragment) {
                 break;
             }
@@ -227,7 +227,7 @@ final class Publisher {
         if (packet != null) {
             List<KnownPeer> targets = multicast.firstTargets(packet);
             multicast.sendTo(packet, targets);
-            targets.forEach(peer -> handovers.published(peer, id));
+            targets.forEach(peer -> pushQueue.published(peer, id));
         }
     }
 }

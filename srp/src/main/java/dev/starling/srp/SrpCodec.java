@@ -113,10 +113,10 @@ public final class SrpCodec {
     }
 
     private static byte[] encode(SrpPacket p, long clock) {
-        within("version", p.version(), 0xffff);
-        within("clock", clock, U32_MAX);
-        within("hops", p.hops(), U32_MAX);
-        within("ttl", p.ttlMs(), U32_MAX);
+        checkRange("version", p.version(), 0xffff);
+        checkRange("clock", clock, U32_MAX);
+        checkRange("hops", p.hops(), U32_MAX);
+        checkRange("ttl", p.ttlMs(), U32_MAX);
         byte[] out = new byte[encodedBytes(p)];
         putInt(out, 0, MAGIC);
         out[4] = (byte) p.type().code();
@@ -156,7 +156,7 @@ public final class SrpCodec {
                 + p.sig().length();
     }
 
-    private static void within(String name, long value, long max) {
+    private static void checkRange(String name, long value, long max) {
         if (value < 0 || value > max) {
             throw new IllegalArgumentException(name + " must be in 0…" + max + ", not " + value);
         }

@@ -52,19 +52,19 @@ final class SrpContext {
     final SrpMachine.Setup setup;
     final SrpConfig config;
     final Bytes selfId;
-    final Counters counters = new Counters();
+    final SrpCounters counters = new SrpCounters();
     final PeerTable peers;
     final PacketCache<SrpPacket> cache;
     final SeenPackets seenPackets;
-    final Paces paces;
+    final Paces congestion;
     final SendQueue queue;
-    final Departures departures = new Departures();
+    final Departures pendingStreams = new Departures();
     final AddressBudget budget;
     final ReceiveRates rates;
     private final ReferenceQuota referenceQuota;
     final Evictions evictions = new Evictions();
     final ComposedIds composed = new ComposedIds();
-    final Groups groups = new Groups();
+    final JoinedGroups groups = new JoinedGroups();
 
     /** The wire value of the local NAT type, or 0 while it is unknown. */
     int natBits;
@@ -96,8 +96,8 @@ final class SrpContext {
         peers = new PeerTable(limits.peers());
         cache = cache(limits);
         seenPackets = new SeenPackets(limits.gateEntries());
-        paces = new Paces(this::roundTripNs, limits.peers());
-        queue = new SendQueue(queueLimits(limits), paces);
+        congestion = new Paces(this::roundTripNs, limits.peers());
+        queue = new SendQueue(queueLimits(limits), congestion);
         budget = budget(this.config);
         rates = rates(limits);
         referenceQuota = new ReferenceQuota(limits.peers());
@@ -165,12 +165,12 @@ final class SrpContext {
     }
 
     /** Records that a new packet has arrived or was published. */
-    void busy() {
+    void markActivity() {
         busyNs = now();
     }
 
     /** Returns whether no new packet has been seen for two ticks. */
-    boolean isCalm() {
+    boolean isIdle() {
         return busyNs == Long.MIN_VALUE || now() - busyNs >= 2 * config.timers().keepalive();
     }
 
@@ -192,7 +192,7 @@ final class SrpContext {
 
     private void sendNow(int socket, Endpoint to, byte[] data) {
         out(new DatagramOutput.Send<>(socket, to, data));
-        Long ended = departures.left(data);
+        Long ended = pendingStreams.left(data);
         if (ended != null) {
             emit(new SrpEvent.Sent(ended));
         }
@@ -216,15 +216,15 @@ final class SrpContext {
      * Returns whether more datagrams of this class are queued for a peer than its path needs. Further packets should
      * then stay in the cache.
      */
-    boolean isBacklogged(KnownPeer peer, SendClass as) {
-        return queue.waiting(peer.endpoint, as) >= BACKLOG;
+    boolean isBacklogged(KnownPeer peer, SendClass sendClass) {
+        return queue.waiting(peer.endpoint, sendClass) >= BACKLOG;
     }
 
     /**
      * Returns whether the total send rate is the bottleneck: many datagrams are queued although their paths could take
      * them. Port openers do not count, because they have their own rate limit.
      */
-    boolean isSendingAllItMay() {
+    boolean isRateLimited() {
         return queue.waiting() - queue.waiting(SendClass.OPENER) >= QUEUE_LOW && queue.anyReadyButOpeners();
     }
 
@@ -244,7 +244,7 @@ final class SrpContext {
     }
 
     private void failDropped() {
-        for (long token : departures.dropped(hop -> queue.waiting(hop.endpoint, SendClass.STREAM) == 0)) {
+        for (long token : pendingStreams.dropped(hop -> queue.waiting(hop.endpoint, SendClass.STREAM) == 0)) {
             emit(new SrpEvent.Failed(token, "the message was dropped before it was completely sent"));
         }
     }
@@ -258,7 +258,7 @@ final class SrpContext {
      * Records the ids by which reference peers know a complete fragmented message. A single-packet message has no other
      * id.
      */
-    void learnNames(SrpPacket head, Bytes sealed) {
+    void learnComposedIds(SrpPacket head, Bytes sealed) {
         if (head.index() == 0) {
             composed.learn(head.packetId(), head.previousId(), sealed, now());
         }
@@ -282,11 +282,11 @@ final class SrpContext {
     }
 
     /** Returns the Bloom filter of the joined groups, which is unset for an indexed peer. */
-    Bytes groupMarks() {
-        return setup.indexed() ? SrpPacket.UNSET : groups.marks();
+    Bytes groupFilter() {
+        return setup.indexed() ? SrpPacket.UNSET : groups.filter();
     }
 
-    static boolean marked(SrpPacket packet) {
+    static boolean isFromStarling(SrpPacket packet) {
         return packet.usr4().equals(MARK) || packet.usr4().equals(MARK_INDEXED);
     }
 

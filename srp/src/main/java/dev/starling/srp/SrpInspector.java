@@ -61,7 +61,7 @@ public final class SrpInspector {
      *     valid values
      */
     public static byte[] encode(String jsonLine) {
-        return SrpCodec.encodeVerbatim(InspectedLine.read(jsonLine).packet());
+        return SrpCodec.encodeVerbatim(JsonPacketParser.read(jsonLine).packet());
     }
 
     private static String line(SrpPacket p) {
@@ -112,7 +112,7 @@ public final class SrpInspector {
     private static @Nullable String bodyProblem(SrpPacket p) {
         boolean checked = switch (p.type()) {
             case PING, PONG, INTRO, JOIN -> true;
-            case QUERY -> !PacketIds.isAnswer(p) && Json.compact(p.message()) != null;
+            case QUERY -> !PacketIds.isResponse(p) && Json.compact(p.message()) != null;
             case PUBLISH, STREAM, SYNC -> false;
         };
         return checked && SrpCodec.body(p) instanceof SrpBodies.Parsed.Refused refused ? refused.detail() : null;

@@ -56,28 +56,28 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
 
     private final SrpContext context;
     private final Feeds feeds;
-    private final Contacts contacts;
-    private final Openings openings;
-    private final Reflection reflection;
-    private final Bootstraps bootstraps;
+    private final PingHandler pingHandler;
+    private final DeliveryQueue deliveries;
+    private final NatTypeDetector natDetector;
+    private final BootstrapDialer bootstraps;
     private final Multicast multicast;
-    private final Traversal traversal;
+    private final NatTraversal traversal;
     private final JoinHandler joinHandler;
     private final PublishHandler publishHandler;
-    private final Handovers handovers;
+    private final SyncPushQueue pushQueue;
     private final Publisher publisher;
-    private final Holders holders;
-    private final Comparisons comparisons;
-    private final Notes notes;
-    private final Queries queries;
-    private final Gaps gaps;
-    private final Streams streams;
+    private final ReplicationTracker replication;
+    private final CacheSynchronizer cacheSync;
+    private final SyncHandler syncHandler;
+    private final QueryHandler queries;
+    private final GapRepair gaps;
+    private final StreamPacketHandler streams;
 
     /**
      * Detects a sudden silence. It may trigger often, because chats pause frequently and a heartbeat to all peers is
      * cheap.
      */
-    private final Lull lull = new Lull(2_000_000_000L, 8_000_000_000L);
+    private final Lull silence = new Lull(2_000_000_000L, 8_000_000_000L);
 
     private boolean stopped;
     private long lastHeardNs;
@@ -90,37 +90,37 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         // disabled.
         boolean chooses = relay.sameCluster() && config.repair().antiEntropy();
         feeds = new Feeds(context.peers, new FeedEvents(), chooses ? relay.fanout() : 0, setup.indexed());
-        contacts = new Contacts(context, feeds, new LinkEvents());
-        openings = new Openings(context);
-        reflection = new Reflection(context, this::reachable);
-        contacts.reflection(reflection);
-        bootstraps = new Bootstraps(context, contacts);
-        Heartbeats heartbeats = contacts.heartbeats;
+        pingHandler = new PingHandler(context, feeds, new LinkEvents());
+        deliveries = new DeliveryQueue(context);
+        natDetector = new NatTypeDetector(context, this::reachable);
+        pingHandler.reflection(natDetector);
+        bootstraps = new BootstrapDialer(context, pingHandler);
+        Heartbeats heartbeats = pingHandler.heartbeats;
         multicast = new Multicast(context, heartbeats, feeds);
-        traversal = new Traversal(context, contacts);
-        joinHandler = new JoinHandler(context, contacts, multicast, traversal, bootstraps);
-        publishHandler = new PublishHandler(context, multicast, openings, new IntakeEvents());
-        handovers = new Handovers(context, heartbeats);
-        publisher = new Publisher(context, contacts, multicast, publishHandler, handovers);
-        holders = new Holders(context, contacts, publisher);
-        comparisons = new Comparisons(context, contacts, publisher, handovers, holders::compared);
-        holders.syncing(comparisons);
-        notes = new Notes(context, contacts.greetings, feeds, comparisons);
-        queries = new Queries(context, multicast, this::fetched);
-        gaps = new Gaps(context, contacts, publishHandler, comparisons, queries);
-        streams = new Streams(context);
+        traversal = new NatTraversal(context, pingHandler);
+        joinHandler = new JoinHandler(context, pingHandler, multicast, traversal, bootstraps);
+        publishHandler = new PublishHandler(context, multicast, deliveries, new IntakeEvents());
+        pushQueue = new SyncPushQueue(context, heartbeats);
+        publisher = new Publisher(context, pingHandler, multicast, publishHandler, pushQueue);
+        replication = new ReplicationTracker(context, pingHandler, publisher);
+        cacheSync = new CacheSynchronizer(context, pingHandler, publisher, pushQueue, replication::compared);
+        replication.setCacheSync(cacheSync);
+        syncHandler = new SyncHandler(context, pingHandler.extensions, feeds, cacheSync);
+        queries = new QueryHandler(context, multicast, this::fetched);
+        gaps = new GapRepair(context, pingHandler, publishHandler, cacheSync, queries);
+        streams = new StreamPacketHandler(context);
     }
 
     /** Distributes connection events to the components. */
-    private final class LinkEvents implements Contacts.Listener {
+    private final class LinkEvents implements PingHandler.Listener {
         @Override
         public void connected(KnownPeer peer) {
             bootstraps.connected(peer);
             traversal.connected(peer);
             joinHandler.connected(peer);
-            reflection.candidateHeard();
+            natDetector.onCandidate();
             feeds.connected(peer);
-            comparisons.connected(peer);
+            cacheSync.connected(peer);
             publisher.wake();
         }
 
@@ -129,13 +129,13 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             traversal.disconnected(peer);
             feeds.disconnected(peer);
             if (peer.indexed) {
-                bootstraps.again();
+                bootstraps.retryAll();
             }
         }
 
         @Override
-        public void outplaced(KnownPeer peer) {
-            joinHandler.outplaced(peer);
+        public void displaced(KnownPeer peer) {
+            joinHandler.onDisplaced(peer);
         }
 
         @Override
@@ -144,19 +144,19 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         }
 
         @Override
-        public void found(Bytes peerId, Endpoint at, boolean sameCache) {
-            bootstraps.scouts.answered(peerId, at, sameCache);
+        public void probeAnswered(Bytes peerId, Endpoint at, boolean sameCache) {
+            bootstraps.prober.answered(peerId, at, sameCache);
         }
 
         @Override
         public void summaryHash(KnownPeer peer, Bytes hash) {
-            comparisons.summaryHash(peer, hash);
+            cacheSync.summaryHash(peer, hash);
         }
 
         @Override
-        public void seenElsewhere() {
-            lull.wasReal();
-            reflection.start();
+        public void observedAddressChanged() {
+            silence.wasReal();
+            natDetector.start();
         }
     }
 
@@ -177,7 +177,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
                 case DatagramInput.Command<SrpCommand>(SrpCommand command) -> command(command);
             }
             context.drain();
-            contacts.heartbeats.measure();
+            pingHandler.heartbeats.measure();
         } finally {
             context.leave();
         }
@@ -199,9 +199,9 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
                     context.publicEndpoint = local;
                     context.emit(new SrpEvent.Ready(NatType.UNRESTRICTED, local));
                 }
-                contacts.heartbeats.start();
-                comparisons.start();
-                reflection.start();
+                pingHandler.heartbeats.start();
+                cacheSync.start();
+                natDetector.start();
             }
             case PROBE -> context.probeLocal = local;
             default -> traversal.pool().opened(socket);
@@ -216,24 +216,24 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             case SrpCommand.Leave(Bytes clusterId, Bytes subclusterId) -> {
                 if (context.groups.leave(new GroupId(clusterId, subclusterId))) {
                     context.cache.markForeign(clusterId, subclusterId);
-                    contacts.heartbeats.tellGroups();
+                    pingHandler.heartbeats.announceGroups();
                 }
             }
             case SrpCommand.Publish publish -> publish(publish);
-            case SrpCommand.Confirm(long token) -> holders.watch(token);
+            case SrpCommand.Confirm(long token) -> replication.watch(token);
             case SrpCommand.Stream stream -> streams.send(stream, /* awaited= */ false);
             case SrpCommand.AwaitedStream awaited -> streams.send(awaited.stream(), /* awaited= */ true);
-            case SrpCommand.Query query -> queries.ask(query);
+            case SrpCommand.Query query -> queries.query(query);
             case SrpCommand.Fetch(Bytes packetId) -> gaps.fetch(packetId);
-            case SrpCommand.Answer answer -> queries.answer(answer);
+            case SrpCommand.Answer answer -> queries.respond(answer);
             case SrpCommand.Reconnect() -> reconnect();
-            case SrpCommand.Moved() -> contacts.heartbeats.tellWhere();
-            case SrpCommand.Mapped(Endpoint outer) -> reflection.mapped(outer);
+            case SrpCommand.Moved() -> pingHandler.heartbeats.announceAddress();
+            case SrpCommand.Mapped(Endpoint outer) -> natDetector.mapped(outer);
             case SrpCommand.Stop() -> {
-                openings.finish();
+                deliveries.finish();
                 publisher.finish();
                 context.flush();
-                contacts.heartbeats.farewell();
+                pingHandler.heartbeats.announceShutdown();
                 context.flush();
                 stopped = true;
             }
@@ -250,9 +250,9 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         if (context.groups.join(keys)) {
             context.cache.markOwn(keys.clusterId(), keys.subclusterId());
             publishHandler.deliverCached(keys);
-            contacts.memberships.joined(Groups.idOf(keys));
-            contacts.heartbeats.tellGroups();
-            joinHandler.soon();
+            pingHandler.memberships.joined(JoinedGroups.idOf(keys));
+            pingHandler.heartbeats.announceGroups();
+            joinHandler.scheduleEarlyJoins();
         }
     }
 
@@ -261,24 +261,24 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         if (ids == null) {
             return;
         }
-        holders.published(command.token(), ids);
-        comparisons.active();
+        replication.published(command.token(), ids);
+        cacheSync.active();
         if (command.confirm()) {
-            holders.watch(command.token());
+            replication.watch(command.token());
         }
     }
 
     private void reconnect() {
-        contacts.forgetAll();
-        traversal.forgetAll();
-        comparisons.forgetAll();
-        queries.forgetAll();
+        pingHandler.reset();
+        traversal.reset();
+        cacheSync.reset();
+        queries.reset();
         if (!context.setup.indexed()) {
             context.natBits = 0;
             context.publicEndpoint = null;
         }
-        bootstraps.again();
-        reflection.restart();
+        bootstraps.retryAll();
+        natDetector.restart();
     }
 
     private void reachable(int natBits, Endpoint endpoint) {
@@ -288,11 +288,11 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         if (changed) {
             NatType type = NatType.of(natBits);
             context.emit(new SrpEvent.Ready(type == null ? NatType.ENDPOINT_RESTRICTED : type, endpoint));
-            contacts.announce();
-            joinHandler.soon();
+            pingHandler.announce();
+            joinHandler.scheduleEarlyJoins();
             publisher.wake();
             feeds.choose();
-            comparisons.ready();
+            cacheSync.ready();
         }
     }
 
@@ -305,7 +305,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             case SrpCodec.Decoded.Refused(SrpRejection reason, String detail) -> {
                 context.reject(reason, detail);
                 if (reason == SrpRejection.PORT_OPENER) {
-                    traversal.reached(socket, from);
+                    traversal.onPortOpener(socket, from);
                 }
                 return;
             }
@@ -321,10 +321,10 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         }
         context.counters.received(packet.type());
         lastHeardNs = context.now();
-        lull.heard(lastHeardNs);
+        silence.heard(lastHeardNs);
         if (sender != null && sender.direct()) {
             sender.received++;
-            contacts.alive(sender, context.now());
+            pingHandler.alive(sender, context.now());
         }
         dispatch(socket, from, sender, packet);
     }
@@ -342,7 +342,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         switch (packet.type()) {
             case PUBLISH -> onPublish(from, sender, packet);
             case STREAM -> streams.onStream(from, packet);
-            case SYNC -> notes.onSync(from, sender, packet);
+            case SYNC -> syncHandler.onSync(from, sender, packet);
             case QUERY -> queries.onQuery(socket, from, packet);
             case PING, PONG, INTRO, JOIN -> {
                 switch (SrpCodec.body(packet)) {
@@ -355,19 +355,19 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     }
 
     private void onPublish(Endpoint from, @Nullable KnownPeer sender, SrpPacket packet) {
-        boolean marked = packet.usr4().equals(Handovers.MARK);
+        boolean marked = packet.usr4().equals(SyncPushQueue.MARK);
         // Reference peers do not mark pushed packets, so they are recognized by their arrival soon after a summary.
-        boolean live = !marked && (sender == null || sender.starling || !comparisons.awaits(sender));
+        boolean live = !marked && (sender == null || sender.starling || !cacheSync.awaits(sender));
         if (marked && sender != null) {
-            comparisons.received(sender);
+            cacheSync.received(sender);
         }
         publishHandler.onPublish(marked ? packet.with().usr4(SrpPacket.UNSET).build() : packet, new Origin(from, live));
     }
 
     private void body(int socket, Endpoint from, SrpPacket packet, SrpBody body) {
         switch (body) {
-            case SrpBody.Ping ping -> contacts.onPing(socket, from, packet, ping);
-            case SrpBody.Pong pong -> contacts.onPong(socket, from, packet, pong);
+            case SrpBody.Ping ping -> pingHandler.onPing(socket, from, packet, ping);
+            case SrpBody.Pong pong -> pingHandler.onPong(socket, from, packet, pong);
             case SrpBody.Intro intro -> joinHandler.onIntro(from, packet, intro);
             case SrpBody.Join join -> joinHandler.onJoin(socket, from, packet, join);
             case SrpBody.Question question -> context.reject(SrpRejection.BAD_BODY, "question");
@@ -387,12 +387,12 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             if (sender != null && (!origin.live() || packet.hops() > 1)) {
                 feeds.helped(sender);
             }
-            comparisons.accepted(origin.live(), feeds.areEnough() && !context.peers.anyUnchoosing());
-            gaps.linked(packet, origin);
+            cacheSync.accepted(origin.live(), feeds.areEnough() && !context.peers.anyUnchoosing());
+            gaps.onPacket(packet, origin);
         }
 
         @Override
-        public void again(SrpPacket packet, Origin origin) {
+        public void duplicate(SrpPacket packet, Origin origin) {
             feeds.again(packet.packetId(), sender(origin));
         }
 
@@ -402,8 +402,8 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         }
 
         @Override
-        public void penned(SrpPacket packet, Origin origin) {
-            gaps.linked(packet, origin);
+        public void buffered(SrpPacket packet, Origin origin) {
+            gaps.onPacket(packet, origin);
         }
     }
 
@@ -422,7 +422,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         @Override
         public boolean alive(KnownPeer peer) {
             // A peer drops notes until it knows its own reachability, and that includes this peer.
-            return context.ready() && contacts.alive(peer);
+            return context.ready() && pingHandler.alive(peer);
         }
 
         @Override
@@ -432,12 +432,12 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
 
         @Override
         public void watched(int missing) {
-            comparisons.missed(missing);
+            cacheSync.missed(missing);
         }
 
         @Override
         public void steppedIn(KnownPeer peer) {
-            comparisons.begin(peer);
+            cacheSync.begin(peer);
         }
     }
 
@@ -446,34 +446,34 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     }
 
     private void tick() {
-        if (context.now() - lastHeardNs > context.config.timers().keepalive() && reflection.idle()) {
+        if (context.now() - lastHeardNs > context.config.timers().keepalive() && natDetector.idle()) {
             // Nothing has arrived for a whole tick, so the network may have changed.
             lastHeardNs = context.now();
-            bootstraps.again();
-            reflection.start();
+            bootstraps.retryAll();
+            natDetector.start();
         }
-        if (lull.begins(context.now())) {
-            contacts.heartbeats.tellWhere();
+        if (silence.begins(context.now())) {
+            pingHandler.heartbeats.announceAddress();
         }
         bootstraps.tick();
-        if (contacts.heartbeats.tick()) {
+        if (pingHandler.heartbeats.tick()) {
             joinHandler.expire();
-            bootstraps.scouts.tick();
+            bootstraps.prober.tick();
             feeds.choose();
         }
         feeds.tick();
-        reflection.tick();
+        natDetector.tick();
         traversal.tick();
         joinHandler.tick();
         if (context.cache.nextExpiryNs() <= context.now()) {
             publishHandler.expire();
         }
         publisher.tick();
-        holders.tick();
-        comparisons.tick();
-        handovers.tick();
+        replication.tick();
+        cacheSync.tick();
+        pushQueue.tick();
         gaps.tick();
-        openings.tick();
+        deliveries.tick();
     }
 
     @Override
@@ -482,12 +482,12 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             return Env.NEVER;
         }
         long next = Math.min(context.queue.nextNs(), context.cache.nextExpiryNs());
-        next = Math.min(next, Math.min(bootstraps.deadlineNs(), contacts.heartbeats.deadlineNs()));
-        next = Math.min(next, Math.min(lull.deadlineNs(), Math.min(feeds.deadlineNs(), openings.deadlineNs())));
-        next = Math.min(next, Math.min(reflection.deadlineNs(), traversal.deadlineNs()));
+        next = Math.min(next, Math.min(bootstraps.deadlineNs(), pingHandler.heartbeats.deadlineNs()));
+        next = Math.min(next, Math.min(silence.deadlineNs(), Math.min(feeds.deadlineNs(), deliveries.deadlineNs())));
+        next = Math.min(next, Math.min(natDetector.deadlineNs(), traversal.deadlineNs()));
         next = Math.min(next, Math.min(joinHandler.deadlineNs(), publisher.deadlineNs()));
-        next = Math.min(next, Math.min(holders.deadlineNs(), comparisons.deadlineNs()));
-        return Math.min(next, Math.min(handovers.deadlineNs(), gaps.deadlineNs()));
+        next = Math.min(next, Math.min(replication.deadlineNs(), cacheSync.deadlineNs()));
+        return Math.min(next, Math.min(pushQueue.deadlineNs(), gaps.deadlineNs()));
     }
 
     /** Returns the counters sorted by name: datagrams by type, bytes, and rejections by reason. */
@@ -579,7 +579,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
 
     /** Returns the state to persist for the next run, without the packets. */
     public SrpState state() {
-        return new SrpState(bootstraps.known(), List.of(), joinHandler.clock());
+        return new SrpState(bootstraps.peersToPersist(), List.of(), joinHandler.clock());
     }
 
     /** Returns whether the local NAT type and public endpoint are known. */

@@ -27,7 +27,7 @@ class BodyVectorsTest {
     private static boolean hasBody(SrpPacket p) {
         return switch (p.type()) {
             case PING, PONG, INTRO, JOIN -> true;
-            case QUERY -> !PacketIds.isAnswer(p);
+            case QUERY -> !PacketIds.isResponse(p);
             case PUBLISH, STREAM, SYNC -> false;
         };
     }

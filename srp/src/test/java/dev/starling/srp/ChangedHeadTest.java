@@ -15,7 +15,7 @@ class ChangedHeadTest {
                 .clusterId(Lan.KEYS.clusterId())
                 .subclusterId(Lan.KEYS.subclusterId())
                 .build();
-        return Fragments.cut(template, Bytes.wrap(new byte[2500]), TS_MS, Bytes.utf8(meta))
+        return Fragments.split(template, Bytes.wrap(new byte[2500]), TS_MS, Bytes.utf8(meta))
                 .getFirst();
     }
 

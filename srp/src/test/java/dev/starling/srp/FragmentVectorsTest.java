@@ -40,7 +40,7 @@ class FragmentVectorsTest {
     @Test
     void a_message_is_cut_into_the_packets_of_the_reference() {
         List<SrpPacket> packets =
-                Fragments.cut(template(), pattern(2100), 1_700_000_000_000L, Bytes.utf8("{\"name\":\"f\"}"));
+                Fragments.split(template(), pattern(2100), 1_700_000_000_000L, Bytes.utf8("{\"name\":\"f\"}"));
         assertThat(packets).isEqualTo(expected);
         for (int i = 0; i < packets.size(); i++) {
             assertThat(SrpCodec.encode(packets.get(i)))
@@ -107,7 +107,7 @@ class FragmentVectorsTest {
         assertThat(head.size()).isEqualTo(2660);
         Bytes sealed = Fragments.compose(head, chain.subList(1, 4));
         assertThat(sealed.length()).isEqualTo(2660);
-        assertThat(Groups.cipher(Vectors.testCluster()).open(sealed.toArray()))
+        assertThat(JoinedGroups.cipher(Vectors.testCluster()).open(sealed.toArray()))
                 .asString()
                 .isEqualTo("F".repeat(2500));
     }
@@ -115,7 +115,7 @@ class FragmentVectorsTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 1024})
     void a_message_that_fits_is_one_packet(int length) {
-        List<SrpPacket> packets = Fragments.cut(template(), pattern(length), 0, Fragments.NO_META);
+        List<SrpPacket> packets = Fragments.split(template(), pattern(length), 0, Fragments.NO_META);
         assertThat(packets).hasSize(1);
         assertThat(packets.getFirst())
                 .isEqualTo(template()
@@ -130,7 +130,7 @@ class FragmentVectorsTest {
     void larger_ones_have_no_more_fragments_than_they_need(int length) {
         SrpPacket template =
                 template().with().nextId(PacketIds.first(pattern(3))).build();
-        List<SrpPacket> packets = Fragments.cut(template, pattern(length), 5, Fragments.NO_META);
+        List<SrpPacket> packets = Fragments.split(template, pattern(length), 5, Fragments.NO_META);
         Fragments.Head head =
                 Objects.requireNonNull(Fragments.head(packets.getFirst().message(), MAX));
         assertThat(head).isEqualTo(new Fragments.Head(length, (length + 1023) / 1024, 5));
@@ -152,7 +152,7 @@ class FragmentVectorsTest {
     @Test
     void meta_that_does_not_fit_into_a_head_is_refused_at_the_sender() {
         Bytes meta = Bytes.utf8("{\"a\":\"" + "x".repeat(1000) + "\"}");
-        assertThatThrownBy(() -> Fragments.cut(template(), pattern(1025), 0, meta))
+        assertThatThrownBy(() -> Fragments.split(template(), pattern(1025), 0, meta))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("shorten");
     }

@@ -34,14 +34,14 @@ final class HostilePublishTest {
 
     /** The same text sealed with other ephemeral keys, so that it has another id. */
     private static Bytes sealed(String text, int salt) {
-        return Bytes.wrap(Groups.cipher(Lan.KEYS)
+        return Bytes.wrap(JoinedGroups.cipher(Lan.KEYS)
                 .seal(Bytes.utf8(text).shared(), new SplittableRandom(31L * text.hashCode() + salt)));
     }
 
     private static List<SrpPacket> fragments(Bytes sealed) {
         SrpPacket template =
                 Attacker.publish("").with().packetId(SrpPacket.UNSET).build();
-        return Fragments.cut(template, sealed, 1_767_225_600_000L, Fragments.NO_META);
+        return Fragments.split(template, sealed, 1_767_225_600_000L, Fragments.NO_META);
     }
 
     private static SrpPacket head(String json) {

@@ -89,7 +89,7 @@ class LargeMessagesTest {
                     .usr2(PacketCacheTest.id("signer"))
                     .sig(Bytes.wrap(new byte[64]))
                     .build();
-            List<SrpPacket> message = Fragments.cut(template, random((1 << 20) + 160, 2), 1, Fragments.NO_META);
+            List<SrpPacket> message = Fragments.split(template, random((1 << 20) + 160, 2), 1, Fragments.NO_META);
             message.forEach(packet -> cache.insert(packet, 1, false, IpAddress.ofIpv4(99), random));
             assertThat(message).allMatch(packet -> cache.contains(packet.packetId()));
         }

@@ -172,7 +172,7 @@ class RepairTest {
         assertThat(lan.runUntil(() -> !answering.got(SrpType.SYNC).isEmpty(), 60 * SECOND))
                 .isTrue();
         SrpPacket missed = Puppet.publish("missed", SrpPacket.UNSET);
-        answering.say(seed, starling ? missed.with().usr4(Handovers.MARK).build() : missed);
+        answering.say(seed, starling ? missed.with().usr4(SyncPushQueue.MARK).build() : missed);
         lan.run(100 * Lan.MS);
         assertThat(seed.machine.cachePackets()).isEqualTo(2);
         assertThat(Puppet.sent(seed, SrpType.PUBLISH))

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class SealingVectorsTest {
     private final ClusterKeys keys = Vectors.testCluster();
-    private final GroupCipher sealing = Groups.cipher(keys);
+    private final GroupCipher sealing = JoinedGroups.cipher(keys);
 
     @Test
     void the_keys_of_a_group_are_derived_as_by_the_reference() {
@@ -108,7 +108,7 @@ class SealingVectorsTest {
     @Test
     void another_group_opens_nothing() {
         byte[] sealed = sealing.seal(new byte[10], new SplittableRandom(5));
-        assertThat(Groups.cipher(ClusterKeys.derive("TEST", "other")).open(sealed))
+        assertThat(JoinedGroups.cipher(ClusterKeys.derive("TEST", "other")).open(sealed))
                 .isNull();
     }
 

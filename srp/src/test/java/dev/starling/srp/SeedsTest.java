@@ -159,7 +159,7 @@ class SeedsTest {
     void counts_and_members_follow_the_peers() {
         PeerTable table = new PeerTable(50);
         SplittableRandom random = new SplittableRandom(7);
-        GroupId group = Groups.idOf(Lan.KEYS);
+        GroupId group = JoinedGroups.idOf(Lan.KEYS);
         for (int i = 0; i < 5000; i++) {
             Endpoint at = Endpoint.parse("20.1." + random.nextInt(4) + "." + random.nextInt(20) + ":9000");
             KnownPeer peer = table.add(Attacker.name("peer " + random.nextInt(60)), at);

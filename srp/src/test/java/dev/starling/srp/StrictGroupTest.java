@@ -44,7 +44,7 @@ class StrictGroupTest {
                 .clusterId(KEYS.clusterId())
                 .subclusterId(KEYS.subclusterId())
                 .build();
-        Fragments.cut(frame, sealed, 1, Fragments.NO_META).forEach(packet -> eve.say(to, packet));
+        Fragments.split(frame, sealed, 1, Fragments.NO_META).forEach(packet -> eve.say(to, packet));
         lan.run(SECOND);
     }
 

@@ -28,7 +28,7 @@ public final class MachineScript {
     private static final int STEPS_MAX = 256;
     private static final ClusterKeys JOINED = ClusterKeys.derive("fuzz", "joined");
     private static final ClusterKeys OTHER = ClusterKeys.derive("fuzz", "other");
-    private static final GroupCipher SEALING = Groups.cipher(JOINED);
+    private static final GroupCipher SEALING = JoinedGroups.cipher(JOINED);
     private static final List<Endpoint> ENDPOINTS = IntStream.of(9000, 9001, 53)
             .boxed()
             .flatMap(port ->
@@ -378,7 +378,7 @@ public final class MachineScript {
         template.clusterId(keys.clusterId()).subclusterId(keys.subclusterId());
         template.hops(which >> 4).ttlMs((which & 2) == 0 ? SrpPacket.TTL_DEFAULT_MS : 1000);
         List<SrpPacket> packets =
-                new ArrayList<>(Fragments.cut(template.build(), sealed, peer.epochMs(), Fragments.NO_META));
+                new ArrayList<>(Fragments.split(template.build(), sealed, peer.epochMs(), Fragments.NO_META));
         int left = (which & 4) == 0 ? packets.size() : packets.size() - 1;
         for (int i = 0; i < left; i++) {
             send(packets.remove((which & 8) == 0 ? 0 : packets.size() - 1));

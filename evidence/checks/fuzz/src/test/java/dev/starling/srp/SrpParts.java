@@ -21,7 +21,7 @@ import java.util.SplittableRandom;
 
 /** What the package's own decoders promise; here, on the class path, because none of them is public. */
 public final class SrpParts {
-    private static final GroupCipher SEALING = Groups.cipher(ClusterKeys.derive("fuzz", "sealed"));
+    private static final GroupCipher SEALING = JoinedGroups.cipher(ClusterKeys.derive("fuzz", "sealed"));
     private static final Identity SIGNER = Identity.generate(new SplittableRandom(1));
     private static final int FRAGMENTS_MAX = 24;
 
@@ -138,8 +138,8 @@ public final class SrpParts {
         new SplittableRandom(text.length).nextBytes(text);
         Bytes message = Bytes.wrap(text);
         List<SrpPacket> packets =
-                Fragments.cut(SrpPacket.of(SrpType.STREAM).build(), message, script.number(), Fragments.NO_META);
-        Compositions compositions = new Compositions(4, FRAGMENTS_MAX);
+                Fragments.split(SrpPacket.of(SrpType.STREAM).build(), message, script.number(), Fragments.NO_META);
+        FragmentReassembler compositions = new FragmentReassembler(4, FRAGMENTS_MAX);
         Bytes sender = packets.getFirst().packetId();
         List<Integer> came = new ArrayList<>();
         boolean forged = false;
@@ -152,7 +152,7 @@ public final class SrpParts {
                 forged = true;
             }
             try {
-                Compositions.Whole whole =
+                FragmentReassembler.Reassembled whole =
                         compositions.add(packet, forged && script.flag() ? Bytes.EMPTY : sender, nowNs);
                 if (whole != null && !forged) {
                     assertThat(whole.message()).isEqualTo(message);
@@ -163,7 +163,7 @@ public final class SrpParts {
                 } else {
                     came.add(packet.index());
                 }
-            } catch (Compositions.BadComposition refused) {
+            } catch (FragmentReassembler.ReassemblyException refused) {
                 assertThat(refused.getMessage()).isNotBlank();
                 assertThat(forged).as("refused without a forgery").isTrue();
             }

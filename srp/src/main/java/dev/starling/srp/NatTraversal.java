@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * the send queue's budget for port openers. An attempt continues after the fallback to the relay, because the direct
  * path may still succeed.
  */
-final class Traversal {
+final class NatTraversal {
     private static final int ATTEMPTS_MAX = 64;
     private static final int FIRST_POOL_SOCKET = 2;
     private static final byte[] OPENER = {1};
@@ -41,15 +41,15 @@ final class Traversal {
             PunchSchedule attempt) {}
 
     private final SrpContext context;
-    private final Contacts contacts;
+    private final PingHandler pingHandler;
     private final SocketPool<SrpEvent> pool;
     private final Map<Bytes, Introduced> attempts = new LinkedHashMap<>(4);
     /** The earliest time at which any attempt has a step. */
     private long nextNs = Env.NEVER;
 
-    Traversal(SrpContext context, Contacts contacts) {
+    NatTraversal(SrpContext context, PingHandler pingHandler) {
         this.context = context;
-        this.contacts = contacts;
+        this.pingHandler = pingHandler;
         pool = new SocketPool<>(FIRST_POOL_SOCKET, context.config.limits().pool());
     }
 
@@ -114,8 +114,8 @@ final class Traversal {
     }
 
     private SrpPacket ping(Introduced peer) {
-        String pingId = contacts.expectPong(peer.to(), SrpMachine.MAIN, false);
-        return peer.group() == null ? contacts.connectionPing(pingId) : contacts.connectionPing(pingId, peer.group());
+        String pingId = pingHandler.expectPong(peer.to(), SrpMachine.MAIN, false);
+        return peer.group() == null ? pingHandler.connectionPing(pingId) : pingHandler.connectionPing(pingId, peer.group());
     }
 
     private void pingFromPool(Introduced peer) {
@@ -131,7 +131,7 @@ final class Traversal {
     /**
      * Handles a port opener that has arrived on a pool socket, which shows that this socket can reach the remote peer.
      */
-    void reached(int socket, Endpoint from) {
+    void onPortOpener(int socket, Endpoint from) {
         if (!pool.owns(socket)) {
             return;
         }
@@ -156,7 +156,7 @@ final class Traversal {
     /** Marks the peer as proxied by its introducer until a direct response arrives. */
     private void fallBack(Introduced introduced) {
         KnownPeer introducer = context.peers.get(introduced.introducerId());
-        KnownPeer peer = contacts.admit(introduced.peerId(), introduced.to(), false);
+        KnownPeer peer = pingHandler.admit(introduced.peerId(), introduced.to(), false);
         if (peer == null) {
             context.reject(SrpRejection.ENOUGH_PEERS, "peer table");
             return;
@@ -194,7 +194,7 @@ final class Traversal {
         }
     }
 
-    void forgetAll() {
+    void reset() {
         attempts.clear();
     }
 }

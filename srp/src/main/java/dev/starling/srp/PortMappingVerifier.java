@@ -15,42 +15,42 @@ import org.jspecify.annotations.Nullable;
  * only after a datagram has arrived through it from a port that was never contacted. Reflectors provide this datagram,
  * because they send a second response from their probe socket to any requested port (§5).
  */
-final class MappedDoor {
-    private static final int ASKED_MAX = 3;
+final class PortMappingVerifier {
+    private static final int REFLECTORS_MAX = 3;
 
     private final SrpContext context;
     private final List<Endpoint> asked = new ArrayList<>();
     private String id = "";
-    private @Nullable Endpoint outer;
-    private boolean open;
+    private @Nullable Endpoint external;
+    private boolean verified;
 
-    MappedDoor(SrpContext context) {
+    PortMappingVerifier(SrpContext context) {
         this.context = context;
     }
 
     /** Sets the external endpoint that the router has mapped, or null if there is no mapping. */
     void mapped(@Nullable Endpoint at) {
-        outer = at;
-        open = false;
+        external = at;
+        verified = false;
     }
 
     /** Returns the endpoint that accepts unsolicited datagrams, or null if no mapping has been verified. */
     @Nullable
-    Endpoint open() {
-        return open ? outer : null;
+    Endpoint verifiedEndpoint() {
+        return verified ? external : null;
     }
 
     /** Asks a few peers to send to the mapped port, provided that the mapping's address equals the observed address. */
-    void tryOut(Endpoint seen) {
-        Endpoint at = outer;
-        if (at == null || open || !at.ip().equals(seen.ip())) {
+    void verify(Endpoint seen) {
+        Endpoint at = external;
+        if (at == null || verified || !at.ip().equals(seen.ip())) {
             return;
         }
         id = context.nonce();
         asked.clear();
         List<KnownPeer> reflectors = context.peers.where(KnownPeer::direct);
         PeerTable.sample(reflectors, reflectors.size(), context.random());
-        for (KnownPeer peer : reflectors.subList(0, Math.min(ASKED_MAX, reflectors.size()))) {
+        for (KnownPeer peer : reflectors.subList(0, Math.min(REFLECTORS_MAX, reflectors.size()))) {
             asked.add(peer.endpoint);
             SrpBody.Ping ping = new PingBuilder(context.selfId)
                     .isReflection(true)
@@ -68,14 +68,14 @@ final class MappedDoor {
     }
 
     /** Handles a pong, and returns whether it belongs to this verification. */
-    boolean isAnswered(int socket, Endpoint from, SrpBody.Pong pong) {
+    boolean onPong(int socket, Endpoint from, SrpBody.Pong pong) {
         if (!id.equals(pong.reflectionId())) {
             return false;
         }
         if (socket == SrpMachine.MAIN
                 && !asked.contains(from)
                 && asked.stream().anyMatch(one -> one.ip().equals(from.ip()))) {
-            open = outer != null;
+            verified = external != null;
         }
         return true;
     }

@@ -11,32 +11,32 @@ import org.jspecify.annotations.Nullable;
  * Dispatches each SYNC packet, which is either a summary or a note that begins with the token issued to its sender
  * (§18).
  */
-final class Notes {
+final class SyncHandler {
     private final SrpContext context;
-    private final Greetings greetings;
+    private final PingExtensionHandler extensions;
     private final Feeds feeds;
-    private final Comparisons comparisons;
+    private final CacheSynchronizer cacheSync;
 
-    Notes(SrpContext context, Greetings greetings, Feeds feeds, Comparisons comparisons) {
+    SyncHandler(SrpContext context, PingExtensionHandler extensions, Feeds feeds, CacheSynchronizer cacheSync) {
         this.context = context;
-        this.greetings = greetings;
+        this.extensions = extensions;
         this.feeds = feeds;
-        this.comparisons = comparisons;
+        this.cacheSync = cacheSync;
     }
 
     void onSync(Endpoint from, @Nullable KnownPeer sender, SrpPacket packet) {
         if (sender == null || !sender.direct()) {
             context.reject(SrpRejection.UNKNOWN_PEER, "sync");
         } else if (!packet.usr3().equals(Note.MARK)) {
-            comparisons.onSummary(sender, packet);
-        } else if (Note.tokenOf(packet.message()) != greetings.tokenFor(from)) {
+            cacheSync.onSummary(sender, packet);
+        } else if (Note.tokenOf(packet.message()) != extensions.tokenFor(from)) {
             context.reject(SrpRejection.UNSOLICITED, "note without its token");
         } else {
-            take(sender, Note.decode(packet.message()));
+            dispatch(sender, Note.decode(packet.message()));
         }
     }
 
-    private void take(KnownPeer sender, @Nullable Note note) {
+    private void dispatch(KnownPeer sender, @Nullable Note note) {
         switch (note) {
             case null -> context.reject(SrpRejection.BAD_BODY, "note");
             case Note.Feed(boolean on) -> {
@@ -45,10 +45,10 @@ final class Notes {
                 }
             }
             case Note.Feeding() -> feeds.agreed(sender);
-            case Note.Probe probe -> comparisons.onProbe(sender, probe);
-            case Note.Symbols symbols -> comparisons.sketches.onSymbols(sender, symbols);
-            case Note.More more -> comparisons.sketches.onMore(sender, more);
-            case Note.Want want -> comparisons.sketches.onWant(sender, want);
+            case Note.Probe probe -> cacheSync.onProbe(sender, probe);
+            case Note.Symbols symbols -> cacheSync.sketches.onSymbols(sender, symbols);
+            case Note.More more -> cacheSync.sketches.onMore(sender, more);
+            case Note.Want want -> cacheSync.sketches.onWant(sender, want);
         }
     }
 }

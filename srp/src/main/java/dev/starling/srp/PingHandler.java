@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A peer becomes DIRECT only after it has echoed an unpredictable ping id that was sent to its endpoint. A validated
  * endpoint is used until it falls silent, so a single forged ping cannot redirect a peer's traffic (§16).
  */
-final class Contacts {
+final class PingHandler {
     private static final long MS = 1_000_000L;
     private static final long SECOND = 1000 * MS;
     private static final int PENDING_MAX = 4096;
@@ -69,16 +69,16 @@ final class Contacts {
         void disconnected(KnownPeer peer);
 
         /** Reports that a validated peer has no slot in the table and should be introduced to others. */
-        void outplaced(KnownPeer peer);
+        void displaced(KnownPeer peer);
 
         /** Reports that a peer has refused a connection because it has enough. */
         void refused(Bytes peerId);
 
         /** Reports that a peer has responded to a reachability probe. */
-        void found(Bytes peerId, Endpoint at, boolean sameCache);
+        void probeAnswered(Bytes peerId, Endpoint at, boolean sameCache);
 
         /** Reports that a peer observes this peer at a different address than before. */
-        void seenElsewhere();
+        void observedAddressChanged();
 
         /** Reports the hash of a peer's whole cache. */
         void summaryHash(KnownPeer peer, Bytes hash);
@@ -86,28 +86,28 @@ final class Contacts {
 
     private final SrpContext context;
     private final Listener listener;
-    final Memberships memberships;
+    final GroupMembership memberships;
     private final ExpiringMap<String, PendingPing> pending;
-    private final Moves moves;
+    private final Moves migrations;
     private final ExpiringMap<Endpoint, Boolean> challenged;
-    final Greetings greetings;
+    final PingExtensionHandler extensions;
     final Heartbeats heartbeats;
-    private @Nullable Reflection reflection;
+    private @Nullable NatTypeDetector natDetector;
 
-    Contacts(SrpContext context, Feeds feeds, Listener listener) {
+    PingHandler(SrpContext context, Feeds feeds, Listener listener) {
         this.context = context;
         this.listener = listener;
-        memberships = new Memberships(context);
-        moves = new Moves(context.peers);
-        greetings = new Greetings(context, feeds);
-        heartbeats = new Heartbeats(context, this, moves);
+        memberships = new GroupMembership(context);
+        migrations = new Moves(context.peers);
+        extensions = new PingExtensionHandler(context, feeds);
+        heartbeats = new Heartbeats(context, this, migrations);
         int peers = context.config.limits().peers();
         pending = new ExpiringMap<>(Math.max(PENDING_MAX, peers));
         challenged = new ExpiringMap<>(Math.max(CHALLENGED_MAX, peers));
     }
 
-    void reflection(Reflection value) {
-        reflection = value;
+    void reflection(NatTypeDetector value) {
+        natDetector = value;
     }
 
     /** Returns whether packets may be relayed to the peer, because it is validated and responsive. */
@@ -128,15 +128,15 @@ final class Contacts {
     }
 
     private SrpPacket connectionPing(String pingId, @Nullable GroupId group, Bytes need) {
-        return pinging(pingId)
+        return pingBuilder(pingId)
                 .clusterId(group == null ? context.setup.clusterId() : group.clusterId())
                 .subclusterId(group == null ? SrpPacket.UNSET : group.subclusterId())
                 .usr2(need)
-                .usr3(context.groupMarks())
+                .usr3(context.groupFilter())
                 .build();
     }
 
-    private SrpPacket.Builder pinging(String pingId) {
+    private SrpPacket.Builder pingBuilder(String pingId) {
         PingBuilder body = new PingBuilder(context.selfId)
                 .isConnection(true)
                 .pingId(pingId)
@@ -148,7 +148,7 @@ final class Contacts {
         }
         return context.control(SrpType.PING, body.build())
                 .clusterId(context.setup.clusterId())
-                .usr1(greetings.first())
+                .usr1(extensions.forFirstContact())
                 .usr4(context.mark());
     }
 
@@ -156,7 +156,7 @@ final class Contacts {
      * Builds a reachability probe. It has no NAT type, so neither Starling nor reference peers treat it as a connection
      * request.
      */
-    SrpPacket lookingPing(Endpoint to) {
+    SrpPacket probePing(Endpoint to) {
         SrpBody.Ping body = new PingBuilder(context.selfId)
                 .isConnection(true)
                 .pingId(expectPong(new PendingPing(to, SrpMachine.MAIN, Purpose.LOOK, context.now(), null)))
@@ -203,12 +203,12 @@ final class Contacts {
         boolean isConnection = Boolean.TRUE.equals(ping.isConnection());
         KnownPeer known = context.peers.get(ping.requesterPeerId());
         if (known != null && known.endpoint.equals(from)) {
-            heard(known, packet);
+            onOwnPacket(known, packet);
             if (packet.usr2().equals(Heartbeats.BYE)) {
-                heartbeats.leaving(known);
+                heartbeats.onBye(known);
                 return;
             }
-            known.lonely = Memberships.lonely(packet);
+            known.lonely = GroupMembership.hasFewConnections(packet);
             if (known.choosesFeeders) {
                 // The pong counts as this peer's keep-alive.
                 known.sentNs = context.now();
@@ -220,8 +220,8 @@ final class Contacts {
         boolean newcomer = known == null || !known.direct() || !known.endpoint.equals(from);
         Integer nat = ping.natType();
         boolean rejected =
-                newcomer && isConnection && nat != null && SrpContext.marked(packet) && enough(from, packet, nat);
-        answer(socket, from, packet, ping, rejected, newcomer);
+                newcomer && isConnection && nat != null && SrpContext.isFromStarling(packet) && isAtConnectionLimit(from, packet, nat);
+        sendPong(socket, from, packet, ping, rejected, newcomer);
         if (rejected) {
             context.reject(SrpRejection.ENOUGH_PEERS, "connections");
             return;
@@ -241,7 +241,7 @@ final class Contacts {
      * behind hard NATs, which can reach few others, for peers with few connections, and for the first members of a
      * joined group. Peers with a pending challenge count as connected.
      */
-    private boolean enough(Endpoint from, SrpPacket ping, int natOfNewcomer) {
+    private boolean isAtConnectionLimit(Endpoint from, SrpPacket ping, int natOfNewcomer) {
         if (context.setup.indexed()) {
             return false;
         }
@@ -252,18 +252,18 @@ final class Contacts {
         } else if (NatType.hard(natOfNewcomer)) {
             max += max / 2;
         }
-        if (memberships.seeks(Groups.idOf(ping))) {
-            max += Memberships.COMPANIONS;
+        if (memberships.seeks(JoinedGroups.idOf(ping))) {
+            max += GroupMembership.MEMBERS_WANTED;
         }
-        return context.peers.neighbours() + challenged.size() >= max || crowded(from, max / NETWORK_SHARE);
+        return context.peers.neighbours() + challenged.size() >= max || isNetworkFull(from, max / NETWORK_SHARE);
     }
 
     /**
      * Returns whether the endpoint's network already has the given number of connections. The local network and
      * configured peers are exempt.
      */
-    private boolean crowded(Endpoint at, int places) {
-        return context.peers.inNetworkOf(at.ip()) >= places
+    private boolean isNetworkFull(Endpoint at, int slots) {
+        return context.peers.inNetworkOf(at.ip()) >= slots
                 && !context.budget.isTrusted(at)
                 && !isOwn(at.ip().prefix());
     }
@@ -275,7 +275,7 @@ final class Contacts {
                 || (seen != null && seen.ip().prefix().equals(prefix));
     }
 
-    private void answer(
+    private void sendPong(
             int socket, Endpoint from, SrpPacket packet, SrpBody.Ping ping, boolean rejected, boolean newcomer) {
         boolean isReflection = Boolean.TRUE.equals(ping.isReflection());
         boolean meeting = Boolean.TRUE.equals(ping.isConnection()) && ping.natType() != null;
@@ -284,7 +284,7 @@ final class Contacts {
                 .uptime(context.uptimeMs())
                 .reflectionId(ping.reflectionId())
                 .pingId(ping.pingId())
-                .cacheSummaryHash(Greetings.measures(packet) ? null : context.cache.hash());
+                .cacheSummaryHash(PingExtensionHandler.isMeasurement(packet) ? null : context.cache.hash());
         if (rejected) {
             body.rejected(true);
         }
@@ -301,7 +301,7 @@ final class Contacts {
         }
         SrpPacket.Builder pong = pong(body.build(), newcomer || isReflection);
         if (!rejected) {
-            greetings.answer(pong, from, packet, ping);
+            extensions.fillPong(pong, from, packet, ping);
         }
         context.send(from, socket, pong.build(), SendClass.CONTROL);
         Integer probePort = ping.probeExternalPort();
@@ -329,7 +329,7 @@ final class Contacts {
     private SrpPacket.Builder pong(SrpBody.Pong body, boolean small) {
         return context.control(SrpType.PONG, body)
                 .clusterId(context.setup.clusterId())
-                .usr3(small ? SrpPacket.UNSET : context.groupMarks())
+                .usr3(small ? SrpPacket.UNSET : context.groupFilter())
                 .usr4(context.mark());
     }
 
@@ -340,7 +340,7 @@ final class Contacts {
         }
         challenged.put(from, Boolean.TRUE, context.now() + SECOND / 2);
         SrpPacket.Builder ping =
-                pinging(expectPong(new PendingPing(from, socket, Purpose.CHALLENGE, context.now(), null)));
+                pingBuilder(expectPong(new PendingPing(from, socket, Purpose.CHALLENGE, context.now(), null)));
         for (GroupId group : context.groups.ids()) {
             ping.subclusterId(group.subclusterId()).usr3(GroupMarks.LATER);
             break;
@@ -353,7 +353,7 @@ final class Contacts {
             context.reject(SrpRejection.SELF);
             return;
         }
-        Reflection current = reflection;
+        NatTypeDetector current = natDetector;
         if (pong.reflectionId() != null && current != null) {
             if (current.onPong(socket, from, pong)) {
                 context.budget.validated(from, context.now());
@@ -369,28 +369,28 @@ final class Contacts {
             if (ping.purpose() == Purpose.LOOK) {
                 pending.remove(pingId, context.now());
                 Bytes theirs = pong.cacheSummaryHash();
-                listener.found(pong.responderPeerId(), from, theirs == null || theirs.equals(context.cache.hash()));
+                listener.probeAnswered(pong.responderPeerId(), from, theirs == null || theirs.equals(context.cache.hash()));
                 return;
             }
-            if (Boolean.TRUE.equals(pong.rejected()) && SrpContext.marked(packet) && !ping.bootstrap()) {
+            if (Boolean.TRUE.equals(pong.rejected()) && SrpContext.isFromStarling(packet) && !ping.bootstrap()) {
                 context.reject(SrpRejection.ENOUGH_PEERS, "refused by the peer");
                 listener.refused(pong.responderPeerId());
                 return;
             }
             Pace.Mark mark = ping.mark();
             if (mark != null) {
-                long count = SrpContext.marked(packet)
+                long count = SrpContext.isFromStarling(packet)
                         ? Greeting.countOf(packet.usr1()).orElse(Pace.UNCOUNTED)
                         : Pace.UNCOUNTED;
                 context.queue.answered(from, mark, count, context.now());
             }
             if (ping.socket() == SrpMachine.MAIN && isElsewhere(pong)) {
-                listener.seenElsewhere();
+                listener.observedAddressChanged();
             }
-            Proof proof = greetings.proofOf(from, packet, pong, pingId);
+            Proof proof = extensions.proofOf(from, packet, pong, pingId);
             if (proof != null) {
-                yieldTo(pong.responderPeerId(), from, proof);
-                proven(socket, from, packet, pong, ping, proof);
+                evictWeakerHolder(pong.responderPeerId(), from, proof);
+                onValidated(socket, from, packet, pong, ping, proof);
             }
             return;
         }
@@ -404,12 +404,12 @@ final class Contacts {
             context.reject(SrpRejection.UNSOLICITED, "pong");
             return;
         }
-        heard(known, packet);
-        tellHash(known, pong);
+        onOwnPacket(known, packet);
+        reportCacheHash(known, pong);
     }
 
     private boolean isElsewhere(SrpBody.Pong pong) {
-        Reflection current = reflection;
+        NatTypeDetector current = natDetector;
         IpAddress address = pong.address();
         Integer port = pong.port();
         return current != null
@@ -420,28 +420,28 @@ final class Contacts {
     }
 
     /** Drops the peer that currently holds the id if its identity proof is weaker. */
-    private void yieldTo(Bytes id, Endpoint at, Proof proof) {
+    private void evictWeakerHolder(Bytes id, Endpoint at, Proof proof) {
         KnownPeer holder = context.peers.get(id);
         if (holder != null && holder.direct() && !holder.endpoint.equals(at) && holder.proof.compareTo(proof) < 0) {
             drop(holder);
         }
     }
 
-    private void proven(int socket, Endpoint from, SrpPacket packet, SrpBody.Pong pong, PendingPing ping, Proof proof) {
+    private void onValidated(int socket, Endpoint from, SrpPacket packet, SrpBody.Pong pong, PendingPing ping, Proof proof) {
         KnownPeer peer = admit(pong.responderPeerId(), from, true);
         if (peer == null) {
             context.reject(SrpRejection.ENOUGH_PEERS, "peer table");
             KnownPeer newcomer = new KnownPeer(pong.responderPeerId(), from);
             newcomer.socket = socket;
             newcomer.natBits = pong.natType() == null ? 0 : pong.natType();
-            listener.outplaced(newcomer);
+            listener.displaced(newcomer);
             return;
         }
         Integer nat = pong.natType();
         int natBits = nat != null && NatType.valid(nat) ? nat : peer.natBits;
         if (peer.direct() && !peer.endpoint.equals(from)) {
-            moves.seen(peer, from, socket, natBits, proof, context.now());
-            heartbeats.ask(peer);
+            migrations.seen(peer, from, socket, natBits, proof, context.now());
+            heartbeats.sendHeartbeat(peer);
             return;
         }
         boolean first = !peer.direct();
@@ -459,8 +459,8 @@ final class Contacts {
             peer.roundTripNs = context.now() - ping.atNs();
         }
         peer.packets = Objects.requireNonNullElse(pong.cacheSize(), 0L);
-        greetings.told(peer, packet, proof);
-        heard(peer, packet);
+        extensions.onPong(peer, packet, proof);
+        onOwnPacket(peer, packet);
         if (first) {
             peer.directNs = peer.provenNs;
             context.emit(new SrpEvent.Connected(peer.id, from, NatType.of(peer.natBits), SrpEvent.Path.DIRECT));
@@ -472,11 +472,11 @@ final class Contacts {
             } else if (ping.purpose() == Purpose.CHALLENGE
                     && peer.starling
                     && !context.groups.ids().isEmpty()) {
-                heartbeats.ask(peer);
+                heartbeats.sendHeartbeat(peer);
             }
         }
         if (ping.mark() == null) {
-            tellHash(peer, pong);
+            reportCacheHash(peer, pong);
         }
     }
 
@@ -508,13 +508,13 @@ final class Contacts {
         if (leaving.direct()) {
             context.abandon(leaving.endpoint);
             context.reject(SrpRejection.ENOUGH_PEERS, "evicted for another peer");
-            listener.outplaced(leaving);
+            listener.displaced(leaving);
         }
         drop(leaving);
         return context.peers.add(id, at);
     }
 
-    private void tellHash(KnownPeer peer, SrpBody.Pong pong) {
+    private void reportCacheHash(KnownPeer peer, SrpBody.Pong pong) {
         Bytes hash = pong.cacheSummaryHash();
         if (hash != null) {
             listener.summaryHash(peer, hash);
@@ -531,10 +531,10 @@ final class Contacts {
      * Handles a packet that the peer itself created. Unlike a relayed packet, it also shows the peer's groups and
      * whether it is a Starling peer.
      */
-    private void heard(KnownPeer peer, SrpPacket packet) {
+    private void onOwnPacket(KnownPeer peer, SrpPacket packet) {
         alive(peer, context.now());
-        memberships.told(peer, packet);
-        if (SrpContext.marked(packet)) {
+        memberships.update(peer, packet);
+        if (SrpContext.isFromStarling(packet)) {
             peer.starling = true;
             // A bootstrap peer counts as indexed unless it states otherwise.
             context.peers.indexed(peer, packet.usr4().equals(SrpContext.MARK_INDEXED));
@@ -550,7 +550,7 @@ final class Contacts {
     /** Ends the connection to a peer. */
     void drop(KnownPeer peer) {
         peer.unanswered = 0;
-        greetings.gone(peer);
+        extensions.onDisconnect(peer);
         boolean connected = peer.connected();
 
         if (peer.indexed) {
@@ -565,12 +565,12 @@ final class Contacts {
     }
 
     /** Drops all connections, for example after a network change. */
-    void forgetAll() {
+    void reset() {
         for (KnownPeer peer : context.peers.where(KnownPeer::connected)) {
             drop(peer);
         }
         pending.clear();
-        moves.forgetAll();
+        migrations.forgetAll();
         challenged.clear();
     }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** STREAM (docs/protocol/srp.md §10): to one peer, sealed for the group, directly or through the introducer. */
-class StreamsTest {
+class StreamPacketHandlerTest {
     private static final long SECOND = 1000 * Lan.MS;
 
     private static void stream(Lan.Node from, Bytes to, @Nullable String event, String text) {
@@ -48,14 +48,14 @@ class StreamsTest {
 
     /** A stream of the test group in fragments or whole, as a peer would send it. */
     private static List<SrpPacket> packets(Puppet from, Bytes to, String text) {
-        byte[] sealed = Groups.cipher(Lan.KEYS).seal(Bytes.utf8(text).shared(), new SplittableRandom(text.length()));
+        byte[] sealed = JoinedGroups.cipher(Lan.KEYS).seal(Bytes.utf8(text).shared(), new SplittableRandom(text.length()));
         SrpPacket template = SrpPacket.of(SrpType.STREAM)
                 .clusterId(Lan.KEYS.clusterId())
                 .subclusterId(Lan.KEYS.subclusterId())
                 .usr3(to)
                 .usr4(from.id)
                 .build();
-        return Fragments.cut(template, Bytes.wrap(sealed), 1, Fragments.NO_META);
+        return Fragments.split(template, Bytes.wrap(sealed), 1, Fragments.NO_META);
     }
 
     @Test
@@ -115,14 +115,14 @@ class StreamsTest {
         reference.meet(node);
         byte[] sealed = Bytes.utf8("to all of you").shared();
         for (int member = 1; member <= 9; member++) {
-            sealed = Groups.cipher(Lan.KEYS).seal(sealed, new SplittableRandom(member));
+            sealed = JoinedGroups.cipher(Lan.KEYS).seal(sealed, new SplittableRandom(member));
             SrpPacket template = SrpPacket.of(SrpType.STREAM)
                     .clusterId(Lan.KEYS.clusterId())
                     .subclusterId(Lan.KEYS.subclusterId())
                     .usr3(node.id())
                     .usr4(reference.id)
                     .build();
-            Fragments.cut(template, Bytes.wrap(sealed), member, Fragments.NO_META)
+            Fragments.split(template, Bytes.wrap(sealed), member, Fragments.NO_META)
                     .forEach(packet -> reference.say(node, packet));
             lan.run(SECOND);
         }

@@ -13,39 +13,39 @@ import org.jspecify.annotations.Nullable;
  * head (the reference implementation has a single buffer), each with a deadline, and a limit per sender. The id chain
  * is verified when all fragments have arrived.
  */
-final class Compositions {
+final class FragmentReassembler {
     private static final int PER_SENDER_MAX = 8;
     /** The idle timeout of a message, measured from its last new fragment. The next constant limits the total time. */
     private static final long OPEN_NS = 10_000_000_000L;
 
     private static final long OPEN_MAX_NS = 12 * OPEN_NS;
 
-    private static final class Composition {
+    private static final class PartialMessage {
         final Bytes sender;
         final long endNs;
         final Map<Integer, SrpPacket> parts = new TreeMap<>();
 
-        Composition(Bytes sender, long endNs) {
+        PartialMessage(Bytes sender, long endNs) {
             this.endNs = endNs;
             this.sender = sender;
         }
     }
 
     /** A reassembled message and its head. */
-    record Whole(SrpPacket head, Bytes message) {}
+    record Reassembled(SrpPacket head, Bytes message) {}
 
     private final int fragmentsMax;
-    private final ExpiringMap<Bytes, Composition> open;
+    private final ExpiringMap<Bytes, PartialMessage> open;
     private final int openMax;
 
-    Compositions(int openMax, int fragmentsMax) {
+    FragmentReassembler(int openMax, int fragmentsMax) {
         this.openMax = openMax;
         this.fragmentsMax = fragmentsMax;
         open = new ExpiringMap<>(openMax);
     }
 
     /** Returns whether another message from this sender may be started. */
-    private boolean roomFor(Bytes sender, long nowNs) {
+    private boolean hasCapacityFor(Bytes sender, long nowNs) {
         open.expire(nowNs);
         int[] ofSender = {0};
         open.forEach(nowNs, (head, each) -> ofSender[0] += each.sender.equals(sender) ? 1 : 0);
@@ -56,21 +56,21 @@ final class Compositions {
      * Adds a head or a fragment.
      *
      * @return the message if it is now complete, otherwise null
-     * @throws BadComposition if a limit is reached or the fragments are inconsistent
+     * @throws ReassemblyException if a limit is reached or the fragments are inconsistent
      */
     @Nullable
-    Whole add(SrpPacket packet, Bytes sender, long nowNs) throws BadComposition {
+    Reassembled add(SrpPacket packet, Bytes sender, long nowNs) throws ReassemblyException {
         // The key includes the sender, so that a peer that replays part of another's message cannot corrupt it.
         Bytes headId = Bytes.concat(sender, packet.index() == 0 ? packet.packetId() : packet.previousId());
         if (packet.index() > fragmentsMax) {
-            throw new BadComposition("index " + packet.index());
+            throw new ReassemblyException("index " + packet.index());
         }
-        Composition composition = open.get(headId, nowNs);
+        PartialMessage composition = open.get(headId, nowNs);
         if (composition == null) {
-            if (!roomFor(sender, nowNs)) {
-                throw new BadComposition("too many incomplete messages");
+            if (!hasCapacityFor(sender, nowNs)) {
+                throw new ReassemblyException("too many incomplete messages");
             }
-            composition = new Composition(sender, nowNs + OPEN_MAX_NS);
+            composition = new PartialMessage(sender, nowNs + OPEN_MAX_NS);
             open.put(headId, composition, nowNs + OPEN_NS);
         }
         if (composition.parts.putIfAbsent(packet.index(), packet) == null) {
@@ -83,35 +83,35 @@ final class Compositions {
         Fragments.Head numbers = Fragments.head(head.message(), fragmentsMax);
         if (numbers == null) {
             open.remove(headId, nowNs);
-            throw new BadComposition("head");
+            throw new ReassemblyException("head");
         }
         if (composition.parts.size() <= numbers.indexes()) {
             return null;
         }
         open.remove(headId, nowNs);
-        return whole(head, numbers, composition.parts);
+        return reassemble(head, numbers, composition.parts);
     }
 
-    private static Whole whole(SrpPacket head, Fragments.Head numbers, Map<Integer, SrpPacket> parts)
-            throws BadComposition {
+    private static Reassembled reassemble(SrpPacket head, Fragments.Head numbers, Map<Integer, SrpPacket> parts)
+            throws ReassemblyException {
         List<SrpPacket> fragments = new ArrayList<>(numbers.indexes());
         Bytes predecessor = head.packetId();
         for (int i = 1; i <= numbers.indexes(); i++) {
             SrpPacket fragment = parts.get(i);
             if (fragment == null || PacketIds.verify(fragment, predecessor) != PacketIds.Verdict.VALID) {
-                throw new BadComposition("fragment " + i);
+                throw new ReassemblyException("fragment " + i);
             }
             predecessor = fragment.packetId();
             fragments.add(fragment);
         }
-        return new Whole(head, Fragments.compose(numbers, fragments));
+        return new Reassembled(head, Fragments.compose(numbers, fragments));
     }
 
     /** Signals that fragments cannot be reassembled into a message. */
-    static final class BadComposition extends Exception {
+    static final class ReassemblyException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        BadComposition(String what) {
+        ReassemblyException(String what) {
             super(what, null, false, false);
         }
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * as relaying, so it is deferred until the packet has been relayed, and only a few messages are decrypted between two
  * socket polls. If the queue is full, the oldest message is decrypted immediately, so no message is dropped.
  */
-final class Openings {
+final class DeliveryQueue {
     private static final int AT_ONCE = 8;
     private static final int WAITING_MAX = 4096;
     private static final long WAITING_BYTES_MAX = 8_000_000;
@@ -35,10 +35,10 @@ final class Openings {
      *
      * @param packet its only packet or its head
      */
-    record Sealed(Groups.Group group, SrpPacket packet, Bytes message, long hops) {}
+    record EncryptedMessage(JoinedGroups.Group group, SrpPacket packet, Bytes message, long hops) {}
 
     private final SrpContext context;
-    private final Deque<Sealed> waiting = new ArrayDeque<>(0);
+    private final Deque<EncryptedMessage> waiting = new ArrayDeque<>(0);
     /**
      * The ids of delivered messages. Hours later a copy may be cached and relayed again, but it is not delivered again.
      */
@@ -47,16 +47,16 @@ final class Openings {
     private long bytes;
     private long sinceNs;
 
-    Openings(SrpContext context) {
+    DeliveryQueue(SrpContext context) {
         this.context = context;
     }
 
-    void add(Sealed sealed) {
+    void add(EncryptedMessage sealed) {
         waiting.add(sealed);
         bytes += sealed.message().length();
         sinceNs = context.now();
         while (waiting.size() > WAITING_MAX || bytes > WAITING_BYTES_MAX) {
-            openOldest();
+            deliverOldest();
         }
     }
 
@@ -66,19 +66,19 @@ final class Openings {
 
     void tick() {
         for (int i = 0; i < AT_ONCE && !waiting.isEmpty(); i++) {
-            openOldest();
+            deliverOldest();
         }
     }
 
     /** Decrypts and delivers all queued messages, for example before shutdown. */
     void finish() {
         while (!waiting.isEmpty()) {
-            openOldest();
+            deliverOldest();
         }
     }
 
-    private void openOldest() {
-        Sealed next = waiting.remove();
+    private void deliverOldest() {
+        EncryptedMessage next = waiting.remove();
         bytes -= next.message().length();
         SrpPacket packet = next.packet();
         long rememberedNs = context.now() + DELIVERED_NS + Lifetime.beyondUsualNs(packet.ttlMs());
@@ -86,10 +86,10 @@ final class Openings {
             context.reject(SrpRejection.DUPLICATE);
             return;
         }
-        SrpEvent.Delivered event = open(next, /* once= */ true);
+        SrpEvent.Delivered event = decrypt(next, /* once= */ true);
         if (event != null) {
             delivered.put(packet.packetId(), Boolean.TRUE, rememberedNs);
-            context.learnNames(packet, next.message());
+            context.learnComposedIds(packet, next.message());
             context.counters.delivered();
             context.emit(event);
         }
@@ -109,9 +109,9 @@ final class Openings {
      *
      * @param once whether a message of a strict group must be unexpired and not a replay
      */
-    SrpEvent.@Nullable Delivered open(Sealed sealed, boolean once) {
+    SrpEvent.@Nullable Delivered decrypt(EncryptedMessage sealed, boolean once) {
         SrpPacket packet = sealed.packet();
-        Groups.Strict strict = sealed.group().strict();
+        JoinedGroups.StrictState strict = sealed.group().strict();
         if (strict == null) {
             byte[] plain = sealed.group().cipher().open(sealed.message().shared());
             if (plain == null) {
@@ -126,20 +126,20 @@ final class Openings {
             context.reject(SrpRejection.UNSEALABLE);
             return null;
         }
-        StrictSeal.Letter letter = signed.letter();
+        StrictSeal.Letter content = signed.letter();
         return once && !isNew(context, strict, signed)
                 ? null
                 : event(
                         sealed,
-                        field(letter.about()),
-                        field(letter.eventHash()),
+                        field(content.about()),
+                        field(content.eventHash()),
                         signed.author(),
                         /* verified= */ true,
-                        letter.payload());
+                        content.payload());
     }
 
     /** Returns whether a message of a strict group is unexpired and not a replay, and counts a rejection otherwise. */
-    static boolean isNew(SrpContext context, Groups.Strict strict, StrictSeal.Signed signed) {
+    static boolean isNew(SrpContext context, JoinedGroups.StrictState strict, StrictSeal.Signed signed) {
         if (ReplayWindow.isOver(signed.letter(), context.epochMs())) {
             context.reject(SrpRejection.STALE, "strict message");
             return false;
@@ -152,12 +152,12 @@ final class Openings {
     }
 
     /** Converts a field of a strict message to packet form, in which an all-zero value is {@link SrpPacket#UNSET}. */
-    static Bytes field(Bytes ofLetter) {
-        return ofLetter.isZero() ? SrpPacket.UNSET : ofLetter;
+    static Bytes field(Bytes value) {
+        return value.isZero() ? SrpPacket.UNSET : value;
     }
 
     private static SrpEvent.Delivered event(
-            Sealed sealed, Bytes previousId, Bytes eventHash, Bytes signer, boolean verified, Bytes message) {
+            EncryptedMessage sealed, Bytes previousId, Bytes eventHash, Bytes signer, boolean verified, Bytes message) {
         SrpPacket packet = sealed.packet();
         return new SrpEvent.Delivered(
                 packet.clusterId(),

@@ -14,16 +14,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The groups that this peer has joined, with their derived keys. The same secret under two names yields two groups. */
-final class Groups {
+final class JoinedGroups {
     /** A group's keys and cipher, plus the additional state of a strict group. */
     record Group(
-            ClusterKeys keys, GroupCipher cipher, @Nullable Strict strict) {
+            ClusterKeys keys, GroupCipher cipher, @Nullable StrictState strict) {
         Group(ClusterKeys keys) {
             this(
                     keys,
-                    Groups.cipher(keys),
+                    JoinedGroups.cipher(keys),
                     keys.isStrict()
-                            ? new Strict(
+                            ? new StrictState(
                                     new StrictSeal(keys.sharedKey(), idOf(keys)),
                                     new ReplayWindow(),
                                     new ReplayWindow())
@@ -37,9 +37,9 @@ final class Groups {
      * @param direct a separate window for messages addressed to this peer, which would otherwise evict the published
      *     ones
      */
-    record Strict(StrictSeal seal, ReplayWindow published, ReplayWindow direct) {
+    record StrictState(StrictSeal seal, ReplayWindow published, ReplayWindow direct) {
         /** Marks a published message as seen, because this peer wrote it or received it earlier. */
-        void know(Bytes sealed) {
+        void markSeen(Bytes sealed) {
             Bytes name = seal.name(sealed);
             if (name != null) {
                 published.know(name);
@@ -48,7 +48,7 @@ final class Groups {
     }
 
     private final Map<GroupId, Group> byId = new LinkedHashMap<>();
-    private Bytes marks = GroupMarks.of(List.of());
+    private Bytes filter = GroupMarks.of(List.of());
 
     /** Returns the id of the group that a packet names. */
     static GroupId idOf(SrpPacket packet) {
@@ -68,7 +68,7 @@ final class Groups {
         if (byId.putIfAbsent(idOf(keys), new Group(keys)) != null) {
             return false;
         }
-        marks = GroupMarks.of(byId.keySet());
+        filter = GroupMarks.of(byId.keySet());
         return true;
     }
 
@@ -77,13 +77,13 @@ final class Groups {
         if (byId.remove(id) == null) {
             return false;
         }
-        marks = GroupMarks.of(byId.keySet());
+        filter = GroupMarks.of(byId.keySet());
         return true;
     }
 
     /** Returns the Bloom filter of the joined groups, which is sent to other peers. */
-    Bytes marks() {
-        return marks;
+    Bytes filter() {
+        return filter;
     }
 
     /** Returns the group of a packet, or null if it is not joined. */

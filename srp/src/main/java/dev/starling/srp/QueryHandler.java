@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Handles QUERY packets (§10). A query is multicast, and its responses return along the reverse path, for which each
  * hop remembers the sender. The reference implementation multicasts responses instead.
  */
-final class Queries {
+final class QueryHandler {
     private static final Bytes QUESTION = Bytes.utf8("1");
     private static final Bytes ANSWER = Bytes.utf8("2");
     private static final int ID_LENGTH = 32;
@@ -28,32 +28,32 @@ final class Queries {
     private record Route(Endpoint to, int socket) {}
 
     /** A local query: either the application's, or a fetch of one packet. */
-    private record Own(long token, boolean fetch) {}
+    private record LocalQuery(long token, boolean fetch) {}
 
     /** The callback for packets that arrive in response to a fetch. */
-    interface Fetched {
+    interface FetchListener {
         void packet(SrpPacket packet, Endpoint from);
     }
 
     private final SrpContext context;
     private final Multicast multicast;
-    private final Fetched fetched;
+    private final FetchListener fetched;
     private final ExpiringMap<Bytes, Route> routes;
-    private final ExpiringMap<Bytes, Own> own = new ExpiringMap<>(ROUTES_OWN_MAX);
-    private final Compositions compositions;
+    private final ExpiringMap<Bytes, LocalQuery> localQueries = new ExpiringMap<>(ROUTES_OWN_MAX);
+    private final FragmentReassembler reassembler;
 
-    Queries(SrpContext context, Multicast multicast, Fetched fetched) {
+    QueryHandler(SrpContext context, Multicast multicast, FetchListener fetched) {
         this.context = context;
         this.multicast = multicast;
         this.fetched = fetched;
         routes = new ExpiringMap<>(context.config.limits().routeEntries());
-        compositions = new Compositions(
+        reassembler = new FragmentReassembler(
                 context.config.limits().openCompositions(),
                 context.config.limits().fragments());
     }
 
     /** Multicasts an application query. */
-    void ask(SrpCommand.Query command) {
+    void query(SrpCommand.Query command) {
         int bytes = command.json().length();
         if (bytes > SrpPacket.MESSAGE_MAX) {
             String reason = "a query must have at most " + SrpPacket.MESSAGE_MAX + " bytes, not " + bytes;
@@ -61,8 +61,8 @@ final class Queries {
             return;
         }
         Bytes queryId = context.randomBytes(ID_LENGTH);
-        own.put(queryId, new Own(command.token(), false), context.now() + OWN_NS);
-        SrpPacket packet = question(queryId, command.json())
+        localQueries.put(queryId, new LocalQuery(command.token(), false), context.now() + OWN_NS);
+        SrpPacket packet = queryPacket(queryId, command.json())
                 .clusterId(command.clusterId())
                 .subclusterId(command.subclusterId())
                 .build();
@@ -74,13 +74,13 @@ final class Queries {
     /** Requests one packet from one neighbour. */
     void fetch(KnownPeer peer, Bytes packetId) {
         Bytes queryId = context.randomBytes(ID_LENGTH);
-        own.put(queryId, new Own(0, true), context.now() + OWN_NS);
+        localQueries.put(queryId, new LocalQuery(0, true), context.now() + OWN_NS);
         Bytes json = Bytes.utf8("{\"packetId\":\"" + packetId.hex() + "\"}");
-        SrpPacket packet = question(queryId, json).hops(SrpContext.HOPS_MAX).build();
+        SrpPacket packet = queryPacket(queryId, json).hops(SrpContext.HOPS_MAX).build();
         context.send(peer, packet, SendClass.CONTROL);
     }
 
-    private SrpPacket.Builder question(Bytes queryId, Bytes json) {
+    private SrpPacket.Builder queryPacket(Bytes queryId, Bytes json) {
         Bytes salt = context.salt();
         return SrpPacket.of(SrpType.QUERY)
                 .previousId(salt)
@@ -102,15 +102,15 @@ final class Queries {
             return;
         }
         if (packet.usr4().equals(ANSWER)) {
-            onAnswer(from, packet);
+            onResponse(from, packet);
         } else if (packet.usr4().equals(QUESTION)) {
-            onQuestion(socket, from, packet);
+            onRequest(socket, from, packet);
         } else {
             context.reject(SrpRejection.BAD_BODY, "neither question nor answer");
         }
     }
 
-    private void onQuestion(int socket, Endpoint from, SrpPacket packet) {
+    private void onRequest(int socket, Endpoint from, SrpPacket packet) {
         Long asked = DecimalField.parse(packet.usr1());
         long age = context.config.timers().queryAge() / 1_000_000;
         if (asked == null || asked < context.epochMs() - age) {
@@ -122,7 +122,7 @@ final class Queries {
             context.reject(SrpRejection.BAD_BODY, "question");
             return;
         }
-        if (own.get(packet.usr3(), context.now()) != null || routes.get(packet.usr3(), context.now()) != null) {
+        if (localQueries.get(packet.usr3(), context.now()) != null || routes.get(packet.usr3(), context.now()) != null) {
             context.reject(SrpRejection.DUPLICATE);
             return;
         }
@@ -158,7 +158,7 @@ final class Queries {
     }
 
     /** Sends the application's response along the reverse path of the query. */
-    void answer(SrpCommand.Answer command) {
+    void respond(SrpCommand.Answer command) {
         Route route = routes.get(command.queryId(), context.now());
         if (route == null) {
             context.reject(SrpRejection.STALE, "answer without route");
@@ -166,16 +166,16 @@ final class Queries {
         }
         SrpPacket template =
                 SrpPacket.of(SrpType.QUERY).usr3(command.queryId()).usr4(ANSWER).build();
-        for (SrpPacket packet : Fragments.cut(
+        for (SrpPacket packet : Fragments.split(
                 template, command.message(), context.epochMs(), Fragments.distinctMeta(command.message()))) {
             context.send(route.to(), route.socket(), packet, SendClass.STREAM);
         }
     }
 
-    private void onAnswer(Endpoint from, SrpPacket packet) {
-        Own mine = own.get(packet.usr3(), context.now());
-        if (mine != null && mine.fetch()) {
-            own.remove(packet.usr3(), context.now());
+    private void onResponse(Endpoint from, SrpPacket packet) {
+        LocalQuery local = localQueries.get(packet.usr3(), context.now());
+        if (local != null && local.fetch()) {
+            localQueries.remove(packet.usr3(), context.now());
             fetched.packet(
                     packet.with()
                             .type(SrpType.PUBLISH)
@@ -192,10 +192,10 @@ final class Queries {
         }
         context.seenPackets.remember(
                 seen, context.now() + context.config.timers().keepalive());
-        if (mine != null) {
+        if (local != null) {
             // On a slow path, a long response can outlast the query's timeout, so each fragment extends it.
-            own.extend(packet.usr3(), context.now() + NEXT_FRAGMENT_NS, context.now());
-            deliver(mine, from, packet);
+            localQueries.extend(packet.usr3(), context.now() + NEXT_FRAGMENT_NS, context.now());
+            deliver(local, from, packet);
             return;
         }
         forward(packet);
@@ -219,24 +219,24 @@ final class Queries {
                 SendClass.STREAM);
     }
 
-    private void deliver(Own mine, Endpoint from, SrpPacket packet) {
+    private void deliver(LocalQuery local, Endpoint from, SrpPacket packet) {
         Bytes message = packet.index() < 0 ? packet.message() : compose(packet);
         if (message != null) {
-            context.emit(new SrpEvent.Answered(mine.token(), from, message));
+            context.emit(new SrpEvent.Answered(local.token(), from, message));
         }
     }
 
     private @Nullable Bytes compose(SrpPacket packet) {
         try {
-            Compositions.Whole whole = compositions.add(packet, packet.usr3(), context.now());
+            FragmentReassembler.Reassembled whole = reassembler.add(packet, packet.usr3(), context.now());
             return whole == null ? null : whole.message();
-        } catch (Compositions.BadComposition e) {
+        } catch (FragmentReassembler.ReassemblyException e) {
             context.reject(SrpRejection.BAD_COMPOSITION, String.valueOf(e.getMessage()));
             return null;
         }
     }
 
-    void forgetAll() {
+    void reset() {
         routes.clear();
     }
 }

@@ -29,7 +29,7 @@ import java.util.function.Consumer;
  *
  * <p>The responder is stateless. The initiator stores the symbols until they decode, and requests more if they do not.
  */
-final class Reconciliations {
+final class SketchReconciler {
     private static final long MS = 1_000_000L;
     /** The maximum number of symbols. Caches that differ by more than these can decode are compared by summaries. */
     private static final int SYMBOLS_MAX = 16_384;
@@ -38,7 +38,7 @@ final class Reconciliations {
      * The number of most recent missing packets that are pushed to a full cache unsolicited. That peer requests the
      * others unless it has evicted them.
      */
-    private static final int UNASKED_MAX = 32;
+    private static final int UNSOLICITED_MAX = 32;
 
     private static final int OPEN_MAX = 16;
     private static final int ATTEMPTS_MAX = 4;
@@ -58,7 +58,7 @@ final class Reconciliations {
     private static final int PEER_SHARE = 4;
 
     /** The symbols received from one peer so far. */
-    private static final class Incoming {
+    private static final class ReceivedSymbols {
         final long salt;
         final long hash;
         final BitSet known = new BitSet();
@@ -66,16 +66,16 @@ final class Reconciliations {
         int attempts;
         long dueNs;
 
-        Incoming(long salt, long hash) {
+        ReceivedSymbols(long salt, long hash) {
             this.salt = salt;
             this.hash = hash;
         }
     }
 
     private final SrpContext context;
-    private final Handovers handovers;
+    private final SyncPushQueue pushQueue;
     private final Consumer<KnownPeer> bySummaries;
-    private final Map<KnownPeer, Incoming> open = new LinkedHashMap<>(0);
+    private final Map<KnownPeer, ReceivedSymbols> open = new LinkedHashMap<>(0);
     private final TokenBucket work = TokenBucket.perSecond(WORK_PER_SECOND, WORK_PER_SECOND);
     private final RateTable<Bytes> workFor;
     private int lastDifference;
@@ -85,9 +85,9 @@ final class Reconciliations {
      *
      * @param bySummaries the fallback for a peer whose cache differs too much for a sketch
      */
-    Reconciliations(SrpContext context, Handovers handovers, Consumer<KnownPeer> bySummaries) {
+    SketchReconciler(SrpContext context, SyncPushQueue pushQueue, Consumer<KnownPeer> bySummaries) {
         this.context = context;
-        this.handovers = handovers;
+        this.pushQueue = pushQueue;
         this.bySummaries = bySummaries;
         long share = WORK_PER_SECOND / PEER_SHARE;
         workFor = RateTable.perSecond(share, 2 * share, context.config.limits().peers());
@@ -109,7 +109,7 @@ final class Reconciliations {
     }
 
     /** Returns whether symbols from this peer are being collected. */
-    boolean goesOn(KnownPeer peer) {
+    boolean isInProgress(KnownPeer peer) {
         return open.containsKey(peer);
     }
 
@@ -134,7 +134,7 @@ final class Reconciliations {
         }
         if (probe.packets() == 0) {
             if (mayWork(peer, 0)) {
-                handovers.plan(peer, context.cache.ids());
+                pushQueue.enqueue(peer, context.cache.ids());
             }
             return;
         }
@@ -147,14 +147,14 @@ final class Reconciliations {
             bySummaries.accept(peer);
             return;
         }
-        tell(peer, context.random().nextLong(), 0, Sketch.symbolsFor((int) differences));
+        sendSymbols(peer, context.random().nextLong(), 0, Sketch.symbolsFor((int) differences));
     }
 
     void onMore(KnownPeer peer, Note.More more) {
-        tell(peer, more.salt(), more.hash() == hash() ? more.from() : 0, more.end());
+        sendSymbols(peer, more.salt(), more.hash() == hash() ? more.from() : 0, more.end());
     }
 
-    private void tell(KnownPeer peer, long salt, int from, int wanted) {
+    private void sendSymbols(KnownPeer peer, long salt, int from, int wanted) {
         int end = Math.min(wanted, SYMBOLS_MAX);
         if (!mayWork(peer, end)) {
             return;
@@ -203,7 +203,7 @@ final class Reconciliations {
             context.reject(SrpRejection.BAD_BODY, "symbols");
             return;
         }
-        Incoming before = open.get(peer);
+        ReceivedSymbols before = open.get(peer);
         if (before == null && context.now() >= peer.syncAnswersUntilNs) {
             context.reject(SrpRejection.UNSOLICITED, "symbols");
             return;
@@ -212,12 +212,12 @@ final class Reconciliations {
             context.reject(SrpRejection.TABLE_FULL, "sketches");
             return;
         }
-        Incoming incoming = before;
+        ReceivedSymbols incoming = before;
         if (incoming == null || incoming.salt != note.salt() || incoming.hash != note.hash()) {
             if (before != null && !mayDecode(peer, note.end())) {
                 return;
             }
-            incoming = new Incoming(note.salt(), note.hash());
+            incoming = new ReceivedSymbols(note.salt(), note.hash());
             incoming.attempts = before == null ? 0 : before.attempts;
         }
         if (incoming.symbols.length < note.end()) {
@@ -234,7 +234,7 @@ final class Reconciliations {
         }
     }
 
-    private void decode(KnownPeer peer, Incoming incoming) {
+    private void decode(KnownPeer peer, ReceivedSymbols incoming) {
         open.remove(peer);
         int count = incoming.symbols.length;
         if (!peer.direct() || !mayDecode(peer, count)) {
@@ -242,7 +242,7 @@ final class Reconciliations {
         }
         Sketch.Difference difference = context.cache.sketch(incoming.salt).against(incoming.symbols, incoming.known);
         if (difference != null) {
-            settle(peer, incoming.salt, difference);
+            resolveDifference(peer, incoming.salt, difference);
             return;
         }
         int gap = incoming.known.nextClearBit(0);
@@ -259,28 +259,28 @@ final class Reconciliations {
         }
     }
 
-    private void settle(KnownPeer peer, long salt, Sketch.Difference difference) {
-        List<Long> names = context.evictions.others(difference.theirs(), salt, context.now());
+    private void resolveDifference(KnownPeer peer, long salt, Sketch.Difference difference) {
+        List<Long> shortIds = context.evictions.others(difference.theirs(), salt, context.now());
         List<Bytes> ours = difference.ours();
-        int withheld = peer.full ? Math.max(0, ours.size() - UNASKED_MAX) : 0;
-        boolean giving = handovers.plan(peer, ours.subList(withheld, ours.size()));
-        lastDifference = difference.theirs().size() + (giving ? withheld : ours.size());
-        for (int at = 0; at < names.size(); at += Note.NAMES_MAX) {
-            List<Long> some = names.subList(at, Math.min(names.size(), at + Note.NAMES_MAX));
+        int withheld = peer.full ? Math.max(0, ours.size() - UNSOLICITED_MAX) : 0;
+        boolean pushing = pushQueue.enqueue(peer, ours.subList(withheld, ours.size()));
+        lastDifference = difference.theirs().size() + (pushing ? withheld : ours.size());
+        for (int at = 0; at < shortIds.size(); at += Note.NAMES_MAX) {
+            List<Long> some = shortIds.subList(at, Math.min(shortIds.size(), at + Note.NAMES_MAX));
             context.send(peer, new Note.Want(salt, some), SendClass.CONTROL);
         }
     }
 
     void onWant(KnownPeer peer, Note.Want want) {
         if (mayWork(peer, 0)) {
-            handovers.plan(peer, context.cache.sketch(want.salt()).named(want.names()));
+            pushQueue.enqueue(peer, context.cache.sketch(want.salt()).named(want.names()));
         }
     }
 
     long deadlineNs() {
         long next = Env.NEVER;
         if (!open.isEmpty()) {
-            for (Incoming incoming : open.values()) {
+            for (ReceivedSymbols incoming : open.values()) {
                 next = Math.min(next, incoming.dueNs);
             }
         }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Handles STREAM packets (§10): messages to one peer that are encrypted for the group and sent directly or through the
  * peer's introducer.
  */
-final class Streams {
+final class StreamPacketHandler {
     private static final int SEAL_BYTES = 160;
     /**
      * The maximum number of nested encryptions. A reference application adds one for each member to which it streams
@@ -24,11 +24,11 @@ final class Streams {
     private static final int SEALS_MAX = 16;
 
     private final SrpContext context;
-    private final Compositions compositions;
+    private final FragmentReassembler reassembler;
 
-    Streams(SrpContext context) {
+    StreamPacketHandler(SrpContext context) {
         this.context = context;
-        compositions = new Compositions(
+        reassembler = new FragmentReassembler(
                 context.config.limits().openCompositions(),
                 context.config.limits().fragments());
     }
@@ -47,7 +47,7 @@ final class Streams {
             return;
         }
         long fragments =
-                1 + ((long) command.message().length() + Publisher.sealBytes(command.keys())) / SrpPacket.MESSAGE_MAX;
+                1 + ((long) command.message().length() + Publisher.encryptionOverhead(command.keys())) / SrpPacket.MESSAGE_MAX;
         if (fragments > context.config.limits().fragments()) {
             context.emit(new SrpEvent.Failed(
                     command.token(), "a message of " + command.message().length() + " bytes is too large"));
@@ -61,7 +61,7 @@ final class Streams {
         Bytes sealed =
                 Publisher.seal(context, template, command.keys(), command.event(), command.to(), command.message());
         Bytes meta = Fragments.distinctMeta(sealed);
-        List<SrpPacket> packets = Fragments.cut(template.build(), sealed, context.epochMs(), meta);
+        List<SrpPacket> packets = Fragments.split(template.build(), sealed, context.epochMs(), meta);
         int waiting = context.queue.waiting(hop.endpoint, SendClass.STREAM);
         // Queuing it would drop fragments of earlier messages, and then none of them would be complete.
         boolean behindOthers = waiting > 0 || (packets.size() > 1 && context.queue.waiting(SendClass.STREAM) > 0);
@@ -78,7 +78,7 @@ final class Streams {
         }
         byte[] last = SrpCodec.encode(packets.getLast());
         if (awaited) {
-            context.departures.expect(last, command.token(), hop);
+            context.pendingStreams.expect(last, command.token(), hop);
         }
         context.send(hop, SrpType.STREAM, last, SendClass.STREAM);
     }
@@ -112,14 +112,14 @@ final class Streams {
         context.seenPackets.remember(
                 seen, context.now() + context.config.timers().keepalive());
         if (packet.usr3().equals(context.selfId)) {
-            arrive(packet);
+            deliver(packet);
         } else {
             forward(packet, sender);
         }
     }
 
-    private void arrive(SrpPacket packet) {
-        Groups.Group group = context.groups.get(packet);
+    private void deliver(SrpPacket packet) {
+        JoinedGroups.Group group = context.groups.get(packet);
         if (group == null) {
             context.reject(SrpRejection.NOT_JOINED, "stream");
             return;
@@ -135,19 +135,19 @@ final class Streams {
         SrpPacket head = packet;
         Bytes sealed = packet.message();
         if (packet.index() >= 0) {
-            Compositions.Whole whole = compose(packet);
+            FragmentReassembler.Reassembled whole = compose(packet);
             if (whole == null) {
                 return;
             }
             head = whole.head();
             sealed = whole.message();
         }
-        Groups.Strict strict = group.strict();
+        JoinedGroups.StrictState strict = group.strict();
         if (strict != null) {
-            arriveStrictly(strict, head, sealed, source);
+            deliverStrict(strict, head, sealed, source);
             return;
         }
-        byte[] plain = open(group.cipher(), sealed.shared(), source.starling ? 1 : SEALS_MAX);
+        byte[] plain = decrypt(group.cipher(), sealed.shared(), source.starling ? 1 : SEALS_MAX);
         if (plain == null) {
             context.reject(SrpRejection.UNSEALABLE, "stream");
             return;
@@ -169,21 +169,21 @@ final class Streams {
      * Delivers a message of a strict group, in which the source must be the author and the author must have addressed
      * this peer.
      */
-    private void arriveStrictly(Groups.Strict strict, SrpPacket head, Bytes sealed, KnownPeer source) {
+    private void deliverStrict(JoinedGroups.StrictState strict, SrpPacket head, Bytes sealed, KnownPeer source) {
         StrictSeal.Signed signed = strict.seal().open(sealed);
         if (signed == null
                 || !signed.letter().direct()
                 || !signed.letter().about().equals(context.selfId)
                 || !source.id.equals(Bytes.wrap(Hashes.sha256(signed.author().shared())))) {
             context.reject(SrpRejection.UNSEALABLE, "stream");
-        } else if (Openings.isNew(context, strict, signed)) {
+        } else if (DeliveryQueue.isNew(context, strict, signed)) {
             context.counters.delivered();
             context.emit(new SrpEvent.Streamed(
                     head.clusterId(),
                     head.subclusterId(),
                     head.packetId(),
                     source.id,
-                    Openings.field(signed.letter().eventHash()),
+                    DeliveryQueue.field(signed.letter().eventHash()),
                     signed.author(),
                     /* verified= */ true,
                     signed.letter().payload()));
@@ -194,7 +194,7 @@ final class Streams {
      * Decrypts a message as many times as it was encrypted. A reference application that streams to a whole group
      * encrypts the message once more for each further peer.
      */
-    private static byte @Nullable [] open(GroupCipher cipher, byte[] sealed, int sealsMax) {
+    private static byte @Nullable [] decrypt(GroupCipher cipher, byte[] sealed, int sealsMax) {
         byte[] plain = cipher.open(sealed);
         byte[] inner = plain;
         for (int i = 1; i < sealsMax && inner != null && inner.length >= SEAL_BYTES; i++) {
@@ -204,10 +204,10 @@ final class Streams {
         return plain;
     }
 
-    private Compositions.@Nullable Whole compose(SrpPacket packet) {
+    private FragmentReassembler.@Nullable Reassembled compose(SrpPacket packet) {
         try {
-            return compositions.add(packet, packet.usr4(), context.now());
-        } catch (Compositions.BadComposition e) {
+            return reassembler.add(packet, packet.usr4(), context.now());
+        } catch (FragmentReassembler.ReassemblyException e) {
             context.reject(SrpRejection.BAD_COMPOSITION, String.valueOf(e.getMessage()));
             return null;
         }

@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * its packets in the order in which they were cached here, so fragments follow their heads and the oldest messages come
  * first. Peers are served round-robin, and other messages have priority.
  */
-final class Handovers {
+final class SyncPushQueue {
     /**
      * In usr4 of a PUBLISH between Starling peers, marks a packet that is pushed by a comparison rather than spreading.
      * The receiver removes the mark.
@@ -40,14 +40,14 @@ final class Handovers {
      * The initial backoff before a packet is pushed again to a peer that still lacks it. It quadruples with each
      * attempt.
      */
-    private static final long AGAIN_NS = 20_000 * MS;
+    private static final long RETRY_NS = 20_000 * MS;
 
     /** The earlier first retry for a peer that supports notes, because a datagram is more often lost than refused. */
     private static final long LOST_NS = 2000 * MS;
 
-    private static final long AGAIN_MAX_NS = 6L * 3600 * 1000 * MS;
+    private static final long RETRY_MAX_NS = 6L * 3600 * 1000 * MS;
     /** The time for which a packet that was published to a peer is assumed to be in flight. */
-    private static final long UNDER_WAY_NS = 1000 * MS;
+    private static final long IN_FLIGHT_NS = 1000 * MS;
 
     /** The time that feeders usually take to deliver a new packet to all peers. */
     private static final long FEEDING_NS = 400 * MS;
@@ -71,44 +71,44 @@ final class Handovers {
      */
     private static final long QUOTA_NS = 30_000 * MS;
 
-    private record Planned(Bytes packetId, long atNs) {}
+    private record QueuedPacket(Bytes packetId, long atNs) {}
 
     private record Offer(Bytes peerId, Bytes packetId) {}
 
-    private record Offered(long waitNs, long againNs) {}
+    private record Offered(long waitNs, long retryNs) {}
 
     private final SrpContext context;
     private final Heartbeats heartbeats;
     /** The queued packets by peer, in round-robin order, and then by age. */
-    private final SequencedMap<Bytes, SortedMap<Long, Planned>> waiting = new LinkedHashMap<>();
+    private final SequencedMap<Bytes, SortedMap<Long, QueuedPacket>> waiting = new LinkedHashMap<>();
 
     private final ExpiringMap<Offer, Offered> offered = new ExpiringMap<>(OFFERED_MAX);
     private int count;
     private long nextNs = Env.NEVER;
 
-    Handovers(SrpContext context, Heartbeats heartbeats) {
+    SyncPushQueue(SrpContext context, Heartbeats heartbeats) {
         this.context = context;
         this.heartbeats = heartbeats;
     }
 
     /** Queues all packets under a prefix. Returns whether any of them is presumably new to the peer. */
-    boolean plan(KnownPeer peer, String prefix) {
-        return plan(peer, context.cache.under(prefix, AT_ONCE));
+    boolean enqueue(KnownPeer peer, String prefix) {
+        return enqueue(peer, context.cache.under(prefix, AT_ONCE));
     }
 
     /**
      * Queues the given packets, except very recent ones that the peer's feeders may be delivering. Returns whether any
      * of them is presumably new to the peer.
      */
-    boolean plan(KnownPeer peer, Collection<Bytes> ids) {
-        boolean fed = peer.choosesFeeders && context.now() - peer.directNs >= UNDER_WAY_NS;
+    boolean enqueue(KnownPeer peer, Collection<Bytes> ids) {
+        boolean fed = peer.choosesFeeders && context.now() - peer.directNs >= IN_FLIGHT_NS;
         boolean any = false;
         for (Bytes id : ids) {
             if (fed && context.cache.spreadingForNs(id, context.now()) < FEEDING_NS) {
                 continue;
             }
             Offered before = offered.get(new Offer(peer.id, id), context.now());
-            if (before != null && context.now() < before.againNs()) {
+            if (before != null && context.now() < before.retryNs()) {
                 continue;
             }
             if (count >= WAITING_MAX) {
@@ -117,7 +117,7 @@ final class Handovers {
             }
             any = true;
             if (waiting.computeIfAbsent(peer.id, each -> new TreeMap<>())
-                            .put(context.cache.age(id), new Planned(id, context.now()))
+                            .put(context.cache.age(id), new QueuedPacket(id, context.now()))
                     == null) {
                 count++;
                 nextNs = Math.min(nextNs, context.now() + GATHER_NS);
@@ -130,23 +130,23 @@ final class Handovers {
      * Returns whether packets for this peer are queued here or backlogged in the send queue. A comparison would report
      * them as missing.
      */
-    boolean waitFor(KnownPeer peer) {
+    boolean hasBacklog(KnownPeer peer) {
         return waiting.containsKey(peer.id) || context.isBacklogged(peer, SendClass.SYNC);
     }
 
     /** Records that a local packet was published to a peer, so that it is not pushed again while it is in flight. */
     void published(KnownPeer peer, Bytes packetId) {
-        long againNs = context.now() + UNDER_WAY_NS;
-        offered.put(new Offer(peer.id, packetId), new Offered(0, againNs), againNs);
+        long retryNs = context.now() + IN_FLIGHT_NS;
+        offered.put(new Offer(peer.id, packetId), new Offered(0, retryNs), retryNs);
     }
 
     private void offer(KnownPeer peer, Bytes packetId) {
         Offer offer = new Offer(peer.id, packetId);
         Offered before = offered.get(offer, context.now());
         long waitedNs = before == null ? 0 : before.waitNs();
-        long waitNs = waitedNs == 0 && peer.takesNotes() ? LOST_NS : Math.clamp(4 * waitedNs, AGAIN_NS, AGAIN_MAX_NS);
-        long againNs = context.now() + waitNs;
-        offered.put(offer, new Offered(waitNs, againNs), againNs + Math.max(waitNs, 2 * AGAIN_NS - waitNs));
+        long waitNs = waitedNs == 0 && peer.takesNotes() ? LOST_NS : Math.clamp(4 * waitedNs, RETRY_NS, RETRY_MAX_NS);
+        long retryNs = context.now() + waitNs;
+        offered.put(offer, new Offered(waitNs, retryNs), retryNs + Math.max(waitNs, 2 * RETRY_NS - waitNs));
     }
 
     long deadlineNs() {
@@ -158,28 +158,28 @@ final class Handovers {
             return;
         }
         offered.expire(context.now());
-        Set<Bytes> passedOver = new HashSet<>();
-        while (waiting.size() > passedOver.size()
-                && !context.isSendingAllItMay()
+        Set<Bytes> skipped = new HashSet<>();
+        while (waiting.size() > skipped.size()
+                && !context.isRateLimited()
                 && context.queue.waiting(SendClass.SYNC)
                         < context.config.limits().sendQueue() / 2) {
-            Map.Entry<Bytes, SortedMap<Long, Planned>> turn = waiting.pollFirstEntry();
+            Map.Entry<Bytes, SortedMap<Long, QueuedPacket>> turn = waiting.pollFirstEntry();
             KnownPeer peer = context.peers.get(turn.getKey());
-            SortedMap<Long, Planned> packets = turn.getValue();
+            SortedMap<Long, QueuedPacket> packets = turn.getValue();
             if (peer == null || !peer.direct()) {
                 count -= packets.size();
                 continue;
             }
-            if (heartbeats.hears(peer) && !context.isBacklogged(peer, SendClass.SYNC)) {
-                Planned oldest = packets.firstEntry().getValue();
+            if (heartbeats.isResponsive(peer) && !context.isBacklogged(peer, SendClass.SYNC)) {
+                QueuedPacket oldest = packets.firstEntry().getValue();
                 if (isOvertaken(peer, oldest) || send(peer, oldest)) {
                     packets.pollFirstEntry();
                     count--;
                 } else {
-                    passedOver.add(peer.id);
+                    skipped.add(peer.id);
                 }
             } else {
-                passedOver.add(peer.id);
+                skipped.add(peer.id);
             }
             if (!packets.isEmpty()) {
                 waiting.putLast(peer.id, packets);
@@ -192,7 +192,7 @@ final class Handovers {
      * Returns whether the peer may have received the packet from its feeders since the comparison. If it has not, the
      * next comparison finds the packet again.
      */
-    private boolean isOvertaken(KnownPeer peer, Planned planned) {
+    private boolean isOvertaken(KnownPeer peer, QueuedPacket planned) {
         long now = context.now();
         return peer.choosesFeeders
                 && now - planned.atNs() > FRESH_NS
@@ -201,7 +201,7 @@ final class Handovers {
     }
 
     /** Sends or discards a queued packet. Returns false if the packet must wait for the peer's quota. */
-    private boolean send(KnownPeer peer, Planned planned) {
+    private boolean send(KnownPeer peer, QueuedPacket planned) {
         Bytes packetId = planned.packetId();
         SrpPacket packet = context.cache.handover(packetId, context.now());
         if (packet == null) {

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * endpoint, retransmits requests, finishes as soon as all responses have arrived, and also works with a single
  * reflector.
  */
-final class Reflection {
+final class NatTypeDetector {
     private static final long MS = 1_000_000L;
     private static final int REFLECTORS = 3;
 
@@ -66,29 +66,29 @@ final class Reflection {
     }
 
     /** The callback for the detected NAT type and public endpoint. */
-    interface Outcome {
+    interface ResultListener {
         void reachable(int natBits, Endpoint endpoint);
     }
 
     private final SrpContext context;
-    private final Outcome outcome;
-    private final MappedDoor door;
-    private int seenBits;
+    private final ResultListener listener;
+    private final PortMappingVerifier portMapping;
+    private int detectedBits;
     private @Nullable Endpoint seen;
     private final Deadlines<Timer> timers = new Deadlines<>(Timer.class);
-    private final Map<String, Reflector> asked = new LinkedHashMap<>();
+    private final Map<String, Reflector> reflectors = new LinkedHashMap<>();
     private Stage stage = Stage.IDLE;
     private int attempt = 1;
     private long waitingSinceNs = Env.NEVER;
     private @Nullable Reflector first;
     private @Nullable Endpoint probeSeen;
     /** Whether the last result relies on a single reflector, so that the detection should be repeated. */
-    private boolean doubtful;
+    private boolean singleReflector;
 
-    Reflection(SrpContext context, Outcome outcome) {
+    NatTypeDetector(SrpContext context, ResultListener listener) {
         this.context = context;
-        this.outcome = outcome;
-        door = new MappedDoor(context);
+        this.listener = listener;
+        portMapping = new PortMappingVerifier(context);
     }
 
     long deadlineNs() {
@@ -109,7 +109,7 @@ final class Reflection {
         attempt = 1;
         seen = null;
         waitingSinceNs = context.now();
-        asked.clear();
+        reflectors.clear();
         timers.clear(Timer.RESEND);
         timers.clear(Timer.END);
         start();
@@ -117,22 +117,22 @@ final class Reflection {
 
     /** Sets the endpoint that a router has mapped to the main socket, or null if the mapping has ended. */
     void mapped(@Nullable Endpoint outer) {
-        door.mapped(outer);
-        tell();
+        portMapping.mapped(outer);
+        reportResult();
     }
 
     /** Reports the result. A verified port mapping takes precedence over the observed endpoint. */
-    private void tell() {
+    private void reportResult() {
         Endpoint own = seen;
         if (own == null) {
             return;
         }
-        Endpoint open = door.open();
+        Endpoint open = portMapping.verifiedEndpoint();
         if (open == null) {
-            outcome.reachable(seenBits, own);
-            door.tryOut(own);
+            listener.reachable(detectedBits, own);
+            portMapping.verify(own);
         } else {
-            outcome.reachable(NatType.UNRESTRICTED.bits(), open);
+            listener.reachable(NatType.UNRESTRICTED.bits(), open);
         }
     }
 
@@ -143,7 +143,7 @@ final class Reflection {
     boolean isElsewhere(Endpoint now) {
         Endpoint before = seen;
         return before != null
-                && (!now.ip().equals(before.ip()) || (!NatType.hard(seenBits) && now.port() != before.port()));
+                && (!now.ip().equals(before.ip()) || (!NatType.hard(detectedBits) && now.port() != before.port()));
     }
 
     boolean idle() {
@@ -151,10 +151,10 @@ final class Reflection {
     }
 
     /** Handles a newly connected candidate by retrying a detection that lacked reflectors. */
-    void candidateHeard() {
-        if (stage == Stage.IDLE && (context.natBits == 0 || doubtful) && waitingSinceNs != Env.NEVER) {
+    void onCandidate() {
+        if (stage == Stage.IDLE && (context.natBits == 0 || singleReflector) && waitingSinceNs != Env.NEVER) {
             timers.setNoLaterThan(Timer.START, context.now());
-        } else if (stage == Stage.IDLE && doubtful && candidates().size() > 1) {
+        } else if (stage == Stage.IDLE && singleReflector && candidates().size() > 1) {
             start();
         }
     }
@@ -198,16 +198,16 @@ final class Reflection {
             retry();
             return;
         }
-        asked.clear();
+        reflectors.clear();
         probeSeen = null;
         stage = Stage.PROBING;
         first = new Reflector(candidates.getFirst().endpoint, context.nonce());
         for (KnownPeer other : differentAddressesFirst(candidates)) {
             String id = context.nonce();
-            asked.put(id, new Reflector(other.endpoint, id));
+            reflectors.put(id, new Reflector(other.endpoint, id));
         }
         timers.set(Timer.END, context.now() + context.config.timers().reflectionStage1());
-        askProbe();
+        pingFromProbeSocket();
     }
 
     /** Selects up to three reflectors: the first candidate, then those at other addresses, then the rest. */
@@ -235,13 +235,13 @@ final class Reflection {
 
     private void resend() {
         if (stage == Stage.PROBING) {
-            askProbe();
+            pingFromProbeSocket();
         } else if (stage == Stage.REFLECTING) {
-            askReflectors();
+            pingReflectors();
         }
     }
 
-    private void askProbe() {
+    private void pingFromProbeSocket() {
         Reflector target = first;
         if (target != null) {
             ping(
@@ -255,9 +255,9 @@ final class Reflection {
         }
     }
 
-    private void askReflectors() {
+    private void pingReflectors() {
         Integer port = probeSeen == null ? null : probeSeen.port();
-        for (Reflector reflector : asked.values()) {
+        for (Reflector reflector : reflectors.values()) {
             if (reflector.seen == null) {
                 ping(
                         reflector,
@@ -284,7 +284,7 @@ final class Reflection {
     private void reflect() {
         stage = Stage.REFLECTING;
         timers.set(Timer.END, context.now() + context.config.timers().reflectionStage2());
-        askReflectors();
+        pingReflectors();
     }
 
     /** Handles a PONG with a reflection id. Returns false if it does not match a pending request. */
@@ -295,9 +295,9 @@ final class Reflection {
         if (id == null || address == null || port == null || port < 1) {
             return false;
         }
-        if (door.isAnswered(socket, from, pong)) {
-            if (door.open() != null) {
-                tell();
+        if (portMapping.onPong(socket, from, pong)) {
+            if (portMapping.verifiedEndpoint() != null) {
+                reportResult();
             }
             return true;
         }
@@ -310,7 +310,7 @@ final class Reflection {
             }
             return false;
         }
-        Reflector reflector = asked.get(id);
+        Reflector reflector = reflectors.get(id);
         if (stage != Stage.REFLECTING || reflector == null) {
             return false;
         }
@@ -326,11 +326,11 @@ final class Reflection {
     }
 
     private void concludeIfComplete() {
-        boolean seen = asked.values().stream().allMatch(reflector -> reflector.seen != null);
+        boolean seen = reflectors.values().stream().allMatch(reflector -> reflector.seen != null);
         if (!seen) {
             return;
         }
-        if (probeSeen == null || asked.values().stream().allMatch(reflector -> reflector.probed)) {
+        if (probeSeen == null || reflectors.values().stream().allMatch(reflector -> reflector.probed)) {
             conclude();
         } else {
             timers.setNoLaterThan(
@@ -343,7 +343,7 @@ final class Reflection {
         timers.clear(Timer.END);
         stage = Stage.IDLE;
         List<Observation> answers = new ArrayList<>();
-        for (Reflector reflector : asked.values()) {
+        for (Reflector reflector : reflectors.values()) {
             if (reflector.seen != null) {
                 answers.add(new Observation(reflector.endpoint, reflector.seen));
             }
@@ -352,16 +352,16 @@ final class Reflection {
             retry();
             return;
         }
-        doubtful = answers.size() < 2;
+        singleReflector = answers.size() < 2;
         attempt = 1;
         waitingSinceNs = Env.NEVER;
         Endpoint own = Observations.publicEndpoint(answers);
-        seenBits = NatType.bits(doubtful ? mappingByPort(own) : Observations.mapping(answers), filtering(own));
+        detectedBits = NatType.bits(singleReflector ? mappingByPort(own) : Observations.mapping(answers), filtering(own));
         if (seen != null && !own.ip().equals(seen.ip())) {
-            door.mapped(null);
+            portMapping.mapped(null);
         }
         seen = own;
-        tell();
+        reportResult();
     }
 
     private Mapping mappingByPort(Endpoint own) {
@@ -372,17 +372,17 @@ final class Reflection {
     /** Derives the filtering behaviour. The probe socket has contacted only the main socket of the first reflector. */
     private Filtering filtering(Endpoint own) {
         Reflector contacted = first;
-        boolean strangers = false;
+        boolean otherHosts = false;
         boolean otherPorts = false;
-        for (Reflector reflector : asked.values()) {
+        for (Reflector reflector : reflectors.values()) {
             if (reflector.seen != null && reflector.probed && contacted != null) {
                 boolean known = reflector.endpoint.equals(contacted.endpoint);
                 otherPorts |= known;
-                strangers |= !known;
+                otherHosts |= !known;
             }
         }
         // With a single reflector on loopback, no filter can be in between.
-        boolean unfiltered = doubtful && otherPorts && own.ip().isLoopback();
-        return Filtering.of(strangers || unfiltered, otherPorts);
+        boolean unfiltered = singleReflector && otherPorts && own.ip().isLoopback();
+        return Filtering.of(otherHosts || unfiltered, otherPorts);
     }
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * would fill its queue with them, and delay the responses and packets that those peers need first. When the share runs
  * low, each peer gets only one introduction, and its first neighbour makes the others.
  */
-final class Introductions {
+final class Introducer {
     private static final int PAIRS = 4096;
 
     /**
@@ -48,44 +48,44 @@ final class Introductions {
     private static final int ANY_NAT_EVERY = 4;
 
     private final SrpContext context;
-    private final Contacts contacts;
-    private final ExpiringMap<Bytes, Boolean> made;
-    private final TokenBucket share;
+    private final PingHandler pingHandler;
+    private final ExpiringMap<Bytes, Boolean> recentPairs;
+    private final TokenBucket budget;
 
     /** The number of pairs in the budget that are reserved for first introductions. */
     private final int reserve;
 
-    Introductions(SrpContext context, Contacts contacts) {
+    Introducer(SrpContext context, PingHandler pingHandler) {
         this.context = context;
-        this.contacts = contacts;
+        this.pingHandler = pingHandler;
         SrpConfig.Limits limits = context.config.limits();
-        made = new ExpiringMap<>(Math.max(PAIRS, 2 * limits.peers()));
+        recentPairs = new ExpiringMap<>(Math.max(PAIRS, 2 * limits.peers()));
         int atOnce = Math.ceilDiv(limits.sendQueue(), QUEUE_SHARE);
-        share = TokenBucket.perSecond(Math.ceilDiv(limits.sendPerSecond(), RATE_SHARE), atOnce);
+        budget = TokenBucket.perSecond(Math.ceilDiv(limits.sendPerSecond(), RATE_SHARE), atOnce);
         reserve = atOnce / 2;
     }
 
     /** Returns whether the budget has fallen below the reserve, so that introductions must be rationed. */
-    boolean areScarce() {
-        return !share.has(reserve, context.now());
+    boolean isRationed() {
+        return !budget.has(reserve, context.now());
     }
 
     /** Removes the pairs that may be introduced again. */
     void expire() {
-        made.expire(context.now());
+        recentPairs.expire(context.now());
     }
 
     /**
      * Returns a predicate for the peers to which a peer may be introduced: live peers to which it was not introduced
      * recently.
      */
-    private Predicate<KnownPeer> fit(KnownPeer about) {
+    private Predicate<KnownPeer> candidatesFor(KnownPeer about) {
         return peer -> peer != about
                 && !peer.indexed
                 && peer.natBits != 0
-                && contacts.alive(peer)
+                && pingHandler.alive(peer)
                 && !peer.id.equals(about.id)
-                && made.get(pairKey(peer.id, about.id), context.now()) == null;
+                && recentPairs.get(pairKey(peer.id, about.id), context.now()) == null;
     }
 
     /**
@@ -100,9 +100,9 @@ final class Introductions {
      * Introduces the sender of a JOIN to some peers. If the JOIN is a rendezvous reply, the peer that it refers to is
      * excluded.
      */
-    void toSome(SrpPacket packet, SrpBody.Join join, KnownPeer joiner) {
+    void introduceToSome(SrpPacket packet, SrpBody.Join join, KnownPeer joiner) {
         Bytes other = join.rendezvousRequesterPeerId();
-        toSome(
+        introduceToSome(
                 joiner(packet, join, joiner, join.rendezvousPeerId() != null),
                 peer -> other == null || !peer.id.equals(other),
                 packet.usr1());
@@ -110,7 +110,7 @@ final class Introductions {
 
     /** Introduces exactly these two peers, for a rendezvous. */
     void pair(SrpPacket packet, SrpBody.Join join, KnownPeer joiner, KnownPeer peer) {
-        if (areScarce()) {
+        if (isRationed()) {
             context.reject(SrpRejection.RATE, "rendezvous");
         } else {
             pair(joiner(packet, join, joiner, /* rendezvous= */ true), peer);
@@ -125,7 +125,7 @@ final class Introductions {
         Endpoint at =
                 join.address().equals(peer.endpoint.ip()) ? new Endpoint(join.address(), join.port()) : peer.endpoint;
         return new Joiner(
-                peer, Groups.idOf(packet), join.natType(), at, Memberships.passedOn(packet), packet.hops(), rendezvous);
+                peer, JoinedGroups.idOf(packet), join.natType(), at, GroupMembership.needOf(packet), packet.hops(), rendezvous);
     }
 
     /**
@@ -135,30 +135,30 @@ final class Introductions {
      *
      * @param reach usr1 of the JOIN
      */
-    private void toSome(Joiner joiner, Predicate<KnownPeer> wantedToo, Bytes reach) {
-        boolean few = Memberships.isFew(joiner.need());
+    private void introduceToSome(Joiner joiner, Predicate<KnownPeer> wantedToo, Bytes reach) {
+        boolean few = GroupMembership.isFew(joiner.need());
         boolean anyNat = few && !reach.equals(NEAR) && context.random().nextInt(ANY_NAT_EVERY) == 0;
         List<KnownPeer> chosen = new ArrayList<>();
-        Predicate<KnownPeer> fits = fit(joiner.peer()).and(wantedToo).and(peer -> !chosen.contains(peer));
+        Predicate<KnownPeer> fits = candidatesFor(joiner.peer()).and(wantedToo).and(peer -> !chosen.contains(peer));
         Predicate<KnownPeer> easy =
                 fits.and(peer -> anyNat || NatType.approach(joiner.natBits(), peer.natBits) == TraversalStrategy.DIRECT);
         int usual = context.config.relay().introsPerJoin();
         int wanted = reach.equals(ENOUGH) && !few ? Math.min(1, usual) : usual;
-        if (areScarce()) {
+        if (isRationed()) {
             context.reject(SrpRejection.RATE, "further introductions");
             wanted = Math.min(wanted, joiner.peer().starling && !SrpPacket.isSet(joiner.need()) ? 0 : 1);
         }
         // At first an indexed peer has more candidates than an ordinary neighbour.
-        boolean hardOnes = !reach.equals(NEAR) || context.setup.indexed();
-        int members = wanted == 1 && !Memberships.isFewMembers(joiner.need())
+        boolean includeHardNats = !reach.equals(NEAR) || context.setup.indexed();
+        int members = wanted == 1 && !GroupMembership.isFewMembers(joiner.need())
                 ? context.random().nextInt(2)
                 : (wanted + 1) / 2;
         chosen.addAll(context.peers.drawFrom(joiner.group(), members, context.random(), easy));
-        if (hardOnes && !reach.equals(ENOUGH)) {
+        if (includeHardNats && !reach.equals(ENOUGH)) {
             chosen.addAll(context.peers.drawFrom(joiner.group(), members - chosen.size(), context.random(), fits));
         }
         chosen.addAll(context.peers.draw(wanted - chosen.size(), context.random(), easy));
-        if (hardOnes && (!joiner.peer().starling || (few && (chosen.isEmpty() || context.setup.indexed())))) {
+        if (includeHardNats && (!joiner.peer().starling || (few && (chosen.isEmpty() || context.setup.indexed())))) {
             chosen.addAll(context.peers.draw(wanted - chosen.size(), context.random(), fits));
         }
         for (KnownPeer peer : chosen) {
@@ -167,12 +167,12 @@ final class Introductions {
     }
 
     /** Introduces a peer that has no slot here to other peers. */
-    void outplaced(KnownPeer peer) {
+    void onDisplaced(KnownPeer peer) {
         GroupId group = peer.groups().isEmpty()
                 ? new GroupId(SrpPacket.UNSET, SrpPacket.UNSET)
                 : peer.groups().getLast();
         if (NatType.valid(peer.natBits)) {
-            toSome(
+            introduceToSome(
                     new Joiner(peer, group, peer.natBits, peer.endpoint, SrpPacket.UNSET, 0, /* rendezvous= */ false),
                     any -> true,
                     SrpPacket.UNSET);
@@ -181,12 +181,12 @@ final class Introductions {
 
     /** Introduces a peer and the joiner to each other. */
     private void pair(Joiner joiner, KnownPeer peer) {
-        if (!share.take(1, context.now())) {
+        if (!budget.take(1, context.now())) {
             context.reject(SrpRejection.RATE, "introductions");
             return;
         }
         KnownPeer joined = joiner.peer();
-        made.put(
+        recentPairs.put(
                 pairKey(peer.id, joined.id),
                 Boolean.TRUE,
                 context.now() + 2 * context.config.timers().keepalive());
@@ -225,7 +225,7 @@ final class Introductions {
      * Returns whether an INTRO introduces a member of the group that it names. The reference implementation names the
      * joiner's group in every INTRO, but this implies membership only for a rendezvous.
      */
-    static boolean together(SrpPacket intro, SrpBody.Intro body, @Nullable KnownPeer introducer) {
+    static boolean isSameGroup(SrpPacket intro, SrpBody.Intro body, @Nullable KnownPeer introducer) {
         return (introducer != null && introducer.starling)
                 ? intro.usr4().equals(TOGETHER)
                 : Boolean.TRUE.equals(body.isRendezvous());

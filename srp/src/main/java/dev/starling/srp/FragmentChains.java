@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * Verifies the id chains of fragmented messages before they are cached. It tracks the verified fragments of each head,
  * and buffers fragments whose id cannot be verified until their predecessor arrives (§2 S).
  */
-final class Chains {
+final class FragmentChains {
     private static final int CHAINS_MAX = 1024;
-    private static final int PENNED_HEADS_MAX = 64;
-    private static final long PEN_BYTES_MAX = 4_000_000;
+    private static final int PENDING_HEADS_MAX = 64;
+    private static final long PENDING_BYTES_MAX = 4_000_000;
     private static final long CHAIN_NS = 600_000_000_000L;
-    private static final long PEN_NS = 20_000_000_000L;
+    private static final long PENDING_NS = 20_000_000_000L;
 
     /** The ids of the verified fragments of one head, by index starting at 1. */
     private static final class Chain {
@@ -45,15 +45,15 @@ final class Chains {
     }
 
     /** A buffered fragment with its origin and arrival time. */
-    record Penned<T>(SrpPacket packet, T origin, long sinceNs) {}
+    record PendingFragment<T>(SrpPacket packet, T origin, long sinceNs) {}
 
     private final int fragmentsMax;
     private final PacketCache<SrpPacket> cache;
     private final ExpiringMap<Bytes, Chain> chains = new ExpiringMap<>(CHAINS_MAX);
-    private final ExpiringMap<Bytes, Map<Integer, Penned<Origin>>> pen = new ExpiringMap<>(PENNED_HEADS_MAX);
-    private long penBytes;
+    private final ExpiringMap<Bytes, Map<Integer, PendingFragment<Origin>>> pending = new ExpiringMap<>(PENDING_HEADS_MAX);
+    private long pendingBytes;
 
-    Chains(int fragmentsMax, PacketCache<SrpPacket> cache) {
+    FragmentChains(int fragmentsMax, PacketCache<SrpPacket> cache) {
         this.fragmentsMax = fragmentsMax;
         this.cache = cache;
     }
@@ -92,76 +92,76 @@ final class Chains {
     }
 
     /** Buffers a fragment until its predecessor arrives. Returns false if the buffer is full. */
-    boolean pen(SrpPacket fragment, Origin origin, long nowNs) {
-        expirePen(nowNs);
-        Map<Integer, Penned<Origin>> waiting = pen.get(fragment.previousId(), nowNs);
-        if (penBytes + fragment.message().length() > PEN_BYTES_MAX) {
+    boolean buffer(SrpPacket fragment, Origin origin, long nowNs) {
+        expirePending(nowNs);
+        Map<Integer, PendingFragment<Origin>> waiting = pending.get(fragment.previousId(), nowNs);
+        if (pendingBytes + fragment.message().length() > PENDING_BYTES_MAX) {
             return false;
         }
         if (waiting == null) {
-            if (pen.size() >= PENNED_HEADS_MAX) {
+            if (pending.size() >= PENDING_HEADS_MAX) {
                 return false;
             }
             waiting = new TreeMap<>();
-            freed(pen.put(fragment.previousId(), waiting, nowNs + PEN_NS));
+            freed(pending.put(fragment.previousId(), waiting, nowNs + PENDING_NS));
         }
-        if (waiting.putIfAbsent(fragment.index(), new Penned<>(fragment, origin, nowNs)) == null) {
-            penBytes += fragment.message().length();
+        if (waiting.putIfAbsent(fragment.index(), new PendingFragment<>(fragment, origin, nowNs)) == null) {
+            pendingBytes += fragment.message().length();
         }
         return true;
     }
 
     /** Returns whether the fragment with this index of the packet's message is buffered. */
-    boolean pens(SrpPacket packet, int index, long nowNs) {
-        Map<Integer, Penned<Origin>> waiting =
-                pen.get(packet.index() == 0 ? packet.packetId() : packet.previousId(), nowNs);
+    boolean isBuffered(SrpPacket packet, int index, long nowNs) {
+        Map<Integer, PendingFragment<Origin>> waiting =
+                pending.get(packet.index() == 0 ? packet.packetId() : packet.previousId(), nowNs);
         return waiting != null && waiting.containsKey(index);
     }
 
-    private void expirePen(long nowNs) {
-        pen.expire(nowNs).forEach(this::freed);
+    private void expirePending(long nowNs) {
+        pending.expire(nowNs).forEach(this::freed);
     }
 
-    private void freed(ExpiringMap.@Nullable Left<Bytes, Map<Integer, Penned<Origin>>> left) {
+    private void freed(ExpiringMap.@Nullable Left<Bytes, Map<Integer, PendingFragment<Origin>>> left) {
         if (left != null) {
-            for (Penned<Origin> each : left.value().values()) {
-                penBytes -= each.packet().message().length();
+            for (PendingFragment<Origin> each : left.value().values()) {
+                pendingBytes -= each.packet().message().length();
             }
         }
     }
 
     /** Removes and returns the buffered fragment with this index, or returns null. */
     @Nullable
-    Penned<Origin> release(Bytes head, int index, long nowNs) {
-        expirePen(nowNs);
-        Map<Integer, Penned<Origin>> waiting = pen.get(head, nowNs);
+    PendingFragment<Origin> release(Bytes head, int index, long nowNs) {
+        expirePending(nowNs);
+        Map<Integer, PendingFragment<Origin>> waiting = pending.get(head, nowNs);
         if (waiting == null) {
             return null;
         }
         // The remaining fragments stay buffered as long as the message makes any progress.
-        pen.extend(head, nowNs + PEN_NS, nowNs);
-        Penned<Origin> found = waiting.remove(index);
+        pending.extend(head, nowNs + PENDING_NS, nowNs);
+        PendingFragment<Origin> found = waiting.remove(index);
         if (found != null) {
-            penBytes -= found.packet().message().length();
+            pendingBytes -= found.packet().message().length();
         }
         if (waiting.isEmpty()) {
-            pen.remove(head, nowNs);
+            pending.remove(head, nowNs);
         }
         return found;
     }
 
     /** Returns fragments 1…n the first time that all of them are verified and cached, and null otherwise. */
     @Nullable
-    List<SrpPacket> complete(Bytes head, int indexes, long nowNs) {
+    List<SrpPacket> takeIfComplete(Bytes head, int indexes, long nowNs) {
         Chain chain = chain(head, nowNs);
-        List<SrpPacket> fragments = chain.delivered ? null : whole(head, indexes, nowNs);
+        List<SrpPacket> fragments = chain.delivered ? null : allFragments(head, indexes, nowNs);
         chain.delivered |= fragments != null;
         return fragments;
     }
 
     /** Returns fragments 1…n if all of them are verified and cached, and null otherwise. */
     @Nullable
-    List<SrpPacket> whole(Bytes head, int indexes, long nowNs) {
+    List<SrpPacket> allFragments(Bytes head, int indexes, long nowNs) {
         Chain chain = chain(head, nowNs);
         if (chain.held < indexes) {
             return null;

@@ -18,35 +18,35 @@ import org.jspecify.annotations.Nullable;
  * Handles the extensions to version 6 that Starling peers carry in PING and PONG (§17): support for notes and the token
  * that they require, feeder selection, and the proof that a peer id belongs to a key.
  */
-final class Greetings {
+final class PingExtensionHandler {
     /** The time for which an id that was proven by its key is refused to peers without that key. */
-    private static final long KEYED_NS = 3600 * 1_000_000_000L;
+    private static final long PROVEN_ID_NS = 3600 * 1_000_000_000L;
 
-    private static final int KEYED_SHARE = 4;
+    private static final int PROVEN_IDS_PER_PEER = 4;
     /**
      * The maximum number of repeated requests for a proof that includes the addresses. Such a proof may fail until both
      * peers know their public addresses, and behind some routers it never succeeds.
      */
-    private static final int ASKS_MAX = 3;
+    private static final int PROOF_REQUESTS_MAX = 3;
 
     private static final int SECRET_BYTES = 16;
 
     private final SrpContext context;
     private final Feeds feeds;
-    private final ExpiringMap<Bytes, Boolean> keyed;
+    private final ExpiringMap<Bytes, Boolean> provenIds;
     /**
      * The key for tokens. It is the same in every run, so the tokens of neighbours that miss a restart remain valid.
      */
     private final byte[] secret;
 
-    Greetings(SrpContext context, Feeds feeds) {
+    PingExtensionHandler(SrpContext context, Feeds feeds) {
         this.context = context;
         this.feeds = feeds;
         secret = Hashes.hkdfSha256(
                 context.setup.identity().seed().shared(),
                 Bytes.utf8("starling srp tokens").shared(),
                 SECRET_BYTES);
-        keyed = new ExpiringMap<>(KEYED_SHARE * context.config.limits().peers());
+        provenIds = new ExpiringMap<>(PROVEN_IDS_PER_PEER * context.config.limits().peers());
     }
 
     private int flags() {
@@ -54,21 +54,21 @@ final class Greetings {
     }
 
     /** Returns the extension field for a ping to an unconnected peer, which requests an identity proof. */
-    Bytes first() {
+    Bytes forFirstContact() {
         return Greeting.ofPing(flags() | Greeting.PROVE);
     }
 
     /** Returns the extension field for a heartbeat. */
-    Bytes again(KnownPeer peer) {
-        if (peer.takesNotes() && peer.proof != Proof.PLACED && peer.proofsAsked < ASKS_MAX) {
+    Bytes forHeartbeat(KnownPeer peer) {
+        if (peer.takesNotes() && peer.proof != Proof.PLACED && peer.proofsAsked < PROOF_REQUESTS_MAX) {
             peer.proofsAsked++;
-            return first();
+            return forFirstContact();
         }
         return Greeting.ofPing(flags());
     }
 
     /** Returns the extension field for a ping that measures the path. */
-    Bytes counting() {
+    Bytes forMeasurement() {
         return Greeting.ofPing(flags() | Greeting.COUNT);
     }
 
@@ -76,9 +76,9 @@ final class Greetings {
      * Returns whether a ping measures the path. Such pings arrive while the cache is changing, which makes its hash
      * expensive, so their pongs omit the hash.
      */
-    static boolean measures(SrpPacket ping) {
-        Greeting greeting = Greeting.decode(ping.usr1());
-        return greeting != null && greeting.has(Greeting.COUNT);
+    static boolean isMeasurement(SrpPacket ping) {
+        Greeting extension = Greeting.decode(ping.usr1());
+        return extension != null && extension.has(Greeting.COUNT);
     }
 
     /**
@@ -93,22 +93,22 @@ final class Greetings {
     }
 
     /** Adds the extension fields that a ping has requested to its pong. */
-    void answer(SrpPacket.Builder pong, Endpoint to, SrpPacket packet, SrpBody.Ping ping) {
-        Greeting asked = Greeting.decode(packet.usr1());
+    void fillPong(SrpPacket.Builder pong, Endpoint to, SrpPacket packet, SrpBody.Ping ping) {
+        Greeting requested = Greeting.decode(packet.usr1());
         String pingId = ping.pingId();
-        if (asked == null || pingId == null || !SrpContext.marked(packet)) {
+        if (requested == null || pingId == null || !SrpContext.isFromStarling(packet)) {
             return;
         }
         KnownPeer known = context.peers.at(to);
         int flags = flags() | (known != null && feeds.isFeeder(known) ? Greeting.FEED_ME : 0);
         flags |= context.evictions.any(context.now()) ? Greeting.FULL : 0;
-        Greeting greeting = new Greeting(flags, tokenFor(to), Greeting.bits(to.ip()), Greeting.bits(self()));
-        pong.usr1(greeting.encode());
-        if (asked.has(Greeting.PROVE)) {
+        Greeting extension = new Greeting(flags, tokenFor(to), Greeting.bits(to.ip()), Greeting.bits(self()));
+        pong.usr1(extension.encode());
+        if (requested.has(Greeting.PROVE)) {
             pong.usr2(context.setup.identity().publicKey())
-                    .sig(greeting.sign(context.setup.identity(), ping.requesterPeerId(), pingId));
-        } else if (asked.has(Greeting.COUNT) && known != null && known.direct()) {
-            pong.usr1(greeting.encode(known.received));
+                    .sig(extension.sign(context.setup.identity(), ping.requesterPeerId(), pingId));
+        } else if (requested.has(Greeting.COUNT) && known != null && known.direct()) {
+            pong.usr1(extension.encode(known.received));
         }
     }
 
@@ -128,17 +128,17 @@ final class Greetings {
         boolean there = known != null && known.direct();
         Proof had = known != null && there ? known.proof : Proof.NONE;
         boolean same = known != null && there && known.endpoint.equals(from);
-        Greeting greeting = Greeting.decode(packet.usr1());
+        Greeting extension = Greeting.decode(packet.usr1());
         if (same && (had == Proof.PLACED || !SrpPacket.isSet(packet.sig()))) {
             return had;
         }
-        if (greeting == null || !SrpPacket.isSet(packet.sig())) {
-            return had != Proof.NONE || keyed.contains(id, context.now()) ? refused(id) : Proof.NONE;
+        if (extension == null || !SrpPacket.isSet(packet.sig())) {
+            return had != Proof.NONE || provenIds.contains(id, context.now()) ? refused(id) : Proof.NONE;
         }
-        if (!greeting.isSigned(id, packet.usr2(), packet.sig(), context.selfId, pingId)) {
+        if (!extension.isSigned(id, packet.usr2(), packet.sig(), context.selfId, pingId)) {
             return refused(id);
         }
-        return greeting.isPlaced(from.ip(), self()) ? Proof.PLACED : Proof.SIGNED;
+        return extension.isPlaced(from.ip(), self()) ? Proof.PLACED : Proof.SIGNED;
     }
 
     private @Nullable Proof refused(Bytes id) {
@@ -147,21 +147,21 @@ final class Greetings {
     }
 
     /** Applies the extension fields of a connected peer's pong that echoes a pending ping id. */
-    void told(KnownPeer peer, SrpPacket pong, Proof proof) {
-        Greeting greeting = SrpContext.marked(pong) ? Greeting.decode(pong.usr1()) : null;
+    void onPong(KnownPeer peer, SrpPacket pong, Proof proof) {
+        Greeting extension = SrpContext.isFromStarling(pong) ? Greeting.decode(pong.usr1()) : null;
         peer.proof = proof;
-        peer.full = greeting != null && greeting.has(Greeting.FULL);
-        peer.token = greeting == null ? 0 : greeting.token();
+        peer.full = extension != null && extension.has(Greeting.FULL);
+        peer.token = extension == null ? 0 : extension.token();
         context.peers.choosesFeeders(
-                peer, greeting != null && peer.takesNotes() && greeting.has(Greeting.CHOOSES_FEEDERS));
-        feeds.feed(peer, greeting != null && peer.takesNotes() && greeting.has(Greeting.FEED_ME));
+                peer, extension != null && peer.takesNotes() && extension.has(Greeting.CHOOSES_FEEDERS));
+        feeds.feed(peer, extension != null && peer.takesNotes() && extension.has(Greeting.FEED_ME));
     }
 
     /** Clears the state of a disconnected peer. A proven id stays reserved for its key for a while. */
-    void gone(KnownPeer peer) {
+    void onDisconnect(KnownPeer peer) {
         if (peer.proof != Proof.NONE) {
-            keyed.expire(context.now());
-            keyed.put(peer.id, Boolean.TRUE, context.now() + KEYED_NS);
+            provenIds.expire(context.now());
+            provenIds.put(peer.id, Boolean.TRUE, context.now() + PROVEN_ID_NS);
         }
         peer.proof = Proof.NONE;
         peer.proofsAsked = 0;

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * so a departure is known by the next heartbeat at the latest. Reference peers reveal their groups only by announcing
  * themselves, and count as members until they have not done so for a long time.
  */
-final class Memberships {
+final class GroupMembership {
     /** The number of members of a joined group that are sought even if there are enough connections. */
-    static final int COMPANIONS = 4;
+    static final int MEMBERS_WANTED = 4;
 
     /**
      * In usr2 of PING, JOIN and INTRO, which the reference implementation ignores, states that the peer concerned has
@@ -24,17 +24,17 @@ final class Memberships {
     private static final Bytes FEW_MEMBERS = Bytes.utf8("few members");
 
     /** The number of ticks for which a peer that does not send its groups counts as a member without a new JOIN. */
-    private static final int UNTOLD_TICKS = 20;
+    private static final int MEMBERSHIP_TICKS = 20;
 
     private final SrpContext context;
 
-    Memberships(SrpContext context) {
+    GroupMembership(SrpContext context) {
         this.context = context;
     }
 
     /** Returns whether this group is joined and has so few connected members that more are wanted with priority. */
     boolean seeks(GroupId group) {
-        return context.groups.joined(group) && context.peers.countIn(group) < COMPANIONS;
+        return context.groups.joined(group) && context.peers.countIn(group) < MEMBERS_WANTED;
     }
 
     /** Returns the usr2 value that states this peer's need for connections, optionally for a specific group. */
@@ -57,12 +57,12 @@ final class Memberships {
         boolean settled =
                 context.now() - context.startedNs >= context.config.timers().keepalive();
         return settled
-                && (lonely(packet)
-                        || (packet.usr2().equals(FEW_MEMBERS) && context.groups.joined(Groups.idOf(packet))));
+                && (hasFewConnections(packet)
+                        || (packet.usr2().equals(FEW_MEMBERS) && context.groups.joined(JoinedGroups.idOf(packet))));
     }
 
     /** Returns whether a ping states that its sender has few connections. */
-    static boolean lonely(SrpPacket ping) {
+    static boolean hasFewConnections(SrpPacket ping) {
         return isFew(ping.usr2());
     }
 
@@ -77,27 +77,27 @@ final class Memberships {
     }
 
     /** Returns the need stated in a JOIN, for copying into an INTRO. */
-    static Bytes passedOn(SrpPacket join) {
+    static Bytes needOf(SrpPacket join) {
         return join.usr2().equals(FEW) || join.usr2().equals(FEW_MEMBERS) ? join.usr2() : SrpPacket.UNSET;
     }
 
     /** Updates a peer's groups from a ping or pong that it created. */
-    void told(KnownPeer peer, SrpPacket packet) {
-        Bytes marks = packet.usr3();
-        if (SrpContext.marked(packet) && GroupMarks.are(marks) && !marks.equals(peer.groupMarks)) {
+    void update(KnownPeer peer, SrpPacket packet) {
+        Bytes filter = packet.usr3();
+        if (SrpContext.isFromStarling(packet) && GroupMarks.are(filter) && !filter.equals(peer.groupMarks)) {
             // Most neighbours are in the same groups as this peer, so share the filter instance.
-            peer.groupMarks = marks.equals(context.groupMarks()) ? context.groupMarks() : marks;
+            peer.groupMarks = filter.equals(context.groupFilter()) ? context.groupFilter() : filter;
             for (GroupId group : peer.groups()) {
-                if (group.isWhole() && !GroupMarks.hold(marks, group)) {
+                if (group.isWhole() && !GroupMarks.hold(filter, group)) {
                     context.peers.goneFrom(peer, group);
                 }
             }
-            context.groups.ids().forEach(group -> seeIn(peer, group));
+            context.groups.ids().forEach(group -> addIfInFilter(peer, group));
         }
-        GroupId named = Groups.idOf(packet);
+        GroupId named = JoinedGroups.idOf(packet);
         if (SrpPacket.isSet(named.clusterId())) {
             context.peers.seenIn(peer, named, context.now());
-        } else if (SrpPacket.isSet(named.subclusterId()) && !SrpPacket.isSet(marks)) {
+        } else if (SrpPacket.isSet(named.subclusterId()) && !SrpPacket.isSet(filter)) {
             // Earlier Starling versions omit the cluster id.
             context.groups.ids().stream()
                     .filter(group -> group.subclusterId().equals(named.subclusterId()))
@@ -114,21 +114,21 @@ final class Memberships {
 
     /** Handles a newly joined group by finding the peers whose Bloom filters already contain it. */
     void joined(GroupId group) {
-        context.peers.all().forEach(peer -> seeIn(peer, group));
+        context.peers.all().forEach(peer -> addIfInFilter(peer, group));
     }
 
-    private void seeIn(KnownPeer peer, GroupId group) {
+    private void addIfInFilter(KnownPeer peer, GroupId group) {
         if (SrpPacket.isSet(peer.groupMarks) && GroupMarks.hold(peer.groupMarks, group)) {
             context.peers.seenIn(peer, group, context.now());
         }
     }
 
     /** Expires the memberships of a peer that does not send its groups and whose JOINs have stopped. */
-    void forgetUntold(KnownPeer peer) {
+    void expireMemberships(KnownPeer peer) {
         if (SrpPacket.isSet(peer.groupMarks) || peer.groups().isEmpty()) {
             return;
         }
-        long oldestNs = context.now() - UNTOLD_TICKS * context.config.timers().keepalive();
+        long oldestNs = context.now() - MEMBERSHIP_TICKS * context.config.timers().keepalive();
         for (GroupId group : peer.groups()) {
             if (peer.seenInNs(group) < oldestNs) {
                 context.peers.goneFrom(peer, group);

@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The counters of an SRP peer. Their number is bounded, because the set of names is fixed. */
-final class Counters {
+final class SrpCounters {
     private static final SrpType[] TYPES = SrpType.values();
     private static final SrpRejection[] REASONS = SrpRejection.values();
     private static final String[] IN = names("in.");

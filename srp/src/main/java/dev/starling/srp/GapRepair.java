@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  * peer that sent the link is asked first, then other neighbours. Starling peers are asked by QUERY. Reference peers are
  * asked by SYNC, because a QUERY would modify their cached packet (§10 S).
  */
-final class Gaps {
+final class GapRepair {
     private static final long MS = 1_000_000L;
     private static final int ID_LENGTH = 32;
     private static final int GAPS_MAX = 4096;
-    private static final int ASKED_AT_ONCE = 128;
+    private static final int REQUESTS_PER_TICK_MAX = 128;
     /** The delays before the successive requests. The first one allows for reordering of packets in flight. */
     private static final long[] DELAYS_NS = {400 * MS, 700 * MS, 1500 * MS, 4000 * MS};
 
@@ -37,23 +37,23 @@ final class Gaps {
     }
 
     private final SrpContext context;
-    private final Contacts contacts;
+    private final PingHandler pingHandler;
     private final PublishHandler publishHandler;
-    private final Comparisons comparisons;
-    private final Queries queries;
+    private final CacheSynchronizer cacheSync;
+    private final QueryHandler queries;
     private final Map<Bytes, Gap> gaps = new LinkedHashMap<>();
     private long nextNs = Env.NEVER;
 
-    Gaps(
+    GapRepair(
             SrpContext context,
-            Contacts contacts,
+            PingHandler pingHandler,
             PublishHandler publishHandler,
-            Comparisons comparisons,
-            Queries queries) {
+            CacheSynchronizer cacheSync,
+            QueryHandler queries) {
         this.context = context;
-        this.contacts = contacts;
+        this.pingHandler = pingHandler;
         this.publishHandler = publishHandler;
-        this.comparisons = comparisons;
+        this.cacheSync = cacheSync;
         this.queries = queries;
     }
 
@@ -62,12 +62,12 @@ final class Gaps {
      * links are followed. For other groups only the links between fragments are, so that the message can be cached
      * completely for other peers.
      */
-    void linked(SrpPacket packet, Origin origin) {
+    void onPacket(SrpPacket packet, Origin origin) {
         boolean asked = gaps.remove(packet.packetId()) != null;
         if (!context.config.repair().gaps()) {
             if (asked && packet.index() >= 0) {
                 // The application requested the whole message, not only its head.
-                note(packet.nextId(), origin.from(), 0);
+                addGap(packet.nextId(), origin.from(), 0);
             }
             return;
         }
@@ -75,14 +75,14 @@ final class Gaps {
         // After a requested packet no others are in flight, so there is no reordering to wait for.
         long delayNs = origin.live() ? DELAYS_NS[0] : ANSWERED_NS;
         if (read || packet.index() > 0) {
-            note(context.followedBy(packet), origin.from(), delayNs);
+            addGap(context.followedBy(packet), origin.from(), delayNs);
         }
-        if ((read || packet.index() >= 0) && !publishHandler.pensNext(packet)) {
-            note(packet.nextId(), origin.from(), delayNs);
+        if ((read || packet.index() >= 0) && !publishHandler.isNextBuffered(packet)) {
+            addGap(packet.nextId(), origin.from(), delayNs);
         }
     }
 
-    private void note(Bytes packetId, @Nullable Endpoint from, long delayNs) {
+    private void addGap(Bytes packetId, @Nullable Endpoint from, long delayNs) {
         if (packetId.length() != ID_LENGTH
                 || !SrpPacket.isSet(packetId)
                 || gaps.containsKey(packetId)
@@ -120,9 +120,9 @@ final class Gaps {
         int asked = 0;
         for (Map.Entry<Bytes, Gap> each : gaps.entrySet()) {
             Gap gap = each.getValue();
-            if (gap.nextNs <= now && asked < ASKED_AT_ONCE) {
+            if (gap.nextNs <= now && asked < REQUESTS_PER_TICK_MAX) {
                 asked++;
-                ask(each.getKey(), gap);
+                request(each.getKey(), gap);
                 gap.tries++;
                 gap.nextNs = now + DELAYS_NS[Math.min(gap.tries, DELAYS_NS.length - 1)];
             }
@@ -130,10 +130,10 @@ final class Gaps {
         }
     }
 
-    private void ask(Bytes packetId, Gap gap) {
+    private void request(Bytes packetId, Gap gap) {
         KnownPeer target = gap.tries == 0 && gap.source != null ? context.peers.at(gap.source) : null;
-        if (target == null || !contacts.alive(target)) {
-            List<KnownPeer> neighbours = context.peers.where(contacts::alive);
+        if (target == null || !pingHandler.alive(target)) {
+            List<KnownPeer> neighbours = context.peers.where(pingHandler::alive);
             if (neighbours.isEmpty()) {
                 return;
             }
@@ -142,7 +142,7 @@ final class Gaps {
         if (target.starling) {
             queries.fetch(target, packetId);
         } else {
-            comparisons.ask(target, packetId);
+            cacheSync.requestPacket(target, packetId);
         }
     }
 }

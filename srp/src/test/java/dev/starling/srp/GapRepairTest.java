@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * Known gaps (docs/protocol/srp.md §19): a packet that another one links to is asked for, first from whoever told, by
  * QUERY, or by SYNC from a reference peer. And the order that the links give (§2).
  */
-class GapsTest {
+class GapRepairTest {
     private static final long SECOND = 1000 * Lan.MS;
     private static final SrpConfig GAPS_ONLY = SrpConfig.DEFAULT
             .limits(SrpConfig.Limits.DEFAULT.degree(0, 24))
@@ -239,9 +239,9 @@ class GapsTest {
     void fragments_in_any_order_make_the_message_and_it_is_delivered_once() {
         Puppet puppet = puppets(1).getFirst();
         byte[] sealed =
-                Groups.cipher(Lan.KEYS).seal(Bytes.utf8("x".repeat(5000)).shared(), new SplittableRandom(1));
+                JoinedGroups.cipher(Lan.KEYS).seal(Bytes.utf8("x".repeat(5000)).shared(), new SplittableRandom(1));
         List<SrpPacket> packets =
-                Fragments.cut(Puppet.publish("template", SrpPacket.UNSET), Bytes.wrap(sealed), 1, Fragments.NO_META);
+                Fragments.split(Puppet.publish("template", SrpPacket.UNSET), Bytes.wrap(sealed), 1, Fragments.NO_META);
         for (SrpPacket packet : packets.reversed()) {
             puppet.say(node, packet);
             lan.run(20 * Lan.MS);

@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs anti-entropy between packet caches: on first contact, periodically with a random neighbour, and for single
- * packets. {@link Reconciliations} compares with peers that support notes, and this class compares with all others by
- * 16-ary summaries (§8). Equal buckets are skipped, {@link Handovers} pushes the packets that the other peer lacks, and
+ * packets. {@link SketchReconciler} compares with peers that support notes, and this class compares with all others by
+ * 16-ary summaries (§8). Equal buckets are skipped, {@link SyncPushQueue} pushes the packets that the other peer lacks, and
  * packets received this way are not multicast again.
  *
  * <p>Comparisons never delay messages. Only one runs per peer at a time, none starts while many local publications are
  * queued, and summaries are paced and sent at the priority of pushed packets.
  */
-final class Comparisons {
+final class CacheSynchronizer {
     private static final long MS = 1_000_000L;
     private static final int DEPTH_MAX = 64;
     /** The prefix length from which a summary counts as a request for a single packet and is answered immediately. */
@@ -50,22 +50,22 @@ final class Comparisons {
     /**
      * The size of a persistent difference, as between full caches, from which the interval between rounds backs off.
      */
-    private static final int STAYING_MANY = 32;
+    private static final int PERSISTENT_DIFFERENCE_MIN = 32;
 
     private static final long UNSETTLED_NS = 600_000 * MS;
     private static final int ASKED_MAX = 8192;
-    private static final int PATIENCE_MAX = 32;
+    private static final int BACKOFF_MAX = 32;
     private static final int ROUNDS_FOR_A_MISS = 3;
     /**
      * After a packet that all its feeders delivered, a peer compares caches with a probability of one in this number.
      */
-    private static final int LOOKS_AFTER_OTHERS = 8;
+    private static final int SPOT_CHECK_ONE_IN = 8;
 
     /**
      * The largest bucket whose difference is found by trying all subsets of its ids. A bucket sixteen times as large
      * splits into such buckets one level deeper.
      */
-    private static final int FEW = 7;
+    private static final int SUBSET_SEARCH_MAX = 7;
 
     /**
      * The since-time that covers all packets. With any later time, a reference peer offers only the last six hours
@@ -88,38 +88,38 @@ final class Comparisons {
     }
 
     private final SrpContext context;
-    private final Contacts contacts;
+    private final PingHandler pingHandler;
     private final Publisher publisher;
-    private final Handovers handovers;
+    private final SyncPushQueue pushQueue;
     private final Listener listener;
-    final Reconciliations sketches;
+    final SketchReconciler sketches;
     private final TokenBucket summaries = TokenBucket.perSecond(SUMMARIES_PER_SECOND, SUMMARIES_BURST);
     /** The peers with a comparison in progress, in round-robin order. */
     private final SequencedSet<Bytes> comparing = new LinkedHashSet<>();
 
     private final ExpiringMap<Bytes, Boolean> askedOfReference = new ExpiringMap<>(ASKED_MAX);
 
-    private int patience = 1;
+    private int backoff = 1;
     private final CatchUp catchUp = new CatchUp();
 
     /**
      * A peer that was deferred during catch-up. It is compared with when the source has finished or failed, to recover
      * lost packets.
      */
-    private @Nullable KnownPeer passedOver;
+    private @Nullable KnownPeer deferred;
 
     private long roundNs = Long.MIN_VALUE;
     private long activeUntilNs = Long.MIN_VALUE;
     private long nextRoundNs = Env.NEVER;
     private long nextWantedNs = Env.NEVER;
 
-    Comparisons(SrpContext context, Contacts contacts, Publisher publisher, Handovers handovers, Listener listener) {
+    CacheSynchronizer(SrpContext context, PingHandler pingHandler, Publisher publisher, SyncPushQueue pushQueue, Listener listener) {
         this.context = context;
-        this.contacts = contacts;
+        this.pingHandler = pingHandler;
         this.publisher = publisher;
-        this.handovers = handovers;
+        this.pushQueue = pushQueue;
         this.listener = listener;
-        sketches = new Reconciliations(context, handovers, this::bySummaries);
+        sketches = new SketchReconciler(context, pushQueue, this::bySummaries);
     }
 
     void start() {
@@ -134,14 +134,14 @@ final class Comparisons {
 
     long deadlineNs() {
         long next = Math.min(Math.min(nextRoundNs, nextWantedNs), sketches.deadlineNs());
-        next = passedOver == null ? next : Math.min(next, catchUp.freeNs());
+        next = deferred == null ? next : Math.min(next, catchUp.freeNs());
         return comparing.isEmpty() ? next : Math.min(next, summaries.nextNs(1));
     }
 
     /** Shortens the comparison period for a while, because this peer has published a packet. */
     void active() {
-        context.busy();
-        hurry(context.config.repair().activeFor());
+        context.markActivity();
+        shortenPeriod(context.config.repair().activeFor());
     }
 
     /**
@@ -151,13 +151,13 @@ final class Comparisons {
      *     misses trigger comparisons instead
      */
     void accepted(boolean live, boolean fed) {
-        context.busy();
+        context.markActivity();
         if (!live) {
             catchUp.gained(context.now());
-            patience = 1;
+            backoff = 1;
         }
         if (!live || !fed) {
-            hurry(context.config.repair().activeFor());
+            shortenPeriod(context.config.repair().activeFor());
         }
     }
 
@@ -168,13 +168,13 @@ final class Comparisons {
     void missed(int feeders) {
         SrpConfig.Repair repair = context.config.repair();
         if (feeders > 0) {
-            hurry(feeders > 1 ? repair.activeFor() : ROUNDS_FOR_A_MISS * repair.activePeriod());
-        } else if (context.random().nextInt(LOOKS_AFTER_OTHERS) == 0) {
-            nextRoundNs = Math.min(nextRoundNs, context.now() + (patience - 1) * repair.activePeriod());
+            shortenPeriod(feeders > 1 ? repair.activeFor() : ROUNDS_FOR_A_MISS * repair.activePeriod());
+        } else if (context.random().nextInt(SPOT_CHECK_ONE_IN) == 0) {
+            nextRoundNs = Math.min(nextRoundNs, context.now() + (backoff - 1) * repair.activePeriod());
         }
     }
 
-    private void hurry(long forNs) {
+    private void shortenPeriod(long forNs) {
         SrpConfig.Repair repair = context.config.repair();
         if (!repair.antiEntropy()) {
             return;
@@ -188,10 +188,10 @@ final class Comparisons {
 
     void tick() {
         sketches.tick();
-        KnownPeer second = passedOver;
+        KnownPeer second = deferred;
         if (second != null && context.now() >= catchUp.freeNs()) {
-            passedOver = null;
-            if (contacts.alive(second)) {
+            deferred = null;
+            if (pingHandler.alive(second)) {
                 begin(second, /* drawn= */ true);
             }
         }
@@ -201,7 +201,7 @@ final class Comparisons {
         if (context.now() >= nextWantedNs) {
             nextWantedNs = Env.NEVER;
             context.peers
-                    .where(peer -> contacts.alive(peer) && peer.comparison.isWanted())
+                    .where(peer -> pingHandler.alive(peer) && peer.comparison.isWanted())
                     .forEach(this::begin);
         }
         while (!comparing.isEmpty() && summaries.take(1, context.now())) {
@@ -212,29 +212,29 @@ final class Comparisons {
     private void round() {
         SrpConfig.Repair repair = context.config.repair();
         long period = activeUntilNs >= context.now() ? repair.activePeriod() : repair.idlePeriod();
-        boolean stays = sketches.takeLastDifference() >= STAYING_MANY && !catchUp.hasGainedSince(roundNs);
-        patience = stays ? Math.min(2 * patience, PATIENCE_MAX) : 1;
+        boolean stays = sketches.takeLastDifference() >= PERSISTENT_DIFFERENCE_MIN && !catchUp.hasGainedSince(roundNs);
+        backoff = stays ? Math.min(2 * backoff, BACKOFF_MAX) : 1;
         roundNs = context.now();
-        nextRoundNs = context.now() + jittered(patience * period);
-        List<KnownPeer> neighbours = context.peers.draw(1, context.random(), contacts::alive);
+        nextRoundNs = context.now() + jittered(backoff * period);
+        List<KnownPeer> neighbours = context.peers.draw(1, context.random(), pingHandler::alive);
         if (neighbours.isEmpty()) {
             return;
         }
         KnownPeer neighbour = neighbours.getFirst();
-        long pause = neighbour.starling ? (neighbour.comparison.patience() - 1) * period : repair.syncWindow();
-        if (neighbour.syncedNs == Long.MIN_VALUE || context.now() - neighbour.syncedNs >= pause) {
+        long intervalNs = neighbour.starling ? (neighbour.comparison.patience() - 1) * period : repair.syncWindow();
+        if (neighbour.syncedNs == Long.MIN_VALUE || context.now() - neighbour.syncedNs >= intervalNs) {
             begin(neighbour, /* drawn= */ true);
         }
     }
 
     /** Compares the caches on first contact, as the reference implementation does. */
     void connected(KnownPeer peer) {
-        if (context.config.repair().firstContactSync() && notLately(peer)) {
+        if (context.config.repair().firstContactSync() && isSyncDue(peer)) {
             begin(peer);
         }
     }
 
-    private boolean notLately(KnownPeer peer) {
+    private boolean isSyncDue(KnownPeer peer) {
         return peer.syncedNs == Long.MIN_VALUE
                 || context.now() - peer.syncedNs >= context.config.repair().syncWindow();
     }
@@ -243,9 +243,9 @@ final class Comparisons {
     void summaryHash(KnownPeer peer, Bytes hash) {
         if (context.config.repair().antiEntropy()
                 && peer.direct()
-                && (patience == 1 || !peer.takesNotes())
-                && notLately(peer)
-                && !goesOn(peer)
+                && (backoff == 1 || !peer.takesNotes())
+                && isSyncDue(peer)
+                && !isInProgress(peer)
                 && !hash.equals(context.cache.hash())) {
             begin(peer);
         }
@@ -253,7 +253,7 @@ final class Comparisons {
 
     /** Compares with the peers that connected before the local NAT type was known. */
     void ready() {
-        context.peers.where(contacts::alive).forEach(this::connected);
+        context.peers.where(pingHandler::alive).forEach(this::connected);
     }
 
     /** Starts a comparison with the peer unless one is in progress. */
@@ -262,19 +262,19 @@ final class Comparisons {
     }
 
     private void begin(KnownPeer peer, boolean drawn) {
-        if (!context.ready() || goesOn(peer)) {
+        if (!context.ready() || isInProgress(peer)) {
             // Until this peer is ready it would drop the responses, and they would not be resent for a while.
             return;
         }
         if (publisher.waiting() > PUBLISHING_MANY) {
-            want(peer);
+            postpone(peer);
             return;
         }
         peer.syncedNs = context.now();
         peer.comparison.begin();
         if (!peer.takesNotes()) {
-            summarise(peer, context.cache.summary(""), SendClass.CONTROL);
-        } else if (hasItsTurn(peer, drawn)) {
+            sendSummary(peer, context.cache.summary(""), SendClass.CONTROL);
+        } else if (mayCompareNow(peer, drawn)) {
             sketches.probe(peer, false);
         }
     }
@@ -283,7 +283,7 @@ final class Comparisons {
      * Returns whether catch-up permits a comparison with the peer now. If a peer that connected or probed is deferred,
      * the period is shortened, because the current source may fail.
      */
-    private boolean hasItsTurn(KnownPeer peer, boolean drawn) {
+    private boolean mayCompareNow(KnownPeer peer, boolean drawn) {
         // Without periodic rounds, a deferred peer would never be compared with.
         if (!context.config.repair().antiEntropy()
                 || catchUp.admits(
@@ -291,44 +291,44 @@ final class Comparisons {
             return true;
         }
         if (!drawn) {
-            passedOver = passedOver == null && !catchUp.isSource(peer.id) ? peer : passedOver;
-            hurry(context.config.repair().activeFor());
+            deferred = deferred == null && !catchUp.isSource(peer.id) ? peer : deferred;
+            shortenPeriod(context.config.repair().activeFor());
         }
         return false;
     }
 
     private void bySummaries(KnownPeer peer) {
         if (!peer.comparison.goesOn()) {
-            summarise(peer, context.cache.summary(""), SendClass.CONTROL);
+            sendSummary(peer, context.cache.summary(""), SendClass.CONTROL);
         }
     }
 
     void onProbe(KnownPeer peer, Note.Probe probe) {
         peer.packets = probe.packets();
-        if (sketches.isEqual(probe) || !seeks() || handovers.waitFor(peer) || !hasItsTurn(peer, /* drawn= */ false)) {
+        if (sketches.isEqual(probe) || !wantsHistory() || pushQueue.hasBacklog(peer) || !mayCompareNow(peer, /* drawn= */ false)) {
             return;
         }
         if (publisher.waiting() > PUBLISHING_MANY) {
-            want(peer);
+            postpone(peer);
         } else {
             sketches.onProbe(peer, probe);
         }
     }
 
     /** Returns whether this peer wants the cached packets of others, in addition to live ones. */
-    private boolean seeks() {
+    private boolean wantsHistory() {
         return context.config.repair().firstContactSync()
                 || context.config.repair().antiEntropy();
     }
 
-    private boolean goesOn(KnownPeer peer) {
+    private boolean isInProgress(KnownPeer peer) {
         return peer.comparison.goesOn()
-                || sketches.goesOn(peer)
-                || handovers.waitFor(peer)
+                || sketches.isInProgress(peer)
+                || pushQueue.hasBacklog(peer)
                 || peer.comparison.receivedSince(context.now() - RECEIVING_NS);
     }
 
-    private void want(KnownPeer peer) {
+    private void postpone(KnownPeer peer) {
         peer.comparison.want();
         nextWantedNs = Math.min(nextWantedNs, context.now() + PUBLISHING_NS);
     }
@@ -336,28 +336,28 @@ final class Comparisons {
     /**
      * Requests one packet from one peer by sending an empty summary for its id, which makes the peer push the packet.
      */
-    void ask(KnownPeer peer, Bytes packetId) {
+    void requestPacket(KnownPeer peer, Bytes packetId) {
         CacheSummary nothing = CacheSummary.of(packetId.hex().substring(0, 2 * packetId.length() - 1), NOTHING);
-        summarise(peer, nothing, SendClass.CONTROL);
+        sendSummary(peer, nothing, SendClass.CONTROL);
     }
 
     /**
      * Checks whether a peer holds a locally cached packet. It sends the local summary for that id with a random hash,
      * which the peer answers with its own summary.
      */
-    void question(KnownPeer peer, Bytes packetId) {
+    void checkPossession(KnownPeer peer, Bytes packetId) {
         int last = 2 * packetId.length() - 2;
         CacheSummary ours = context.cache.summary(packetId.hex().substring(0, last));
         List<@Nullable Bytes> buckets = new ArrayList<>(ours.buckets());
         buckets.set(packetId.nibble(last), context.randomBytes(HASH_BYTES));
-        summarise(peer, CacheSummary.of(ours.prefix(), buckets), SendClass.CONTROL);
+        sendSummary(peer, CacheSummary.of(ours.prefix(), buckets), SendClass.CONTROL);
     }
 
-    private void summarise(KnownPeer peer, CacheSummary summary, SendClass priority) {
-        summarise(peer, summary, priority, SrpPacket.UNSET);
+    private void sendSummary(KnownPeer peer, CacheSummary summary, SendClass priority) {
+        sendSummary(peer, summary, priority, SrpPacket.UNSET);
     }
 
-    private void summarise(KnownPeer peer, CacheSummary summary, SendClass priority, Bytes mark) {
+    private void sendSummary(KnownPeer peer, CacheSummary summary, SendClass priority, Bytes mark) {
         peer.syncAnswersUntilNs = context.now() + ANSWER_NS;
         Bytes message = summary.encode();
         Bytes salt = context.salt();
@@ -388,16 +388,16 @@ final class Comparisons {
         if (theirs.hash().equals(ours.hash()) || theirs.prefix().length() >= DEPTH_MAX) {
             return;
         }
-        if (!seeks() && theirs.prefix().length() < DEPTH_SINGLE) {
+        if (!wantsHistory() && theirs.prefix().length() < DEPTH_SINGLE) {
             // Responding would make the peer push all packets that are missing here. Requests about single packets are
             // still answered.
             return;
         }
         if (theirs.prefix().isEmpty() && publisher.waiting() > PUBLISHING_MANY) {
-            want(peer);
+            postpone(peer);
             return;
         }
-        settle(peer, theirs, ours, packet.usr3().equals(ANSWER));
+        resolveDifferences(peer, theirs, ours, packet.usr3().equals(ANSWER));
     }
 
     /**
@@ -405,24 +405,24 @@ final class Comparisons {
      * requests all of them at once, and the peer descends into the buckets that both hold. Otherwise this peer
      * descends.
      */
-    private void settle(KnownPeer peer, CacheSummary theirs, CacheSummary ours, boolean answer) {
+    private void resolveDifferences(KnownPeer peer, CacheSummary theirs, CacheSummary ours, boolean answer) {
         boolean lacking = false;
         for (int digit = 0; digit < CacheSummary.BUCKETS; digit++) {
             Bytes their = theirs.buckets().get(digit);
             Bytes our = ours.buckets().get(digit);
             lacking |= their != null && our == null;
-            if (their == null && our != null && handovers.plan(peer, theirs.below(digit))) {
+            if (their == null && our != null && pushQueue.enqueue(peer, theirs.below(digit))) {
                 peer.comparison.useful();
             }
         }
         if (lacking && peer.starling && !answer) {
-            summarise(
+            sendSummary(
                     peer, ours, theirs.prefix().length() >= DEPTH_SINGLE ? SendClass.CONTROL : SendClass.SYNC, ANSWER);
             return;
         }
         boolean reference = !peer.starling && theirs.prefix().length() < DEPTH_SINGLE;
-        if (reference && isLastButOne(theirs, ours)) {
-            differs(peer, theirs.prefix());
+        if (reference && prefersOneSummary(theirs, ours)) {
+            queueDifference(peer, theirs.prefix());
             return;
         }
         for (int digit = 0; digit < CacheSummary.BUCKETS; digit++) {
@@ -430,8 +430,8 @@ final class Comparisons {
             Bytes our = ours.buckets().get(digit);
             if (their != null && !their.equals(our) && (our != null || !peer.starling)) {
                 String prefix = theirs.below(digit);
-                if (!reference || !settleFew(peer, prefix, their)) {
-                    differs(peer, prefix);
+                if (!reference || !resolveSmallBucket(peer, prefix, their)) {
+                    queueDifference(peer, prefix);
                 }
             }
         }
@@ -442,16 +442,16 @@ final class Comparisons {
      * answers a summary with one for each of its buckets, equal or not. If those are the last level needed and many are
      * needed, one summary fetches them all, whereas a summary per bucket would fetch the level below.
      */
-    private boolean isLastButOne(CacheSummary theirs, CacheSummary ours) {
+    private boolean prefersOneSummary(CacheSummary theirs, CacheSummary ours) {
         int differing = 0;
         for (int digit = 0; digit < CacheSummary.BUCKETS; digit++) {
             Bytes their = theirs.buckets().get(digit);
             differing += their != null && !their.equals(ours.buckets().get(digit)) ? 1 : 0;
         }
-        int most = CacheSummary.BUCKETS * CacheSummary.BUCKETS * FEW / 2;
+        int most = CacheSummary.BUCKETS * CacheSummary.BUCKETS * SUBSET_SEARCH_MAX / 2;
         int held = context.cache.under(theirs.prefix(), most).size();
         return differing > 1
-                && held > CacheSummary.BUCKETS * FEW
+                && held > CacheSummary.BUCKETS * SUBSET_SEARCH_MAX
                 && held < most
                 && !theirs.prefix().isEmpty();
     }
@@ -460,28 +460,28 @@ final class Comparisons {
      * Resolves a small bucket without a further summary: either the peer holds a subset of the local ids, or it is
      * asked for all its packets. Returns false if the bucket is too large for this.
      */
-    private boolean settleFew(KnownPeer peer, String prefix, Bytes theirHash) {
-        List<Bytes> ours = context.cache.under(prefix, FEW + 1);
-        if (ours.size() > FEW) {
+    private boolean resolveSmallBucket(KnownPeer peer, String prefix, Bytes theirHash) {
+        List<Bytes> ours = context.cache.under(prefix, SUBSET_SEARCH_MAX + 1);
+        if (ours.size() > SUBSET_SEARCH_MAX) {
             return false;
         }
         List<Bytes> lacking = CacheSummary.beyond(ours, theirHash);
         if (lacking == null) {
-            differs(peer, ALL_OF + prefix);
+            queueDifference(peer, ALL_OF + prefix);
             // If that request did not help before, the peer holds a packet that is no longer accepted here, and it may
             // lack any of the local ones.
             boolean again = !isFirstTime(peer, "?" + theirHash.hex(), UNSETTLED_NS);
             lacking = again ? ours : List.of();
         }
-        if (handovers.plan(peer, lacking)) {
+        if (pushQueue.enqueue(peer, lacking)) {
             peer.comparison.useful();
         }
         return true;
     }
 
-    private void differs(KnownPeer peer, String prefix) {
+    private void queueDifference(KnownPeer peer, String prefix) {
         if (prefix.length() > DEPTH_SINGLE && !prefix.startsWith(ALL_OF)) {
-            summarise(peer, context.cache.summary(prefix), SendClass.CONTROL);
+            sendSummary(peer, context.cache.summary(prefix), SendClass.CONTROL);
         } else if (peer.starling
                 || isFirstTime(peer, prefix, context.config.repair().syncWindow() / 2)) {
             if (peer.comparison.differs(prefix)) {
@@ -516,7 +516,7 @@ final class Comparisons {
             return;
         }
         String prefix = peer.comparison.next();
-        summarise(
+        sendSummary(
                 peer,
                 prefix.startsWith(ALL_OF)
                         ? CacheSummary.of(prefix.substring(ALL_OF.length()), NOTHING)
@@ -537,8 +537,8 @@ final class Comparisons {
         peer.comparison.received(context.now());
     }
 
-    void forgetAll() {
-        handovers.clear();
+    void reset() {
+        pushQueue.clear();
         sketches.clear();
         comparing.clear();
         context.peers.where(peer -> true).forEach(peer -> peer.comparison.clear());

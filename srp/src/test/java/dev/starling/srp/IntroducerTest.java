@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** INTRO (docs/protocol/srp.md §6, §7): made near the joiner only and few; acted on with judgement. */
-class IntroductionsTest {
+class IntroducerTest {
     private static final long SECOND = 1000 * Lan.MS;
     private static final long EPOCH_MS = 1_767_225_600_000L;
 
@@ -80,7 +80,7 @@ class IntroductionsTest {
         }
         List<Bytes> introduced = Puppet.sent(seed, SrpType.INTRO).stream()
                 .filter(sent -> sent.to().equals(joiner.at))
-                .map(IntroductionsTest::about)
+                .map(IntroducerTest::about)
                 .toList();
         assertThat(introduced).hasSize(6).doesNotHaveDuplicates();
         lan.run(61 * SECOND);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * message if it holds the first and the last packet. Reference peers accept fragments in any order and are asked about
  * each. A confirmation therefore costs two requests or one per packet, regardless of what else the caches hold.
  */
-final class Holders {
+final class ReplicationTracker {
     private static final long MS = 1_000_000L;
 
     /** The maximum number of remembered ids of published packets, which is more than a typical cache holds. */
@@ -35,7 +35,7 @@ final class Holders {
     private static final long WATCH_NS = 60_000 * MS;
     private static final long FIRST_NS = 60 * MS;
     private static final long PERIOD_MAX_NS = 1000 * MS;
-    private static final int ENOUGH = 16;
+    private static final int HOLDERS_MAX = 16;
 
     private static final class Watch {
         final long token;
@@ -61,21 +61,21 @@ final class Holders {
     }
 
     private final SrpContext context;
-    private final Contacts contacts;
+    private final PingHandler pingHandler;
     private final Publisher publisher;
-    private @Nullable Comparisons comparisons;
+    private @Nullable CacheSynchronizer cacheSync;
     private final SequencedMap<Long, List<Bytes>> publications = new LinkedHashMap<>();
     private final Map<Long, Watch> watches = new LinkedHashMap<>();
     private int publishedIds;
 
-    Holders(SrpContext context, Contacts contacts, Publisher publisher) {
+    ReplicationTracker(SrpContext context, PingHandler pingHandler, Publisher publisher) {
         this.context = context;
-        this.contacts = contacts;
+        this.pingHandler = pingHandler;
         this.publisher = publisher;
     }
 
-    void syncing(Comparisons value) {
-        comparisons = value;
+    void setCacheSync(CacheSynchronizer value) {
+        cacheSync = value;
     }
 
     /** Remembers a published message, so that it can be watched later. Only the most recent messages are retained. */
@@ -116,7 +116,7 @@ final class Holders {
             boolean before = watch.complete(peer);
             BitSet held = watch.heldBy.computeIfAbsent(peer.id, id -> new BitSet());
             for (int i = 0; i < watch.ids.size(); i++) {
-                if (!held.get(i) && shows(watch.ids.get(i), theirs, ours)) {
+                if (!held.get(i) && provesPossession(watch.ids.get(i), theirs, ours)) {
                     held.set(i);
                 }
             }
@@ -128,7 +128,7 @@ final class Holders {
     }
 
     /** Returns whether equal hashes over a part of both caches prove that the peer holds the packet. */
-    private boolean shows(Bytes id, CacheSummary theirs, CacheSummary ours) {
+    private boolean provesPossession(Bytes id, CacheSummary theirs, CacheSummary ours) {
         int depth = theirs.prefix().length();
         if (depth >= 2 * id.length() || context.cache.get(id) == null) {
             return false;
@@ -147,41 +147,41 @@ final class Holders {
     }
 
     void tick() {
-        watches.values().removeIf(watch -> watch.untilNs <= context.now() || watch.holders >= ENOUGH);
+        watches.values().removeIf(watch -> watch.untilNs <= context.now() || watch.holders >= HOLDERS_MAX);
         for (Watch watch : watches.values()) {
             if (context.now() >= watch.nextNs) {
                 watch.nextNs = context.now() + watch.periodNs;
                 watch.periodNs = Math.min(watch.periodNs * 3 / 2, PERIOD_MAX_NS);
-                if (!publisher.waits(watch.ids.getLast())) {
-                    ask(watch);
+                if (!publisher.isUnsent(watch.ids.getLast())) {
+                    checkPeers(watch);
                 }
             }
         }
     }
 
-    private void ask(Watch watch) {
-        List<KnownPeer> open = context.peers.where(peer -> contacts.alive(peer) && !watch.complete(peer));
+    private void checkPeers(Watch watch) {
+        List<KnownPeer> open = context.peers.where(peer -> pingHandler.alive(peer) && !watch.complete(peer));
         for (KnownPeer peer : new ArrayList<>(PeerTable.sample(open, PEERS_AT_ONCE, context.random()))) {
             BitSet held = watch.heldBy.computeIfAbsent(peer.id, id -> new BitSet());
             if (peer.starling) {
-                askFor(peer, watch, held, 0);
-                askFor(peer, watch, held, watch.ids.size() - 1);
+                checkPacket(peer, watch, held, 0);
+                checkPacket(peer, watch, held, watch.ids.size() - 1);
                 continue;
             }
             int asked = 0;
             for (int i = held.nextClearBit(0);
                     i < watch.ids.size() && asked < IDS_AT_ONCE;
                     i = held.nextClearBit(i + 1)) {
-                askFor(peer, watch, held, i);
+                checkPacket(peer, watch, held, i);
                 asked++;
             }
         }
     }
 
-    private void askFor(KnownPeer peer, Watch watch, BitSet held, int packet) {
-        Comparisons current = comparisons;
+    private void checkPacket(KnownPeer peer, Watch watch, BitSet held, int packet) {
+        CacheSynchronizer current = cacheSync;
         if (current != null && !held.get(packet)) {
-            current.question(peer, watch.ids.get(packet));
+            current.checkPossession(peer, watch.ids.get(packet));
         }
     }
 }

@@ -8,7 +8,7 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
 /** Parses a JSON line of {@link SrpInspector} back into a packet. */
-final class InspectedLine {
+final class JsonPacketParser {
     private static final long U32_MAX = 0xffff_ffffL;
 
     private final SrpPacket.Builder packet = SrpPacket.of(SrpType.PING);
@@ -16,15 +16,15 @@ final class InspectedLine {
     private @Nullable String message;
     private @Nullable Bytes messageBytes;
 
-    private InspectedLine() {}
+    private JsonPacketParser() {}
 
     /**
      * Parses a line.
      *
      * @throws IllegalArgumentException if the line does not describe a packet
      */
-    static InspectedLine read(String jsonLine) {
-        InspectedLine line = new InspectedLine();
+    static JsonPacketParser read(String jsonLine) {
+        JsonPacketParser line = new JsonPacketParser();
         try (JsonParser parser = Json.line(jsonLine)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw new IllegalArgumentException("not a JSON object: give a line as the inspector prints it");

@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
  * respond, and again after the connection is lost. Peers remembered from an earlier run are pinged a few times. Public
  * peers are recorded in an address book for {@link Scouts}.
  */
-final class Bootstraps {
+final class BootstrapDialer {
     private static final int MAX = 256;
     private static final int REMEMBERED_TRIES = 3;
     private static final long FIRST_RETRY_NS = 250_000_000L;
@@ -35,20 +35,20 @@ final class Bootstraps {
     }
 
     private final SrpContext context;
-    private final Contacts contacts;
+    private final PingHandler pingHandler;
     private final Map<Endpoint, Entry> entries = new LinkedHashMap<>(4);
     private final AddressBook book;
-    final Scouts scouts;
+    final Scouts prober;
 
-    Bootstraps(SrpContext context, Contacts contacts) {
+    BootstrapDialer(SrpContext context, PingHandler pingHandler) {
         this.context = context;
-        this.contacts = contacts;
+        this.pingHandler = pingHandler;
         book = new AddressBook(Hashes.hkdfSha256(
                 context.setup.identity().seed().shared(),
                 Bytes.utf8("starling srp addresses").shared(),
                 SECRET_BYTES));
-        scouts = new Scouts(
-                book, context.peers, new Scouting(), context.config.timers().keepalive());
+        prober = new Scouts(
+                book, context.peers, new ProberEnvironment(), context.config.timers().keepalive());
     }
 
     void add(Endpoint endpoint) {
@@ -67,13 +67,13 @@ final class Bootstraps {
     }
 
     /** Returns whether this peer actively looks for neighbours. */
-    private boolean seeks() {
+    private boolean seeksNeighbours() {
         return !context.setup.indexed() && context.config.limits().degree() > 0;
     }
 
     /** Records the address of a peer that was introduced by the peer at {@code source} or has connected from there. */
-    void heard(Bytes id, Endpoint at, int natBits, Endpoint source) {
-        if (seeks() && natBits == NatType.UNRESTRICTED.bits()) {
+    void recordAddress(Bytes id, Endpoint at, int natBits, Endpoint source) {
+        if (seeksNeighbours() && natBits == NatType.UNRESTRICTED.bits()) {
             book.heard(new AddressBook.Address(id, at), source);
         }
     }
@@ -81,7 +81,7 @@ final class Bootstraps {
     /** Records the address of a newly connected peer, regardless of which side initiated the connection. */
     void connected(KnownPeer peer) {
         if (!peer.indexed) {
-            heard(peer.id, peer.endpoint, peer.natBits, peer.endpoint);
+            recordAddress(peer.id, peer.endpoint, peer.natBits, peer.endpoint);
         }
     }
 
@@ -89,7 +89,7 @@ final class Bootstraps {
      * Returns the peers to persist for the next run: the directly connected peers, and the tried addresses with NAT
      * type 0. A peer in both sets is listed twice.
      */
-    List<SrpState.KnownPeer> known() {
+    List<SrpState.KnownPeer> peersToPersist() {
         List<SrpState.KnownPeer> known = new ArrayList<>();
         for (KnownPeer peer : context.peers.where(KnownPeer::direct)) {
             // NAT type 0 marks a tried address, so store a peer of unknown type with the most restrictive type.
@@ -112,13 +112,13 @@ final class Bootstraps {
             if (peer.peerId().equals(context.selfId) || peer.endpoint().equals(context.mainLocal)) {
                 continue;
             }
-            if (seeks() && !peer.indexed() && peer.natBits() == 0) {
+            if (seeksNeighbours() && !peer.indexed() && peer.natBits() == 0) {
                 book.answered(new AddressBook.Address(peer.peerId(), peer.endpoint()));
                 continue;
             }
             remember(peer);
             if (!peer.indexed()) {
-                heard(peer.peerId(), peer.endpoint(), peer.natBits(), peer.endpoint());
+                recordAddress(peer.peerId(), peer.endpoint(), peer.natBits(), peer.endpoint());
             }
         }
     }
@@ -135,7 +135,7 @@ final class Bootstraps {
     }
 
     /** Resets the backoff and retries all bootstrap peers immediately. */
-    void again() {
+    void retryAll() {
         for (Entry entry : entries.values()) {
             entry.nextNs = context.now();
             entry.retryNs = FIRST_RETRY_NS;
@@ -165,7 +165,7 @@ final class Bootstraps {
                 continue;
             }
             SrpPacket ping =
-                    contacts.connectionPing(contacts.expectPong(each.getKey(), SrpMachine.MAIN, entry.indexed));
+                    pingHandler.connectionPing(pingHandler.expectPong(each.getKey(), SrpMachine.MAIN, entry.indexed));
             if (context.probe(each.getKey(), SrpMachine.MAIN, ping) && entry.triesLeft != Integer.MAX_VALUE) {
                 entry.triesLeft--;
             }
@@ -175,7 +175,7 @@ final class Bootstraps {
     }
 
     /** Connects the address prober to this peer. */
-    private final class Scouting implements Scouts.Surroundings {
+    private final class ProberEnvironment implements Scouts.Surroundings {
         @Override
         public long now() {
             return context.now();
@@ -197,21 +197,21 @@ final class Bootstraps {
 
         @Override
         public boolean isQuiet() {
-            return context.isCalm();
+            return context.isIdle();
         }
 
         @Override
         public void look(Endpoint at) {
-            context.probe(at, SrpMachine.MAIN, contacts.lookingPing(at));
+            context.probe(at, SrpMachine.MAIN, pingHandler.probePing(at));
         }
 
         @Override
         public void connect(Endpoint at, boolean needy) {
-            SrpPacket ping = contacts.connectionPing(contacts.expectPong(at, SrpMachine.MAIN, /* bootstrap= */ false));
+            SrpPacket ping = pingHandler.connectionPing(pingHandler.expectPong(at, SrpMachine.MAIN, /* bootstrap= */ false));
             context.probe(
                     at,
                     SrpMachine.MAIN,
-                    needy ? ping.with().usr2(Memberships.FEW).build() : ping);
+                    needy ? ping.with().usr2(GroupMembership.FEW).build() : ping);
         }
     }
 }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Starling peers compare caches by sketches (§18). */
-class ReconciliationsTest {
+class SketchReconcilerTest {
     private static final long SECOND = 1000 * Lan.MS;
 
     private final Lan lan = new Lan(1);

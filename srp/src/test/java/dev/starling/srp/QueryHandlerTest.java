@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
  * QUERY (docs/protocol/srp.md §10) along a row of peers: {@code asker – one – two – knower}, with a bystander at each of
  * the two in the middle.
  */
-class QueriesTest {
+class QueryHandlerTest {
     private static final long SECOND = 1000 * Lan.MS;
     private static final long EPOCH_MS = 1_767_225_600_000L;
     private static final SrpConfig SEEKS_NOBODY =
