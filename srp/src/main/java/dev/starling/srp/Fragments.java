@@ -1,7 +1,7 @@
 package dev.starling.srp;
 
 import dev.starling.core.Bytes;
-import dev.starling.srp.body.Json;
+import dev.starling.srp.body.StrictJson;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,7 +143,7 @@ final class Fragments {
         long size = -1;
         long indexes = -1;
         long tsMs = 0;
-        try (JsonParser parser = Json.body(message)) {
+        try (JsonParser parser = StrictJson.body(message)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 return null;
             }

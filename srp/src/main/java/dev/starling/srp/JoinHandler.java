@@ -6,7 +6,7 @@ import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.srp.body.DecimalField;
 import dev.starling.srp.body.JoinBuilder;
-import dev.starling.srp.body.JoinText;
+import dev.starling.srp.body.JoinBodyRewriter;
 import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.group.GroupId;
 import dev.starling.srp.peers.KnownPeer;
@@ -394,7 +394,7 @@ final class JoinHandler {
             long deadline = context.epochMs() + context.config.timers().keepalive() / MS;
             // Only an original announcement gets a rendezvous, and the text that its id covers is preserved.
             SrpPacket filled = packet.with()
-                    .message(JoinText.fillIn(
+                    .message(JoinBodyRewriter.addRendezvous(
                             packet.message(), own.ip(), own.port(), context.natBits, context.selfId, deadline))
                     .build();
             // A body with white space cannot be reconstructed after the change, so its id would no longer verify.

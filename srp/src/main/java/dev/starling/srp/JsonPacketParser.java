@@ -1,7 +1,7 @@
 package dev.starling.srp;
 
 import dev.starling.core.Bytes;
-import dev.starling.srp.body.Json;
+import dev.starling.srp.body.StrictJson;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -25,7 +25,7 @@ final class JsonPacketParser {
      */
     static JsonPacketParser read(String jsonLine) {
         JsonPacketParser line = new JsonPacketParser();
-        try (JsonParser parser = Json.line(jsonLine)) {
+        try (JsonParser parser = StrictJson.line(jsonLine)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw new IllegalArgumentException("not a JSON object: give a line as the inspector prints it");
             }
@@ -52,7 +52,7 @@ final class JsonPacketParser {
         }
         if (messageBytes == null) {
             messageBytes = message == null ? SrpPacket.UNSET : Bytes.utf8(message);
-        } else if (message != null && !message.equals(Json.compact(messageBytes))) {
+        } else if (message != null && !message.equals(StrictJson.compact(messageBytes))) {
             throw new IllegalArgumentException("message and messageHex disagree: leave messageHex out to use message");
         }
         return packet.type(type).message(messageBytes).build();
@@ -113,7 +113,7 @@ final class JsonPacketParser {
             return null;
         }
         StringBuilder text = new StringBuilder(256);
-        Json.copyValue(parser, text);
+        StrictJson.copyValue(parser, text);
         return text.toString();
     }
 

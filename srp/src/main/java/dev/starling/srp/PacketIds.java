@@ -2,7 +2,7 @@ package dev.starling.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
-import dev.starling.srp.body.JoinText;
+import dev.starling.srp.body.JoinBodyRewriter;
 import org.jspecify.annotations.Nullable;
 
 /** Computes and verifies packet ids (docs/protocol/srp.md §2). */
@@ -55,7 +55,7 @@ final class PacketIds {
     /** Verifies a JOIN to which the first public relay has added a rendezvous without changing the id. */
     private static Verdict verifyRelayedJoin(SrpPacket join) {
         Bytes id = join.packetId();
-        return switch (JoinText.original(
+        return switch (JoinBodyRewriter.original(
                 join.message(), text -> id.equals(control(join.previousId(), text, join.nextId())))) {
             case FOUND -> Verdict.VALID;
             case NONE -> Verdict.INVALID;

@@ -118,7 +118,7 @@ final class QueryHandler {
             return;
         }
         if (!(SrpBodies.parse(BodyType.QUERY, packet.message()) instanceof SrpBodies.Parsed.Ok(SrpBody body))
-                || !(body instanceof SrpBody.Question question)) {
+                || !(body instanceof SrpBody.QueryRequest question)) {
             context.reject(SrpRejection.BAD_BODY, "question");
             return;
         }

@@ -2,7 +2,7 @@ package dev.starling.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.srp.SrpCodec.Decoded;
-import dev.starling.srp.body.Json;
+import dev.starling.srp.body.StrictJson;
 import dev.starling.srp.body.SrpBodies;
 import java.util.List;
 import java.util.function.Function;
@@ -77,7 +77,7 @@ public final class SrpInspector {
             out.append(",\"").append(field.name()).append("\":\"");
             out.append(field.of().apply(p).hex()).append('"');
         }
-        out.append(",\"message\":").append(hasJson(p) ? Json.compact(p.message()) : null);
+        out.append(",\"message\":").append(hasJson(p) ? StrictJson.compact(p.message()) : null);
         out.append(",\"messageHex\":\"").append(p.message().hex()).append('"');
         out.append(",\"packetIdValid\":")
                 .append(
@@ -91,9 +91,9 @@ public final class SrpInspector {
 
     private static String refusal(SrpRejection error, String reason) {
         StringBuilder out = new StringBuilder("{\"error\":");
-        Json.appendString(out, error.code());
+        StrictJson.appendString(out, error.code());
         out.append(",\"reason\":");
-        Json.appendString(out, reason);
+        StrictJson.appendString(out, reason);
         return out.append('}').toString();
     }
 
@@ -112,7 +112,7 @@ public final class SrpInspector {
     private static @Nullable String bodyProblem(SrpPacket p) {
         boolean checked = switch (p.type()) {
             case PING, PONG, INTRO, JOIN -> true;
-            case QUERY -> !PacketIds.isResponse(p) && Json.compact(p.message()) != null;
+            case QUERY -> !PacketIds.isResponse(p) && StrictJson.compact(p.message()) != null;
             case PUBLISH, STREAM, SYNC -> false;
         };
         return checked && SrpCodec.body(p) instanceof SrpBodies.Parsed.Refused refused ? refused.detail() : null;

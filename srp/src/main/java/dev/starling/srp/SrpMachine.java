@@ -370,7 +370,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
             case SrpBody.Pong pong -> pingHandler.onPong(socket, from, packet, pong);
             case SrpBody.Intro intro -> joinHandler.onIntro(from, packet, intro);
             case SrpBody.Join join -> joinHandler.onJoin(socket, from, packet, join);
-            case SrpBody.Question question -> context.reject(SrpRejection.BAD_BODY, "question");
+            case SrpBody.QueryRequest question -> context.reject(SrpRejection.BAD_BODY, "question");
         }
     }
 

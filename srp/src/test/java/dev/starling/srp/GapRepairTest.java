@@ -42,7 +42,7 @@ class GapRepairTest {
     }
 
     private static String wanted(SrpPacket question) {
-        return ((SrpBody.Question) Puppet.body(question)).packetId() + "";
+        return ((SrpBody.QueryRequest) Puppet.body(question)).packetId() + "";
     }
 
     private static SrpPacket answer(SrpPacket question, SrpPacket packet) {

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
 import dev.starling.srp.SrpCodec.Decoded;
-import dev.starling.srp.body.JoinText;
-import dev.starling.srp.body.Json;
+import dev.starling.srp.body.JoinBodyRewriter;
+import dev.starling.srp.body.StrictJson;
 import dev.starling.srp.body.SrpBodies;
 import dev.starling.srp.body.SrpBody;
 import dev.starling.testing.Tier;
@@ -43,7 +43,7 @@ class WirePropertyTest {
             Bytes json = SrpBodies.write(body);
             assertThat(json.text()).matches("[ -~]*");
             assertThat(SrpBodies.parse(body.type(), json)).isEqualTo(new SrpBodies.Parsed.Ok(body));
-            assertThat(Json.compact(json)).isEqualTo(json.text());
+            assertThat(StrictJson.compact(json)).isEqualTo(json.text());
         }
     }
 
@@ -137,7 +137,7 @@ class WirePropertyTest {
             }
             Fragments.Head head = Fragments.head(packet.message(), 1100);
             assertThat(head == null || head.size() <= 1100 * 1024).isTrue();
-            assertThat(JoinText.fillIn(packet.message(), IpAddress.LOOPBACK, 9, 31, packet.packetId(), 1)
+            assertThat(JoinBodyRewriter.addRendezvous(packet.message(), IpAddress.LOOPBACK, 9, 31, packet.packetId(), 1)
                             .length())
                     .isLessThanOrEqualTo(SrpPacket.MESSAGE_MAX);
         }
@@ -263,7 +263,7 @@ class WirePropertyTest {
                         maybe(random, () -> text(random)),
                         random.nextInt(1, 65_536),
                         maybe(random, random::nextBoolean));
-            default -> SrpBody.Question.packet(exactly(random, 32));
+            default -> SrpBody.QueryRequest.packet(exactly(random, 32));
         };
     }
 

@@ -27,7 +27,7 @@ final class BodyReader {
     }
 
     SrpBodies.Parsed read(Bytes message) {
-        try (JsonParser parser = Json.flat(message)) {
+        try (JsonParser parser = StrictJson.flat(message)) {
             String problem = readObject(parser);
             if (problem != null) {
                 return new SrpBodies.Parsed.Refused(problem);
@@ -42,19 +42,19 @@ final class BodyReader {
     }
 
     private static SrpBodies.Parsed.Refused malformed(JacksonException e) {
-        return new SrpBodies.Parsed.Refused("malformed JSON: " + shown(e.getOriginalMessage()));
+        return new SrpBodies.Parsed.Refused("malformed JSON: " + abbreviate(e.getOriginalMessage()));
     }
 
     /** Reads the object, and returns a description of the first violation or null if it is valid. */
     private @Nullable String readObject(JsonParser parser) {
         if (parser.nextToken() != JsonToken.START_OBJECT) {
-            return "the body of a " + type + " must be a JSON object, not " + shownToken(parser);
+            return "the body of a " + type + " must be a JSON object, not " + describeToken(parser);
         }
         int allowed = BodyKey.allowed(type);
         for (String name = parser.nextName(); name != null; name = parser.nextName()) {
             BodyKey key = BodyKey.of(name);
             if (key == null || (key.bit() & allowed) == 0) {
-                return "a " + type + " has no key \"" + shown(name) + "\"";
+                return "a " + type + " has no key \"" + abbreviate(name) + "\"";
             }
             if ((key.bit() & seen) != 0) {
                 return "the key " + key.json + " occurs twice";
@@ -73,20 +73,20 @@ final class BodyReader {
 
     private @Nullable String readValue(JsonParser parser, BodyKey key) {
         JsonToken token = parser.nextToken();
-        if (token == JsonToken.VALUE_NULL && unknownYet(key)) {
+        if (token == JsonToken.VALUE_NULL && mayBeNull(key)) {
             unready = type == BodyType.JOIN;
             return null;
         }
         Object value = value(parser, token, key.kind);
         values[key.ordinal()] = value;
-        return value == null ? key.json + " must be " + key.kind.expected + ", not " + shownToken(parser) : null;
+        return value == null ? key.json + " must be " + key.kind.expected + ", not " + describeToken(parser) : null;
     }
 
     /**
      * Returns whether the key may be null. Reference peers write null for their own properties that they do not know
      * yet.
      */
-    private boolean unknownYet(BodyKey key) {
+    private boolean mayBeNull(BodyKey key) {
         return switch (type) {
             case PING, PONG -> key == BodyKey.NAT_TYPE;
             case JOIN -> key == BodyKey.NAT_TYPE || key == BodyKey.ADDRESS || key == BodyKey.PORT;
@@ -97,9 +97,9 @@ final class BodyReader {
     private static @Nullable Object value(JsonParser parser, JsonToken token, BodyKey.Kind kind) {
         return switch (kind) {
             case BOOLEAN -> token.isBoolean() ? (Object) (token == JsonToken.VALUE_TRUE) : null;
-            case PORT -> whole(parser, token, 1, 65_535);
+            case PORT -> integer(parser, token, 1, 65_535);
             case NAT_TYPE -> {
-                Integer bits = whole(parser, token, 0, 31);
+                Integer bits = integer(parser, token, 0, 31);
                 yield bits != null && SrpBodies.isNatType(bits) ? bits : null;
             }
             case NUMBER -> number(parser, token);
@@ -112,7 +112,7 @@ final class BodyReader {
         };
     }
 
-    private static @Nullable Integer whole(JsonParser parser, JsonToken token, int min, int max) {
+    private static @Nullable Integer integer(JsonParser parser, JsonToken token, int min, int max) {
         Long number = number(parser, token);
         return token == JsonToken.VALUE_NUMBER_INT && number != null && number >= min && number <= max
                 ? Integer.valueOf(number.intValue())
@@ -185,7 +185,7 @@ final class BodyReader {
         }
     }
 
-    private static String shownToken(JsonParser parser) {
+    private static String describeToken(JsonParser parser) {
         JsonToken token = parser.currentToken();
         if (token == null) {
             return "nothing";
@@ -193,20 +193,20 @@ final class BodyReader {
         return switch (token) {
             case START_OBJECT -> "an object";
             case START_ARRAY -> "an array";
-            case VALUE_STRING -> "\"" + shown(parser.getString()) + "\"";
-            default -> shown(parser.getString());
+            case VALUE_STRING -> "\"" + abbreviate(parser.getString()) + "\"";
+            default -> abbreviate(parser.getString());
         };
     }
 
-    private static String shown(String text) {
+    private static String abbreviate(String text) {
         return text.length() <= SHOWN_MAX ? text : text.substring(0, SHOWN_MAX) + "…";
     }
 
     /** Parses a query, which may be any JSON object. Only the key {@code packetId} is interpreted. */
-    static SrpBodies.Parsed question(Bytes message) {
-        try (JsonParser parser = Json.body(message)) {
+    static SrpBodies.Parsed parseQuery(Bytes message) {
+        try (JsonParser parser = StrictJson.body(message)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
-                return new SrpBodies.Parsed.Refused("a query must be a JSON object, not " + shownToken(parser));
+                return new SrpBodies.Parsed.Refused("a query must be a JSON object, not " + describeToken(parser));
             }
             Bytes packetId = null;
             for (String name = parser.nextName(); name != null; name = parser.nextName()) {
@@ -217,7 +217,7 @@ final class BodyReader {
                 parser.skipChildren();
             }
             return parser.nextToken() == null
-                    ? new SrpBodies.Parsed.Ok(new SrpBody.Question(message, packetId))
+                    ? new SrpBodies.Parsed.Ok(new SrpBody.QueryRequest(message, packetId))
                     : new SrpBodies.Parsed.Refused("unexpected data after the JSON object");
         } catch (JacksonException malformed) {
             return malformed(malformed);

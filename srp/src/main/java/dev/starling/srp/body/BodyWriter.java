@@ -24,7 +24,7 @@ final class BodyWriter {
             case Bytes bytes -> out.append('"').append(bytes.hex()).append('"');
             case Number number -> out.append(number);
             case Boolean truth -> out.append(truth);
-            default -> Json.appendString(out, value.toString());
+            default -> StrictJson.appendString(out, value.toString());
         }
         return this;
     }

@@ -41,7 +41,7 @@ public final class SrpBodies {
         }
         return switch (type) {
             case PING, PONG, INTRO, JOIN -> new BodyReader(type).read(message);
-            case QUERY -> BodyReader.question(message);
+            case QUERY -> BodyReader.parseQuery(message);
         };
     }
 
@@ -55,7 +55,7 @@ public final class SrpBodies {
             case SrpBody.Pong pong -> pong(pong);
             case SrpBody.Intro intro -> intro(intro);
             case SrpBody.Join join -> join(join);
-            case SrpBody.Question question -> question.json();
+            case SrpBody.QueryRequest question -> question.json();
         };
     }
 

@@ -125,10 +125,10 @@ public sealed interface SrpBody {
      * @param json the object as it was received
      * @param packetId the id of a requested packet, if the key of that name holds 64 hexadecimal digits
      */
-    record Question(Bytes json, @Nullable Bytes packetId) implements SrpBody {
+    record QueryRequest(Bytes json, @Nullable Bytes packetId) implements SrpBody {
         /** Returns a query for the packet with this id. */
-        public static Question packet(Bytes packetId) {
-            return new Question(Bytes.utf8("{\"packetId\":\"" + packetId.hex() + "\"}"), packetId);
+        public static QueryRequest packet(Bytes packetId) {
+            return new QueryRequest(Bytes.utf8("{\"packetId\":\"" + packetId.hex() + "\"}"), packetId);
         }
 
         @Override

@@ -1,6 +1,6 @@
 /**
  * The JSON bodies of control packets (docs/protocol/srp.md §3). {@link dev.starling.srp.body.SrpBodies} parses and
- * writes a {@link dev.starling.srp.body.SrpBody}, {@link dev.starling.srp.body.JoinText} handles the changes that
+ * writes a {@link dev.starling.srp.body.SrpBody}, {@link dev.starling.srp.body.JoinBodyRewriter} handles the changes that
  * relays make to a JOIN, and the builders assemble outgoing bodies. Input is untrusted: an invalid body is refused with
  * a reason and never causes an exception.
  */

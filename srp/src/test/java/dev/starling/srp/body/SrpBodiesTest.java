@@ -232,7 +232,7 @@ class SrpBodiesTest {
     void a_question_may_ask_for_a_packet() {
         Bytes id = Bytes.fromHex(ID);
         String json = "{\"packetId\":\"" + ID + "\"}";
-        assertThat(SrpBody.Question.packet(id).json()).isEqualTo(Bytes.utf8(json));
+        assertThat(SrpBody.QueryRequest.packet(id).json()).isEqualTo(Bytes.utf8(json));
         assertThat(question(json).packetId()).isEqualTo(id);
         assertThat(question("{\"a\":{\"packetId\":\"" + ID + "\"}}").packetId()).isNull();
         for (String other : new String[] {"7", "null", "\"00\"", "{\"x\":[1]}", "[]"}) {
@@ -240,9 +240,9 @@ class SrpBodiesTest {
         }
     }
 
-    private static SrpBody.Question question(String json) {
+    private static SrpBody.QueryRequest question(String json) {
         Parsed parsed = SrpBodies.parse(BodyType.QUERY, Bytes.utf8(json));
-        return (SrpBody.Question) ((Parsed.Ok) parsed).body();
+        return (SrpBody.QueryRequest) ((Parsed.Ok) parsed).body();
     }
 
     @Test

@@ -64,7 +64,7 @@ final class AddressLedger {
                 }
             }
             case SrpBody.Ping ping -> {}
-            case SrpBody.Question question -> {}
+            case SrpBody.QueryRequest question -> {}
         }
     }
 

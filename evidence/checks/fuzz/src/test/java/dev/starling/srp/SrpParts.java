@@ -7,7 +7,7 @@ import dev.starling.core.IpAddress;
 import dev.starling.fuzz.Script;
 import dev.starling.identity.Identity;
 import dev.starling.srp.body.BodyType;
-import dev.starling.srp.body.JoinText;
+import dev.starling.srp.body.JoinBodyRewriter;
 import dev.starling.srp.body.SrpBodies;
 import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.group.EventSignature;
@@ -49,7 +49,7 @@ public final class SrpParts {
     /** What a relay fills in neither breaks a join nor changes whose id it has. */
     private static void joined(Bytes message) {
         Bytes filled =
-                JoinText.fillIn(message, IpAddress.LOOPBACK, 9000, 31, PacketIds.first(message), 1_700_000_000_000L);
+                JoinBodyRewriter.addRendezvous(message, IpAddress.LOOPBACK, 9000, 31, PacketIds.first(message), 1_700_000_000_000L);
         assertThat(filled.length()).isLessThanOrEqualTo(Math.max(message.length(), SrpPacket.MESSAGE_MAX));
         SrpPacket packet = SrpPacket.of(SrpType.JOIN)
                 .message(message)

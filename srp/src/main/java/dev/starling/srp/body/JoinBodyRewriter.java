@@ -18,7 +18,7 @@ import tools.jackson.core.JsonToken;
  * adds its own address without changing the packet id (docs/protocol/srp.md §2 and §7), so the id is verified against
  * the text without those additions. All other text is preserved byte for byte, because the id covers it.
  */
-public final class JoinText {
+public final class JoinBodyRewriter {
     /** The result of searching for the text over which a packet id was computed. */
     public enum Original {
         FOUND,
@@ -29,14 +29,14 @@ public final class JoinText {
     }
 
     /** The keys that a relay sets, in the order in which it appends the missing ones. */
-    private static final List<BodyKey> FILLED_IN = List.of(
+    private static final List<BodyKey> RENDEZVOUS_KEYS = List.of(
             BodyKey.RENDEZVOUS_ADDRESS,
             BodyKey.RENDEZVOUS_PORT,
             BodyKey.RENDEZVOUS_TYPE,
             BodyKey.RENDEZVOUS_PEER_ID,
             BodyKey.RENDEZVOUS_DEADLINE);
 
-    private JoinText() {}
+    private JoinBodyRewriter() {}
 
     /**
      * Searches for the sender's original text in a body that a relay has modified.
@@ -50,7 +50,7 @@ public final class JoinText {
         }
         boolean reply = members.containsKey(BodyKey.RENDEZVOUS_REQUESTER_PEER_ID.json);
         boolean overwritten = before(members, BodyKey.RENDEZVOUS_PEER_ID, BodyKey.RENDEZVOUS_ADDRESS);
-        for (BodyKey key : FILLED_IN) {
+        for (BodyKey key : RENDEZVOUS_KEYS) {
             if (!reply || key != BodyKey.RENDEZVOUS_TYPE) {
                 members.remove(key.json);
             }
@@ -100,14 +100,14 @@ public final class JoinText {
      * @param natType the relay's NAT type
      * @param deadlineMs the expiry of the rendezvous, in milliseconds since 1970
      */
-    public static Bytes fillIn(Bytes message, IpAddress address, int port, int natType, Bytes peerId, long deadlineMs) {
+    public static Bytes addRendezvous(Bytes message, IpAddress address, int port, int natType, Bytes peerId, long deadlineMs) {
         Map<String, String> members = members(message);
         if (members == null) {
             return message;
         }
         Object[] values = {address, port, natType, peerId, deadlineMs};
         for (int i = 0; i < values.length; i++) {
-            BodyKey key = FILLED_IN.get(i);
+            BodyKey key = RENDEZVOUS_KEYS.get(i);
             members.put(key.json, member(key, values[i]));
         }
         Bytes filled = object(members);
@@ -130,7 +130,7 @@ public final class JoinText {
     private static @Nullable Map<String, String> members(Bytes message) {
         List<String> names = new ArrayList<>();
         List<Integer> starts = new ArrayList<>();
-        try (JsonParser parser = Json.body(message)) {
+        try (JsonParser parser = StrictJson.body(message)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 return null;
             }

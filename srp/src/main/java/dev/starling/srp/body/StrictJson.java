@@ -17,7 +17,7 @@ import tools.jackson.core.json.JsonFactoryBuilder;
  * JSON parsing and writing for untrusted input. The input must be UTF-8 (no byte order mark and no UTF-16 detection)
  * and contain one value, nested at most {@link #DEPTH_MAX} deep and without duplicate keys.
  */
-public final class Json {
+public final class StrictJson {
     /** The maximum nesting depth of objects and arrays. */
     static final int DEPTH_MAX = 32;
 
@@ -31,7 +31,7 @@ public final class Json {
 
     private static final JsonFactory LINES = factory(LINE_MAX, true);
 
-    private Json() {}
+    private StrictJson() {}
 
     private static JsonFactory factory(int bytesMax, boolean duplicatesRefused) {
         return new JsonFactoryBuilder()
