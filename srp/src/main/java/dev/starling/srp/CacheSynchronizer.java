@@ -449,7 +449,7 @@ final class CacheSynchronizer {
             differing += their != null && !their.equals(ours.buckets().get(digit)) ? 1 : 0;
         }
         int most = CacheSummary.BUCKETS * CacheSummary.BUCKETS * SUBSET_SEARCH_MAX / 2;
-        int held = context.cache.under(theirs.prefix(), most).size();
+        int held = context.cache.idsWithPrefix(theirs.prefix(), most).size();
         return differing > 1
                 && held > CacheSummary.BUCKETS * SUBSET_SEARCH_MAX
                 && held < most
@@ -461,7 +461,7 @@ final class CacheSynchronizer {
      * asked for all its packets. Returns false if the bucket is too large for this.
      */
     private boolean resolveSmallBucket(KnownPeer peer, String prefix, Bytes theirHash) {
-        List<Bytes> ours = context.cache.under(prefix, SUBSET_SEARCH_MAX + 1);
+        List<Bytes> ours = context.cache.idsWithPrefix(prefix, SUBSET_SEARCH_MAX + 1);
         if (ours.size() > SUBSET_SEARCH_MAX) {
             return false;
         }

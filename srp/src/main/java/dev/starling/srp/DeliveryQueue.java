@@ -2,7 +2,7 @@ package dev.starling.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
-import dev.starling.srp.cache.Lifetime;
+import dev.starling.srp.cache.PacketLifetime;
 import dev.starling.srp.group.EventSignature;
 import dev.starling.srp.group.ReplayWindow;
 import dev.starling.srp.group.StrictSeal;
@@ -26,7 +26,7 @@ final class DeliveryQueue {
      * The time for which a delivered id is remembered. It exceeds the time for which a copy is cached or marked as
      * seen, and each replay extends it.
      */
-    private static final long DELIVERED_NS = 3 * Lifetime.MAX_MS * 1_000_000L;
+    private static final long DELIVERED_NS = 3 * PacketLifetime.MAX_MS * 1_000_000L;
 
     private static final int DELIVERED_MAX = 16_384;
 
@@ -81,7 +81,7 @@ final class DeliveryQueue {
         EncryptedMessage next = waiting.remove();
         bytes -= next.message().length();
         SrpPacket packet = next.packet();
-        long rememberedNs = context.now() + DELIVERED_NS + Lifetime.beyondUsualNs(packet.ttlMs());
+        long rememberedNs = context.now() + DELIVERED_NS + PacketLifetime.beyondUsualNs(packet.ttlMs());
         if (delivered.extend(packet.packetId(), rememberedNs, context.now())) {
             context.reject(SrpRejection.DUPLICATE);
             return;

@@ -1,7 +1,7 @@
 package dev.starling.srp;
 
 import dev.starling.core.Bytes;
-import dev.starling.srp.cache.Origin;
+import dev.starling.srp.cache.PacketOrigin;
 import dev.starling.srp.cache.PacketCache;
 import dev.starling.tables.ExpiringMap;
 import java.util.ArrayList;
@@ -50,7 +50,7 @@ final class FragmentChains {
     private final int fragmentsMax;
     private final PacketCache<SrpPacket> cache;
     private final ExpiringMap<Bytes, Chain> chains = new ExpiringMap<>(CHAINS_MAX);
-    private final ExpiringMap<Bytes, Map<Integer, PendingFragment<Origin>>> pending = new ExpiringMap<>(PENDING_HEADS_MAX);
+    private final ExpiringMap<Bytes, Map<Integer, PendingFragment<PacketOrigin>>> pending = new ExpiringMap<>(PENDING_HEADS_MAX);
     private long pendingBytes;
 
     FragmentChains(int fragmentsMax, PacketCache<SrpPacket> cache) {
@@ -76,7 +76,7 @@ final class FragmentChains {
         Chain chain = chains.get(head, nowNs);
         if (chain == null) {
             chain = new Chain();
-            for (SrpPacket follower : cache.followers(head)) {
+            for (SrpPacket follower : cache.successors(head)) {
                 if (follower.index() >= 1) {
                     chain.add(follower.index(), follower.packetId());
                 }
@@ -92,9 +92,9 @@ final class FragmentChains {
     }
 
     /** Buffers a fragment until its predecessor arrives. Returns false if the buffer is full. */
-    boolean buffer(SrpPacket fragment, Origin origin, long nowNs) {
+    boolean buffer(SrpPacket fragment, PacketOrigin origin, long nowNs) {
         expirePending(nowNs);
-        Map<Integer, PendingFragment<Origin>> waiting = pending.get(fragment.previousId(), nowNs);
+        Map<Integer, PendingFragment<PacketOrigin>> waiting = pending.get(fragment.previousId(), nowNs);
         if (pendingBytes + fragment.message().length() > PENDING_BYTES_MAX) {
             return false;
         }
@@ -113,7 +113,7 @@ final class FragmentChains {
 
     /** Returns whether the fragment with this index of the packet's message is buffered. */
     boolean isBuffered(SrpPacket packet, int index, long nowNs) {
-        Map<Integer, PendingFragment<Origin>> waiting =
+        Map<Integer, PendingFragment<PacketOrigin>> waiting =
                 pending.get(packet.index() == 0 ? packet.packetId() : packet.previousId(), nowNs);
         return waiting != null && waiting.containsKey(index);
     }
@@ -122,9 +122,9 @@ final class FragmentChains {
         pending.expire(nowNs).forEach(this::freed);
     }
 
-    private void freed(ExpiringMap.@Nullable Left<Bytes, Map<Integer, PendingFragment<Origin>>> left) {
+    private void freed(ExpiringMap.@Nullable Left<Bytes, Map<Integer, PendingFragment<PacketOrigin>>> left) {
         if (left != null) {
-            for (PendingFragment<Origin> each : left.value().values()) {
+            for (PendingFragment<PacketOrigin> each : left.value().values()) {
                 pendingBytes -= each.packet().message().length();
             }
         }
@@ -132,15 +132,15 @@ final class FragmentChains {
 
     /** Removes and returns the buffered fragment with this index, or returns null. */
     @Nullable
-    PendingFragment<Origin> release(Bytes head, int index, long nowNs) {
+    PendingFragment<PacketOrigin> release(Bytes head, int index, long nowNs) {
         expirePending(nowNs);
-        Map<Integer, PendingFragment<Origin>> waiting = pending.get(head, nowNs);
+        Map<Integer, PendingFragment<PacketOrigin>> waiting = pending.get(head, nowNs);
         if (waiting == null) {
             return null;
         }
         // The remaining fragments stay buffered as long as the message makes any progress.
         pending.extend(head, nowNs + PENDING_NS, nowNs);
-        PendingFragment<Origin> found = waiting.remove(index);
+        PendingFragment<PacketOrigin> found = waiting.remove(index);
         if (found != null) {
             pendingBytes -= found.packet().message().length();
         }

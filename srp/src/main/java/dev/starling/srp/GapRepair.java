@@ -3,7 +3,7 @@ package dev.starling.srp;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
-import dev.starling.srp.cache.Origin;
+import dev.starling.srp.cache.PacketOrigin;
 import dev.starling.srp.peers.KnownPeer;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,7 +62,7 @@ final class GapRepair {
      * links are followed. For other groups only the links between fragments are, so that the message can be cached
      * completely for other peers.
      */
-    void onPacket(SrpPacket packet, Origin origin) {
+    void onPacket(SrpPacket packet, PacketOrigin origin) {
         boolean asked = gaps.remove(packet.packetId()) != null;
         if (!context.config.repair().gaps()) {
             if (asked && packet.index() >= 0) {

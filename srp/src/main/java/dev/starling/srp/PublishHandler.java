@@ -4,8 +4,8 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
-import dev.starling.srp.cache.Lifetime;
-import dev.starling.srp.cache.Origin;
+import dev.starling.srp.cache.PacketLifetime;
+import dev.starling.srp.cache.PacketOrigin;
 import dev.starling.srp.cache.PacketCache;
 import dev.starling.srp.group.GroupId;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ final class PublishHandler {
      * The time for which the id of a removed packet is remembered to prevent replays. By then all other copies have
      * expired (§16).
      */
-    private static final long REPLAY_GUARD_NS = Lifetime.MAX_MS * 1_000_000L;
+    private static final long REPLAY_GUARD_NS = PacketLifetime.MAX_MS * 1_000_000L;
 
     /**
      * The sender under which all unvalidated addresses share a single cache quota, because source addresses are easy to
@@ -38,13 +38,13 @@ final class PublishHandler {
 
     /** The callbacks for incoming packets. */
     interface Listener {
-        void accepted(SrpPacket packet, Origin origin);
+        void accepted(SrpPacket packet, PacketOrigin origin);
 
         /** Reports a duplicate of a known packet. */
-        void duplicate(SrpPacket packet, Origin origin);
+        void duplicate(SrpPacket packet, PacketOrigin origin);
 
         /** Reports a fragment that was buffered because its predecessor is missing. */
-        void buffered(SrpPacket packet, Origin origin);
+        void buffered(SrpPacket packet, PacketOrigin origin);
     }
 
     /**
@@ -99,7 +99,7 @@ final class PublishHandler {
         return packet.index() >= 0 && chains.isBuffered(packet, packet.index() + 1, context.now());
     }
 
-    void onPublish(SrpPacket received, Origin origin) {
+    void onPublish(SrpPacket received, PacketOrigin origin) {
         if (knows(received.packetId())) {
             context.reject(SrpRejection.DUPLICATE);
             listener.duplicate(received, origin);
@@ -120,13 +120,13 @@ final class PublishHandler {
     }
 
     /** Accepts a verified packet and then the buffered fragments that waited for it. */
-    private void acceptChain(SrpPacket packet, Origin origin) {
+    private void acceptChain(SrpPacket packet, PacketOrigin origin) {
         SrpPacket current = packet;
-        Origin from = origin;
+        PacketOrigin from = origin;
         while (true) {
             accept(current, from);
             Bytes head = current.index() > 0 ? current.previousId() : current.packetId();
-            FragmentChains.PendingFragment<Origin> next =
+            FragmentChains.PendingFragment<PacketOrigin> next =
                     current.index() < 0 ? null : chains.release(head, current.index() + 1, context.now());
             if (next == null) {
                 return;
@@ -135,7 +135,7 @@ final class PublishHandler {
                 context.reject(SrpRejection.BAD_ID, "fragment");
                 return;
             }
-            SrpPacket aged = withRemainingTtl(next.packet(), Lifetime.aged(next.packet().ttlMs(), context.now() - next.sinceNs()));
+            SrpPacket aged = withRemainingTtl(next.packet(), PacketLifetime.aged(next.packet().ttlMs(), context.now() - next.sinceNs()));
             if (aged == null) {
                 return;
             }
@@ -144,7 +144,7 @@ final class PublishHandler {
         }
     }
 
-    private void accept(SrpPacket packet, Origin origin) {
+    private void accept(SrpPacket packet, PacketOrigin origin) {
         store(packet, origin.from());
         deliver(packet);
         listener.accepted(packet, origin);
@@ -195,7 +195,7 @@ final class PublishHandler {
     }
 
     private static @Nullable SrpPacket withRemainingTtl(SrpPacket packet, long ttlMs) {
-        return SrpPacketFields.INSTANCE.left(packet, ttlMs);
+        return SrpPacketFields.INSTANCE.withRemainingTtl(packet, ttlMs);
     }
 
     /** Verifies and caches the packets of the previous run, without delivering or relaying them. */
@@ -203,7 +203,7 @@ final class PublishHandler {
         List<SrpPacket> ordered = new ArrayList<>();
         List<Bytes> discarded = new ArrayList<>();
         for (SrpPacket stored : packets) {
-            SrpPacket packet = withRemainingTtl(stored, Lifetime.restored(stored.ttlMs(), context.epochMs()));
+            SrpPacket packet = withRemainingTtl(stored, PacketLifetime.restored(stored.ttlMs(), context.epochMs()));
             if (packet == null) {
                 discarded.add(stored.packetId());
             } else {
@@ -249,7 +249,7 @@ final class PublishHandler {
         List<Bytes> gone = new ArrayList<>();
         for (SrpPacket packet : context.cache.expire(context.now(), 256)) {
             gone.add(packet.packetId());
-            long untilNs = context.now() + REPLAY_GUARD_NS + Lifetime.beyondUsualNs(packet.ttlMs());
+            long untilNs = context.now() + REPLAY_GUARD_NS + PacketLifetime.beyondUsualNs(packet.ttlMs());
             context.seenPackets.remember(packet.packetId(), untilNs);
             // A ttl of one millisecond marks a packet whose lifetime is over, which is not sent again.
             if (context.config.repair().rebroadcast() && packet.hops() < SrpContext.HOPS_MAX && packet.ttlMs() > 1) {
@@ -268,7 +268,7 @@ final class PublishHandler {
     void deliverCached(ClusterKeys keys) {
         GroupId group = JoinedGroups.idOf(keys);
         List<SrpPacket> due = new ArrayList<>();
-        for (Bytes id : context.cache.under("", Integer.MAX_VALUE)) {
+        for (Bytes id : context.cache.idsWithPrefix("", Integer.MAX_VALUE)) {
             SrpPacket packet = context.cache.get(id);
             if (packet == null || packet.index() > 0 || !JoinedGroups.idOf(packet).equals(group)) {
                 continue;
@@ -285,7 +285,7 @@ final class PublishHandler {
                 strict.markSeen(sealed.message());
             }
         }
-        due.sort(Comparator.comparingLong(packet -> context.cache.age(packet.packetId())));
+        due.sort(Comparator.comparingLong(packet -> context.cache.insertionOrder(packet.packetId())));
         due.forEach(this::deliver);
     }
 

@@ -3,7 +3,7 @@ package dev.starling.srp;
 import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.identity.Identity;
-import dev.starling.srp.cache.Lifetime;
+import dev.starling.srp.cache.PacketLifetime;
 import dev.starling.srp.group.EventSignature;
 import dev.starling.srp.group.GroupCipher;
 import dev.starling.srp.group.StrictSeal;
@@ -101,7 +101,7 @@ final class Publisher {
                 .previousId(link)
                 .usr3(link.equals(after) ? SrpPacket.UNSET : after)
                 .clock(clockAfter(after, link))
-                .ttlMs(Lifetime.granted(command.ttlMs()));
+                .ttlMs(PacketLifetime.granted(command.ttlMs()));
         Bytes sealed = seal(context, template, command.keys(), command.event(), after, command.message());
         List<Bytes> ids = new ArrayList<>();
         List<SrpPacket> cut =
@@ -153,7 +153,7 @@ final class Publisher {
         }
         SrpPacket frame = packet.build();
         boolean direct = frame.type() == SrpType.STREAM;
-        int lifetimeMs = direct ? DIRECT_LIFETIME_MS : (int) (Lifetime.ns(frame.ttlMs()) / 1_000_000);
+        int lifetimeMs = direct ? DIRECT_LIFETIME_MS : (int) (PacketLifetime.ns(frame.ttlMs()) / 1_000_000);
         StrictSeal.Letter content =
                 new StrictSeal.Letter(direct, context.epochMs() + lifetimeMs, lifetimeMs, eventHash, about, message);
         Bytes sealed = strict.seal().seal(identity, content, context.random());
@@ -171,7 +171,7 @@ final class Publisher {
         SrpPacket predecessor = context.cache.get(after);
         long clock = predecessor == null ? 0 : predecessor.clock();
         long highest = -1;
-        for (SrpPacket sibling : context.cache.followers(link)) {
+        for (SrpPacket sibling : context.cache.successors(link)) {
             highest = Math.max(highest, sibling.clock());
         }
         return SrpCodec.clock(highest < 0 ? clock + 1 : Math.max(clock, highest) + 2);
@@ -223,7 +223,7 @@ final class Publisher {
 
     private void send(Bytes id) {
         unsent.remove(id);
-        SrpPacket packet = context.cache.handover(id, context.now());
+        SrpPacket packet = context.cache.forSending(id, context.now());
         if (packet != null) {
             List<KnownPeer> targets = multicast.firstTargets(packet);
             multicast.sendTo(packet, targets);

@@ -134,7 +134,7 @@ final class QueryHandler {
                 new Route(from, socket),
                 context.now() + context.config.timers().keepalive());
         Bytes wanted = question.packetId();
-        SrpPacket cached = wanted == null ? null : context.cache.handover(wanted, context.now());
+        SrpPacket cached = wanted == null ? null : context.cache.forSending(wanted, context.now());
         if (cached != null) {
             // Send a copy, so that the cached packet retains its type (§10 S).
             context.send(

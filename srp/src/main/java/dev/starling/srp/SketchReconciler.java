@@ -260,7 +260,7 @@ final class SketchReconciler {
     }
 
     private void resolveDifference(KnownPeer peer, long salt, Sketch.Difference difference) {
-        List<Long> shortIds = context.evictions.others(difference.theirs(), salt, context.now());
+        List<Long> shortIds = context.evictions.withoutEvicted(difference.theirs(), salt, context.now());
         List<Bytes> ours = difference.ours();
         int withheld = peer.full ? Math.max(0, ours.size() - UNSOLICITED_MAX) : 0;
         boolean pushing = pushQueue.enqueue(peer, ours.subList(withheld, ours.size()));

@@ -6,8 +6,8 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.srp.body.SrpBodies;
 import dev.starling.srp.body.SrpBody;
-import dev.starling.srp.cache.ComposedIds;
-import dev.starling.srp.cache.Evictions;
+import dev.starling.srp.cache.ComposedMessageIds;
+import dev.starling.srp.cache.RecentEvictions;
 import dev.starling.srp.cache.PacketCache;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.peers.PeerTable;
@@ -62,8 +62,8 @@ final class SrpContext {
     final AddressBudget budget;
     final ReceiveRates rates;
     private final ReferenceQuota referenceQuota;
-    final Evictions evictions = new Evictions();
-    final ComposedIds composed = new ComposedIds();
+    final RecentEvictions evictions = new RecentEvictions();
+    final ComposedMessageIds composed = new ComposedMessageIds();
     final JoinedGroups groups = new JoinedGroups();
 
     /** The wire value of the local NAT type, or 0 while it is unknown. */

@@ -11,8 +11,8 @@ import dev.starling.identity.Identity;
 import dev.starling.nat.Lull;
 import dev.starling.srp.body.SrpBodies;
 import dev.starling.srp.body.SrpBody;
-import dev.starling.srp.cache.Lifetime;
-import dev.starling.srp.cache.Origin;
+import dev.starling.srp.cache.PacketLifetime;
+import dev.starling.srp.cache.PacketOrigin;
 import dev.starling.srp.group.GroupId;
 import dev.starling.srp.peers.Feeds;
 import dev.starling.srp.peers.KnownPeer;
@@ -361,7 +361,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         if (marked && sender != null) {
             cacheSync.received(sender);
         }
-        publishHandler.onPublish(marked ? packet.with().usr4(SrpPacket.UNSET).build() : packet, new Origin(from, live));
+        publishHandler.onPublish(marked ? packet.with().usr4(SrpPacket.UNSET).build() : packet, new PacketOrigin(from, live));
     }
 
     private void body(int socket, Endpoint from, SrpPacket packet, SrpBody body) {
@@ -377,7 +377,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     /** Distributes the events about incoming packets to the components. */
     private final class IntakeEvents implements PublishHandler.Listener {
         @Override
-        public void accepted(SrpPacket packet, Origin origin) {
+        public void accepted(SrpPacket packet, PacketOrigin origin) {
             KnownPeer sender = sender(origin);
             if (origin.live()) {
                 feeds.fresh(packet.packetId(), sender);
@@ -392,17 +392,17 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         }
 
         @Override
-        public void duplicate(SrpPacket packet, Origin origin) {
+        public void duplicate(SrpPacket packet, PacketOrigin origin) {
             feeds.again(packet.packetId(), sender(origin));
         }
 
-        private @Nullable KnownPeer sender(Origin origin) {
+        private @Nullable KnownPeer sender(PacketOrigin origin) {
             Endpoint from = origin.from();
             return from == null ? null : context.peers.at(from);
         }
 
         @Override
-        public void buffered(SrpPacket packet, Origin origin) {
+        public void buffered(SrpPacket packet, PacketOrigin origin) {
             gaps.onPacket(packet, origin);
         }
     }
@@ -442,7 +442,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     }
 
     private void fetched(SrpPacket packet, Endpoint from) {
-        publishHandler.onPublish(packet, new Origin(from, false));
+        publishHandler.onPublish(packet, new PacketOrigin(from, false));
     }
 
     private void tick() {
@@ -549,7 +549,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
      */
     public SrpPacket forStore(SrpPacket stored) {
         return stored.with()
-                .ttlMs(Lifetime.stored(stored.ttlMs(), context.storedAtMs))
+                .ttlMs(PacketLifetime.stored(stored.ttlMs(), context.storedAtMs))
                 .build();
     }
 

@@ -2,7 +2,7 @@ package dev.starling.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.srp.body.SrpBodies;
-import dev.starling.srp.cache.Lifetime;
+import dev.starling.srp.cache.PacketLifetime;
 
 /**
  * An immutable SRP version 6 datagram, field for field (docs/protocol/srp.md §1). A field that the sender did not set
@@ -47,7 +47,7 @@ public record SrpPacket(
     public static final int DATAGRAM_MAX = 1421;
 
     /** The default ttl of a packet, six hours. */
-    public static final long TTL_DEFAULT_MS = Lifetime.DEFAULT_MS;
+    public static final long TTL_DEFAULT_MS = PacketLifetime.DEFAULT_MS;
 
     /** The value of a field that was not set: one zero byte. */
     public static final Bytes UNSET = Bytes.of((byte) 0);

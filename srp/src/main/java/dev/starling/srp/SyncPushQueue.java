@@ -93,7 +93,7 @@ final class SyncPushQueue {
 
     /** Queues all packets under a prefix. Returns whether any of them is presumably new to the peer. */
     boolean enqueue(KnownPeer peer, String prefix) {
-        return enqueue(peer, context.cache.under(prefix, AT_ONCE));
+        return enqueue(peer, context.cache.idsWithPrefix(prefix, AT_ONCE));
     }
 
     /**
@@ -117,7 +117,7 @@ final class SyncPushQueue {
             }
             any = true;
             if (waiting.computeIfAbsent(peer.id, each -> new TreeMap<>())
-                            .put(context.cache.age(id), new QueuedPacket(id, context.now()))
+                            .put(context.cache.insertionOrder(id), new QueuedPacket(id, context.now()))
                     == null) {
                 count++;
                 nextNs = Math.min(nextNs, context.now() + GATHER_NS);
@@ -203,7 +203,7 @@ final class SyncPushQueue {
     /** Sends or discards a queued packet. Returns false if the packet must wait for the peer's quota. */
     private boolean send(KnownPeer peer, QueuedPacket planned) {
         Bytes packetId = planned.packetId();
-        SrpPacket packet = context.cache.handover(packetId, context.now());
+        SrpPacket packet = context.cache.forSending(packetId, context.now());
         if (packet == null) {
             return true;
         }

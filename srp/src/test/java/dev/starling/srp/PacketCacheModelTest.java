@@ -55,12 +55,12 @@ final class PacketCacheModelTest {
                 }
                 default -> insert(cache, model, random, step, nowNs, own, messageMax, at);
             }
-            assertThat(cache.under("", Integer.MAX_VALUE)).as(at).isEqualTo(model.ids());
+            assertThat(cache.idsWithPrefix("", Integer.MAX_VALUE)).as(at).isEqualTo(model.ids());
             assertThat(cache.bytes()).as(at).isEqualTo(model.bytes());
             assertThat(cache.packets()).isEqualTo(model.ids().size());
             assertThat(cache.nextExpiryNs()).as(at).isEqualTo(model.nextExpiryNs());
             Bytes previous = id("message", random.nextInt(4));
-            assertThat(cache.followers(previous)).as(at).isEqualTo(model.followers(previous));
+            assertThat(cache.successors(previous)).as(at).isEqualTo(model.followers(previous));
         }
         assertThat(cache.packets()).as("seed %d did something", seed).isPositive();
     }

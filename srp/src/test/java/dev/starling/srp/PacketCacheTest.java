@@ -6,7 +6,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.core.IpAddress;
 import dev.starling.identity.Hashes;
-import dev.starling.srp.cache.Followers;
+import dev.starling.srp.cache.SuccessorIndex;
 import dev.starling.srp.cache.PacketCache;
 import dev.starling.srp.cache.PacketCache.Outcome;
 import dev.starling.srp.cache.PacketCache.Refusal;
@@ -79,7 +79,7 @@ final class PacketCacheTest {
         assertThat(cache.insert(packet, 0, false, sender(1), NO_JITTER)).isEqualTo(new Outcome.Inserted(List.of()));
         assertThat(cache.get(id("a"))).isSameAs(packet);
         assertThat(cache.contains(id("a"))).isTrue();
-        assertThat(cache.under(id("a").hex().substring(0, 5), 9)).containsExactly(id("a"));
+        assertThat(cache.idsWithPrefix(id("a").hex().substring(0, 5), 9)).containsExactly(id("a"));
         assertThat(cache.hash()).isEqualTo(cache.summary("").hash()).isNotEqualTo(CacheSummary.EMPTY_HASH);
         assertThat(cache.remove(id("a"))).isSameAs(packet);
         assertThat(cache.remove(id("a"))).isNull();
@@ -209,21 +209,21 @@ final class PacketCacheTest {
             cache.insert(packet("f" + index).previousId(head).index(index).build(), 0, true, null, NO_JITTER);
         }
         cache.insert(packet("second2").previousId(head).index(2).build(), 0, true, null, NO_JITTER);
-        assertThat(cache.followers(head))
+        assertThat(cache.successors(head))
                 .extracting(SrpPacket::packetId)
                 .containsExactly(id("f-1"), id("f0"), id("f1"), id("f2"), id("second2"), id("f3"));
         assertThat(cache.fragments(head, 2)).extracting(SrpPacket::packetId).containsExactly(id("f2"), id("second2"));
         assertThat(cache.fragments(head, 4)).isEmpty();
         cache.remove(id("f2"));
         assertThat(cache.fragments(head, 2)).extracting(SrpPacket::packetId).containsExactly(id("second2"));
-        assertThat(cache.followers(id("nobody"))).isEmpty();
+        assertThat(cache.successors(id("nobody"))).isEmpty();
     }
 
     @Test
     void packets_without_a_predecessor_follow_nobody() {
         insertOwn("a");
-        assertThat(cache.followers(SrpPacket.UNSET)).isEmpty();
-        assertThat(cache.followers(Bytes.EMPTY)).isEmpty();
+        assertThat(cache.successors(SrpPacket.UNSET)).isEmpty();
+        assertThat(cache.successors(Bytes.EMPTY)).isEmpty();
     }
 
     @Test
@@ -240,7 +240,7 @@ final class PacketCacheTest {
         assertThat(large.fragments(head, 8))
                 .extracting(SrpPacket::packetId)
                 .containsExactly(id("junk996"), id("junk997"), id("junk998"), id("junk999"));
-        assertThat(large.followers(head)).hasSize(Followers.MESSAGES_MAX + 1 + Followers.RIVALS_MAX);
+        assertThat(large.successors(head)).hasSize(SuccessorIndex.MESSAGES_MAX + 1 + SuccessorIndex.RIVALS_MAX);
         for (int i = 0; i < 1000; i++) {
             large.remove(id("junk" + i));
         }

@@ -30,7 +30,7 @@ public final class CacheEntry<P> extends Expiring {
 
     /** The list links: the older and the younger neighbour for each slot. */
     @SuppressWarnings("unchecked")
-    final @Nullable CacheEntry<P>[] around = (CacheEntry<P>[]) new CacheEntry<?>[2 * CacheList.Slot.COUNT];
+    final @Nullable CacheEntry<P>[] links = (CacheEntry<P>[]) new CacheEntry<?>[2 * CacheList.Slot.COUNT];
 
     CacheEntry(
             P packet,

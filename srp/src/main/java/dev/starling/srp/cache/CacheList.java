@@ -23,7 +23,7 @@ final class CacheList<P> {
     private @Nullable CacheEntry<P> last;
     private long charged;
 
-    /** The last entry that {@link #firstBut} has skipped. The next field is the total charge of the skipped entries. */
+    /** The last entry that {@link #firstNotSpared} has skipped. The next field is the total charge of the skipped entries. */
     private @Nullable CacheEntry<P> lastSpared;
 
     private long spared;
@@ -45,18 +45,18 @@ final class CacheList<P> {
      * the oldest, so a call takes amortized constant time.
      */
     @Nullable
-    CacheEntry<P> firstBut(Predicate<CacheEntry<P>> toSpare, long sparedMax) {
+    CacheEntry<P> firstNotSpared(Predicate<CacheEntry<P>> toSpare, long sparedMax) {
         if (first == null || spared > sparedMax || !toSpare.test(first)) {
             return first;
         }
-        CacheEntry<P> next = lastSpared == null ? first : lastSpared.around[younger];
+        CacheEntry<P> next = lastSpared == null ? first : lastSpared.links[younger];
         while (next != null && toSpare.test(next)) {
             if (spared + next.charge > sparedMax) {
                 return first;
             }
             spared += next.charge;
             lastSpared = next;
-            next = next.around[younger];
+            next = next.links[younger];
         }
         return next == null ? first : next;
     }
@@ -72,20 +72,20 @@ final class CacheList<P> {
 
     /** Appends an entry that is younger than all others. */
     void append(CacheEntry<P> entry) {
-        entry.around[older] = last;
-        entry.around[younger] = null;
+        entry.links[older] = last;
+        entry.links[younger] = null;
         if (last == null) {
             first = entry;
         } else {
-            last.around[younger] = entry;
+            last.links[younger] = entry;
         }
         last = entry;
         charged += entry.charge;
     }
 
     void remove(CacheEntry<P> entry) {
-        CacheEntry<P> before = entry.around[older];
-        CacheEntry<P> after = entry.around[younger];
+        CacheEntry<P> before = entry.links[older];
+        CacheEntry<P> after = entry.links[younger];
         if (lastSpared != null && entry.order() <= lastSpared.order()) {
             spared -= entry.charge;
             lastSpared = lastSpared == entry ? before : lastSpared;
@@ -93,15 +93,15 @@ final class CacheList<P> {
         if (before == null) {
             first = after;
         } else {
-            before.around[younger] = after;
+            before.links[younger] = after;
         }
         if (after == null) {
             last = before;
         } else {
-            after.around[older] = before;
+            after.links[older] = before;
         }
-        entry.around[older] = null;
-        entry.around[younger] = null;
+        entry.links[older] = null;
+        entry.links[younger] = null;
         charged -= entry.charge;
     }
 

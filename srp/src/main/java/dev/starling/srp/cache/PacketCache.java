@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The cache is bounded by the encoded size of its packets; very small packets are charged a minimum for their
  * overhead. When it is full, foreign packets are evicted before those of joined groups, oldest first, and no cluster or
- * sender displaces more than its quota (see {@link CacheShares}). A foreign packet never displaces an own packet.
+ * sender displaces more than its quota (see {@link CacheQuotas}). A foreign packet never displaces an own packet.
  *
  * <p>A packet lives for its ttl, or for twelve hours without one. Outside joined groups it lives at most six hours,
  * unless its ttl exceeds twelve. A random amount of up to a quarter is subtracted, so that copies inserted at the same
  * time do not all expire at once (§4). A packet that is passed on carries only its remaining ttl (see
- * {@link Lifetime}).
+ * {@link PacketLifetime}).
  *
  * <p>Local publications are evicted last, up to a quarter of the capacity. Otherwise a peer that publishes while it
  * downloads a long history would lose its message before any other peer has it.
@@ -93,12 +93,12 @@ public final class PacketCache<P> {
     /** The most recent local publications. */
     private final CacheList<P> published = new CacheList<>(CacheList.Slot.AGE);
 
-    private final CacheShares<P> foreign;
+    private final CacheQuotas<P> foreign;
     private final ExpiryHeap<CacheEntry<P>> expiry = new ExpiryHeap<>();
     private final SummaryTrie ids = new SummaryTrie();
     private final Tally tally = new Tally();
-    private final IdRow row = new IdRow();
-    private final Followers<P> followers;
+    private final IdRow idList = new IdRow();
+    private final SuccessorIndex<P> successorIndex;
     private long bytes;
     private long inserted;
 
@@ -107,8 +107,8 @@ public final class PacketCache<P> {
         this.fields = fields;
         capacity = limits.bytes();
         long clusterShare = capacity / limits.foreignClusterShare();
-        foreign = new CacheShares<>(fields, clusterShare, senderShare(limits, clusterShare));
-        followers = new Followers<>(fields, limits.fragments());
+        foreign = new CacheQuotas<>(fields, clusterShare, senderShare(limits, clusterShare));
+        successorIndex = new SuccessorIndex<>(fields, limits.fragments());
     }
 
     /**
@@ -138,7 +138,7 @@ public final class PacketCache<P> {
             return new Outcome.Refused(refusal);
         }
         IpAddress from = sender == null || sender.v4() ? sender : sender.prefix();
-        List<Bytes> evicted = makeRoom(packet, charge, ownCluster, from);
+        List<Bytes> evicted = evictFor(packet, charge, ownCluster, from);
         long expiresNs = nowNs + lifetimeNs(fields.ttlMs(packet), ownCluster, random);
         add(new CacheEntry<>(packet, size, charge, inserted++, nowNs, expiresNs, ownCluster, from));
         return evicted.isEmpty() ? INSERTED : new Outcome.Inserted(evicted);
@@ -161,7 +161,7 @@ public final class PacketCache<P> {
         return own.charged() + published.charged();
     }
 
-    private List<Bytes> makeRoom(P packet, int charge, boolean ownCluster, @Nullable IpAddress from) {
+    private List<Bytes> evictFor(P packet, int charge, boolean ownCluster, @Nullable IpAddress from) {
         if (ownCharged() + foreign.charged() + charge <= capacity) {
             return List.of();
         }
@@ -186,8 +186,8 @@ public final class PacketCache<P> {
     }
 
     private static long fullNs(long ttlMs, boolean ownCluster) {
-        long full = Lifetime.ns(ttlMs);
-        return ownCluster || Lifetime.beyondUsualNs(ttlMs) > 0 ? full : Math.min(full, Lifetime.FOREIGN_MAX_MS * MS);
+        long full = PacketLifetime.ns(ttlMs);
+        return ownCluster || PacketLifetime.beyondUsualNs(ttlMs) > 0 ? full : Math.min(full, PacketLifetime.FOREIGN_MAX_MS * MS);
     }
 
     private void add(CacheEntry<P> entry) {
@@ -196,8 +196,8 @@ public final class PacketCache<P> {
         expiry.add(entry);
         ids.add(fields.packetId(entry.packet));
         tally.add(fields.packetId(entry.packet));
-        row.add(fields.packetId(entry.packet), entry.order());
-        followers.add(entry);
+        idList.add(fields.packetId(entry.packet), entry.order());
+        successorIndex.add(entry);
         bytes += entry.size;
     }
 
@@ -223,8 +223,8 @@ public final class PacketCache<P> {
         expiry.remove(entry);
         ids.remove(fields.packetId(entry.packet));
         tally.remove(fields.packetId(entry.packet));
-        row.remove(entry.order());
-        followers.remove(entry);
+        idList.remove(entry.order());
+        successorIndex.remove(entry);
         bytes -= entry.size;
     }
 
@@ -264,17 +264,17 @@ public final class PacketCache<P> {
      * expired.
      */
     @Nullable
-    public P handover(Bytes packetId, long nowNs) {
+    public P forSending(Bytes packetId, long nowNs) {
         CacheEntry<P> entry = byId.get(packetId);
-        return entry == null ? null : left(entry, nowNs);
+        return entry == null ? null : withRemainingTtl(entry, nowNs);
     }
 
-    private @Nullable P left(CacheEntry<P> entry, long nowNs) {
-        return fields.left(entry.packet, Lifetime.aged(fields.ttlMs(entry.packet), nowNs - entry.insertedNs));
+    private @Nullable P withRemainingTtl(CacheEntry<P> entry, long nowNs) {
+        return fields.withRemainingTtl(entry.packet, PacketLifetime.aged(fields.ttlMs(entry.packet), nowNs - entry.insertedNs));
     }
 
     /** Returns a packet's insertion number, which is lower for older packets, or −1 if it is not cached. */
-    public long age(Bytes packetId) {
+    public long insertionOrder(Bytes packetId) {
         CacheEntry<P> entry = byId.get(packetId);
         return entry == null ? -1 : entry.order();
     }
@@ -291,15 +291,15 @@ public final class PacketCache<P> {
 
     /**
      * Returns the packets that name this one as their predecessor: messages and heads first, then fragments by index,
-     * and the oldest first among equals. The result is bounded (see {@link Followers}).
+     * and the oldest first among equals. The result is bounded (see {@link SuccessorIndex}).
      */
-    public List<P> followers(Bytes previousId) {
-        return followers.of(previousId);
+    public List<P> successors(Bytes previousId) {
+        return successorIndex.of(previousId);
     }
 
     /** Returns at most four packets that claim to be fragment {@code index} (1…) of a head, oldest first. */
     public List<P> fragments(Bytes headId, int index) {
-        return followers.of(headId, index);
+        return successorIndex.of(headId, index);
     }
 
     /** Reclassifies the packets of a newly joined group as own, which extends their lifetime and eviction priority. */
@@ -366,7 +366,7 @@ public final class PacketCache<P> {
                 break;
             }
             drop(entry);
-            P left = left(entry, nowNs);
+            P left = withRemainingTtl(entry, nowNs);
             expired.add(left == null ? fields.withTtlMs(entry.packet, 1) : left);
         }
         return expired;
@@ -383,7 +383,7 @@ public final class PacketCache<P> {
     }
 
     /** Returns at most {@code max} ids under a prefix, in ascending order. */
-    public List<Bytes> under(String prefix, int max) {
+    public List<Bytes> idsWithPrefix(String prefix, int max) {
         return ids.under(prefix, max);
     }
 
@@ -405,7 +405,7 @@ public final class PacketCache<P> {
 
     /** Returns a sketch for finding the ids that differ from another cache. It is valid until this cache changes. */
     public Sketch sketch(long salt) {
-        return new Sketch(row, salt);
+        return new Sketch(idList, salt);
     }
 
     /** Returns the estimator for the number of ids that differ from another cache. */

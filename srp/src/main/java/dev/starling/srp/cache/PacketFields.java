@@ -32,11 +32,11 @@ public interface PacketFields<P> {
     /** Returns whether the packet is a PUBLISH, the only type that is cached. */
     boolean isPublish(P packet);
 
-    /** Returns the packet with the given remaining ttl, or null for {@link Lifetime#OVER}. */
-    default @Nullable P left(P packet, long ttlMs) {
+    /** Returns the packet with the given remaining ttl, or null for {@link PacketLifetime#EXPIRED}. */
+    default @Nullable P withRemainingTtl(P packet, long ttlMs) {
         if (ttlMs == ttlMs(packet)) {
             return packet;
         }
-        return ttlMs == Lifetime.OVER ? null : withTtlMs(packet, ttlMs);
+        return ttlMs == PacketLifetime.EXPIRED ? null : withTtlMs(packet, ttlMs);
     }
 }

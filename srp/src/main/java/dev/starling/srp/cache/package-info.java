@@ -4,7 +4,7 @@
  * {@link dev.starling.srp.cache.PacketFields}.
  *
  * <pre>
- *   PacketCache ─┬─ by id, by expiry ({@link dev.starling.srp.cache.Lifetime}), as a summary
+ *   PacketCache ─┬─ by id, by expiry ({@link dev.starling.srp.cache.PacketLifetime}), as a summary
  *                ├─ SuccessorIndex   by predecessor: fragments and replies
  *                └─ CacheQuotas      selects the packet to evict
  * </pre>

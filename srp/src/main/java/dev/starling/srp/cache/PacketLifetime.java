@@ -5,9 +5,9 @@ package dev.starling.srp.cache;
  * id does not cover the ttl. Each Starling peer that passes on a cached packet therefore writes the remaining lifetime
  * into the ttl, so that all copies expire together, however often the packet is passed on.
  */
-public final class Lifetime {
+public final class PacketLifetime {
     /** The value that replaces a ttl once the lifetime has ended. */
-    static final long OVER = -1;
+    static final long EXPIRED = -1;
 
     /** The ttl of a packet whose publisher has set none: 6 h. */
     public static final long DEFAULT_MS = 21_600_000;
@@ -30,9 +30,9 @@ public final class Lifetime {
      * The value from which the ttl of a stored packet is an absolute time in seconds since 1970. No lifetime in
      * milliseconds is this large, and an earlier version reads it as the maximum lifetime.
      */
-    private static final long MOMENT_MIN = 1_000_000_000;
+    private static final long TIMESTAMP_MIN = 1_000_000_000;
 
-    private Lifetime() {}
+    private PacketLifetime() {}
 
     /**
      * Returns the lifetime for a ttl in nanoseconds. The default value, 0 and values above the maximum all mean that
@@ -46,10 +46,10 @@ public final class Lifetime {
      * Returns the ttl with which a packet is published: the requested one if it is below 6 h or above 12 h (up to 7
      * days), and otherwise the default.
      */
-    public static long granted(long askedMs) {
-        return askedMs <= 0 || (askedMs >= DEFAULT_MS && askedMs <= MAX_MS)
+    public static long granted(long requestedMs) {
+        return requestedMs <= 0 || (requestedMs >= DEFAULT_MS && requestedMs <= MAX_MS)
                 ? DEFAULT_MS
-                : Math.min(askedMs, LONGEST_MS);
+                : Math.min(requestedMs, LONGEST_MS);
     }
 
     /** Returns by how much a packet's lifetime exceeds the default lifetime. */
@@ -57,14 +57,14 @@ public final class Lifetime {
         return Math.max(0, ns(ttlMs) - MAX_MS * MS);
     }
 
-    /** Returns the ttl that remains after the given age, or {@link #OVER}. */
+    /** Returns the ttl that remains after the given age, or {@link #EXPIRED}. */
     public static long aged(long ttlMs, long ageNs) {
-        return ageNs < MS ? ttlMs : left((ns(ttlMs) - ageNs) / MS);
+        return ageNs < MS ? ttlMs : remainingTtl((ns(ttlMs) - ageNs) / MS);
     }
 
-    private static long left(long leftMs) {
+    private static long remainingTtl(long leftMs) {
         if (leftMs <= 0) {
-            return OVER;
+            return EXPIRED;
         }
         // The remainder must not equal the default value, which would restart the lifetime.
         return leftMs == DEFAULT_MS ? leftMs - 1 : Math.min(leftMs, LONGEST_MS);
@@ -73,14 +73,14 @@ public final class Lifetime {
     /** Returns the ttl field for a packet in the state folder, which is its absolute expiry time. */
     public static long stored(long ttlMs, long epochMs) {
         long endS = (epochMs + ns(ttlMs) / MS) / SECOND_MS;
-        return endS < MOMENT_MIN || endS > 0xffff_ffffL ? ttlMs : endS;
+        return endS < TIMESTAMP_MIN || endS > 0xffff_ffffL ? ttlMs : endS;
     }
 
     /**
-     * Returns the remaining ttl of a stored packet, or {@link #OVER}. A packet without an absolute expiry time restarts
+     * Returns the remaining ttl of a stored packet, or {@link #EXPIRED}. A packet without an absolute expiry time restarts
      * its lifetime.
      */
     public static long restored(long ttlMs, long epochMs) {
-        return ttlMs < MOMENT_MIN ? ttlMs : left(ttlMs * SECOND_MS - epochMs);
+        return ttlMs < TIMESTAMP_MIN ? ttlMs : remainingTtl(ttlMs * SECOND_MS - epochMs);
     }
 }

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * first. Packets of clusters that hold less than one sender's quota are spared, within the space that the sender has
  * borrowed and up to half a quota. "Oldest" below excludes the spared packets.
  */
-final class CacheShares<P> {
+final class CacheQuotas<P> {
     private final PacketFields<P> fields;
-    private final long clusterShare;
-    private final long senderShare;
+    private final long clusterQuota;
+    private final long senderQuota;
     private final CacheList<P> all = new CacheList<>(CacheList.Slot.AGE);
     // These maps are never iterated.
     private final Map<Bytes, CacheList<P>> clusters = new HashMap<>();
@@ -42,13 +42,13 @@ final class CacheShares<P> {
     /**
      * Creates empty quotas.
      *
-     * @param clusterShare the quota of one cluster in bytes
-     * @param senderShare the quota of one sender in bytes
+     * @param clusterQuota the quota of one cluster in bytes
+     * @param senderQuota the quota of one sender in bytes
      */
-    CacheShares(PacketFields<P> fields, long clusterShare, long senderShare) {
+    CacheQuotas(PacketFields<P> fields, long clusterQuota, long senderQuota) {
         this.fields = fields;
-        this.clusterShare = clusterShare;
-        this.senderShare = senderShare;
+        this.clusterQuota = clusterQuota;
+        this.senderQuota = senderQuota;
     }
 
     /** Returns the total charge of the foreign packets in bytes. */
@@ -67,10 +67,10 @@ final class CacheShares<P> {
         all.append(entry);
         CacheList<P> cluster =
                 clusters.computeIfAbsent(fields.clusterId(entry.packet), id -> new CacheList<>(CacheList.Slot.CLUSTER));
-        add(cluster, entry, clusterShare, borrowingClusters);
+        add(cluster, entry, clusterQuota, borrowingClusters);
         if (entry.sender != null) {
             CacheList<P> sender = senders.computeIfAbsent(entry.sender, ip -> new CacheList<>(CacheList.Slot.SENDER));
-            add(sender, entry, senderShare, borrowingSenders);
+            add(sender, entry, senderQuota, borrowingSenders);
         }
     }
 
@@ -85,11 +85,11 @@ final class CacheShares<P> {
     void remove(CacheEntry<P> entry) {
         all.remove(entry);
         CacheList<P> cluster = clusters.get(fields.clusterId(entry.packet));
-        if (cluster != null && remove(cluster, entry, clusterShare, borrowingClusters)) {
+        if (cluster != null && remove(cluster, entry, clusterQuota, borrowingClusters)) {
             clusters.remove(fields.clusterId(entry.packet));
         }
         CacheList<P> sender = entry.sender == null ? null : senders.get(entry.sender);
-        if (sender != null && remove(sender, entry, senderShare, borrowingSenders)) {
+        if (sender != null && remove(sender, entry, senderQuota, borrowingSenders)) {
             senders.remove(entry.sender);
         }
     }
@@ -113,18 +113,18 @@ final class CacheShares<P> {
     @Nullable
     CacheEntry<P> victimFor(P newcomer, @Nullable IpAddress from, int charge) {
         CacheList<P> sender = from == null ? null : senders.get(from);
-        if (sender != null && sender.charged() + charge > senderShare) {
-            return payment(sender);
+        if (sender != null && sender.charged() + charge > senderQuota) {
+            return victimFrom(sender);
         }
         CacheList<P> cluster = clusters.get(fields.clusterId(newcomer));
-        if (cluster != null && cluster.charged() + charge > clusterShare) {
+        if (cluster != null && cluster.charged() + charge > clusterQuota) {
             return cluster.first();
         }
-        CacheList<P> borrower = borrower();
+        CacheList<P> borrower = furthestOverQuota();
         if (borrower != null) {
-            return payment(borrower);
+            return victimFrom(borrower);
         }
-        return cluster != null && cluster.charged() + charge > senderShare ? cluster.first() : all.first();
+        return cluster != null && cluster.charged() + charge > senderQuota ? cluster.first() : all.first();
     }
 
     /**
@@ -133,29 +133,29 @@ final class CacheShares<P> {
      */
     @Nullable
     CacheEntry<P> victim() {
-        CacheList<P> borrower = borrower();
-        return borrower == null ? all.first() : payment(borrower);
+        CacheList<P> borrower = furthestOverQuota();
+        return borrower == null ? all.first() : victimFrom(borrower);
     }
 
-    private @Nullable CacheEntry<P> payment(CacheList<P> payer) {
+    private @Nullable CacheEntry<P> victimFrom(CacheList<P> list) {
         // The sender's quota must still hold a complete message of the maximum size.
-        long sparedMax = Math.min(senderShare / 2, payer.charged() - senderShare);
-        return payer.firstBut(entry -> chargedTo(fields.clusterId(entry.packet)) < senderShare, sparedMax);
+        long sparedMax = Math.min(senderQuota / 2, list.charged() - senderQuota);
+        return list.firstNotSpared(entry -> chargedTo(fields.clusterId(entry.packet)) < senderQuota, sparedMax);
     }
 
     /** Returns the list of the cluster or sender that is furthest over its quota, or null if all are within theirs. */
-    private @Nullable CacheList<P> borrower() {
+    private @Nullable CacheList<P> furthestOverQuota() {
         CacheList<P> worst = null;
         double worstRatio = 0;
         for (CacheList<P> list : borrowingSenders) {
-            double ratio = (double) list.charged() / senderShare;
+            double ratio = (double) list.charged() / senderQuota;
             if (ratio > worstRatio) {
                 worst = list;
                 worstRatio = ratio;
             }
         }
         for (CacheList<P> list : borrowingClusters) {
-            double ratio = (double) list.charged() / clusterShare;
+            double ratio = (double) list.charged() / clusterQuota;
             if (ratio > worstRatio) {
                 worst = list;
                 worstRatio = ratio;

@@ -9,4 +9,4 @@ import org.jspecify.annotations.Nullable;
  * @param from the endpoint that sent it, or null for a local or restored packet
  * @param live whether it is currently spreading by multicast, rather than responding to a request of this peer
  */
-public record Origin(@Nullable Endpoint from, boolean live) {}
+public record PacketOrigin(@Nullable Endpoint from, boolean live) {}

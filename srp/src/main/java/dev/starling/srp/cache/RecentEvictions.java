@@ -11,11 +11,11 @@ import java.util.List;
  * The ids of recently evicted packets. Other peers may hold them for hours, but requesting them again would be
  * pointless, because they would be dropped.
  */
-public final class Evictions {
+public final class RecentEvictions {
     /** The capacity, which is about the number of full-size packets in a typical cache. */
     private static final int MAX = 16_384;
 
-    private final IdRow row = new IdRow();
+    private final IdRow ids = new IdRow();
 
     /** The expiry time of each id, oldest first. */
     private final Deque<Long> endsNs = new ArrayDeque<>(0);
@@ -29,26 +29,26 @@ public final class Evictions {
      */
     public void add(Bytes packetId, long untilNs) {
         if (endsNs.size() == MAX) {
-            forgetOldest();
+            removeOldest();
         }
-        row.add(packetId, added++);
+        ids.add(packetId, added++);
         endsNs.add(untilNs);
     }
 
-    private void forgetOldest() {
-        row.remove(added - endsNs.size());
+    private void removeOldest() {
+        ids.remove(added - endsNs.size());
         endsNs.remove();
     }
 
     public boolean any(long nowNs) {
         while (!endsNs.isEmpty() && endsNs.element() <= nowNs) {
-            forgetOldest();
+            removeOldest();
         }
         return !endsNs.isEmpty();
     }
 
     /** Returns the short ids from a sketch that do not belong to an evicted packet. */
-    public List<Long> others(List<Long> names, long salt, long nowNs) {
-        return names.isEmpty() || !any(nowNs) ? names : new Sketch(row, salt).lacking(names);
+    public List<Long> withoutEvicted(List<Long> shortIds, long salt, long nowNs) {
+        return shortIds.isEmpty() || !any(nowNs) ? shortIds : new Sketch(ids, salt).lacking(shortIds);
     }
 }

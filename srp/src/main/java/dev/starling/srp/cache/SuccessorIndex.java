@@ -14,7 +14,7 @@ import java.util.Map;
  * fragments for each position, so that forged fragments cannot displace those of other positions, and the youngest few
  * messages in total. A packet that drops out of the index remains in the cache and can be found by its id.
  */
-public final class Followers<P> {
+public final class SuccessorIndex<P> {
     /** The maximum number of packets that claim the same position in a message. At most one of them is genuine. */
     public static final int RIVALS_MAX = 4;
 
@@ -31,7 +31,7 @@ public final class Followers<P> {
      *
      * @param fragmentsMax the highest fragment index that is indexed
      */
-    Followers(PacketFields<P> fields, int fragmentsMax) {
+    SuccessorIndex(PacketFields<P> fields, int fragmentsMax) {
         this.fields = fields;
         this.fragmentsMax = fragmentsMax;
     }

@@ -11,10 +11,10 @@ import dev.starling.tables.ExpiringMap;
  * Starling's replies must do the same, because a reference peer treats any packet that links to the head's id as a
  * fragment and then never reassembles the message.
  */
-public final class ComposedIds {
+public final class ComposedMessageIds {
     private static final int KNOWN_MAX = 16_384;
     /** The lifetime of a mapping. Replies may arrive throughout the message's lifetime and for a while after it. */
-    private static final long KNOWN_NS = 2 * Lifetime.MAX_MS * 1_000_000L;
+    private static final long KNOWN_NS = 2 * PacketLifetime.MAX_MS * 1_000_000L;
 
     private final ExpiringMap<Bytes, Bytes> composedByHead = new ExpiringMap<>(KNOWN_MAX);
     /**
@@ -29,13 +29,13 @@ public final class ComposedIds {
      * @param previousId the {@code previousId} of its head
      */
     public void learn(Bytes headId, Bytes previousId, Bytes sealed, long nowNs) {
-        Bytes byFragment = name(headId, sealed);
+        Bytes byFragment = composedId(headId, sealed);
         composedByHead.put(headId, byFragment, nowNs + KNOWN_NS);
         headByComposed.put(byFragment, headId, nowNs + KNOWN_NS);
-        headByComposed.put(name(previousId, sealed), headId, nowNs + KNOWN_NS);
+        headByComposed.put(composedId(previousId, sealed), headId, nowNs + KNOWN_NS);
     }
 
-    private static Bytes name(Bytes previousId, Bytes sealed) {
+    private static Bytes composedId(Bytes previousId, Bytes sealed) {
         return Bytes.wrap(Hashes.sha256(previousId.shared(), sealed.shared()));
     }
 
