@@ -3,7 +3,7 @@ package dev.starling.srp;
 import dev.starling.core.Bytes;
 import dev.starling.identity.Ed25519;
 import dev.starling.identity.Hashes;
-import dev.starling.srp.group.StrictSeal;
+import dev.starling.srp.group.StrictGroupCipher;
 import java.util.Objects;
 
 /**
@@ -24,7 +24,7 @@ public final class ClusterKeys {
         this.clusterId = clusterId;
         this.sharedKey = sharedKey;
         this.strict = strict;
-        subclusterId = strict ? StrictSeal.subclusterId(sharedKey) : Bytes.wrap(Ed25519.publicKey(sharedKey.shared()));
+        subclusterId = strict ? StrictGroupCipher.subclusterId(sharedKey) : Bytes.wrap(Ed25519.publicKey(sharedKey.shared()));
     }
 
     /**

@@ -5,7 +5,7 @@ import dev.starling.core.Env;
 import dev.starling.srp.cache.PacketLifetime;
 import dev.starling.srp.group.EventSignature;
 import dev.starling.srp.group.ReplayWindow;
-import dev.starling.srp.group.StrictSeal;
+import dev.starling.srp.group.StrictGroupCipher;
 import dev.starling.tables.ExpiringMap;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -121,12 +121,12 @@ final class DeliveryQueue {
             boolean verified = EventSignature.verify(packet.usr2(), packet.sig(), Bytes.wrap(plain));
             return event(sealed, context.followedBy(packet), packet.usr1(), packet.usr2(), verified, Bytes.wrap(plain));
         }
-        StrictSeal.Signed signed = strict.seal().open(sealed.message());
-        if (signed == null || signed.letter().direct()) {
+        StrictGroupCipher.SignedContent signed = strict.seal().open(sealed.message());
+        if (signed == null || signed.content().direct()) {
             context.reject(SrpRejection.UNSEALABLE);
             return null;
         }
-        StrictSeal.Letter content = signed.letter();
+        StrictGroupCipher.Content content = signed.content();
         return once && !isNew(context, strict, signed)
                 ? null
                 : event(
@@ -139,12 +139,12 @@ final class DeliveryQueue {
     }
 
     /** Returns whether a message of a strict group is unexpired and not a replay, and counts a rejection otherwise. */
-    static boolean isNew(SrpContext context, JoinedGroups.StrictState strict, StrictSeal.Signed signed) {
-        if (ReplayWindow.isOver(signed.letter(), context.epochMs())) {
+    static boolean isNew(SrpContext context, JoinedGroups.StrictState strict, StrictGroupCipher.SignedContent signed) {
+        if (ReplayWindow.isExpired(signed.content(), context.epochMs())) {
             context.reject(SrpRejection.STALE, "strict message");
             return false;
         }
-        if (!(signed.letter().direct() ? strict.direct() : strict.published()).admit(signed)) {
+        if (!(signed.content().direct() ? strict.direct() : strict.published()).admit(signed)) {
             context.reject(SrpRejection.DUPLICATE, "strict message");
             return false;
         }

@@ -2,12 +2,12 @@ package dev.starling.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.srp.group.GroupId;
-import dev.starling.srp.group.GroupMarks;
+import dev.starling.srp.group.GroupBloomFilter;
 import dev.starling.srp.peers.KnownPeer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the groups of other peers. Starling peers send all their groups with each ping and pong ({@link GroupMarks}),
+ * Tracks the groups of other peers. Starling peers send all their groups with each ping and pong ({@link GroupBloomFilter}),
  * so a departure is known by the next heartbeat at the latest. Reference peers reveal their groups only by announcing
  * themselves, and count as members until they have not done so for a long time.
  */
@@ -84,11 +84,11 @@ final class GroupMembership {
     /** Updates a peer's groups from a ping or pong that it created. */
     void update(KnownPeer peer, SrpPacket packet) {
         Bytes filter = packet.usr3();
-        if (SrpContext.isFromStarling(packet) && GroupMarks.are(filter) && !filter.equals(peer.groupMarks)) {
+        if (SrpContext.isFromStarling(packet) && GroupBloomFilter.isFilter(filter) && !filter.equals(peer.groupMarks)) {
             // Most neighbours are in the same groups as this peer, so share the filter instance.
             peer.groupMarks = filter.equals(context.groupFilter()) ? context.groupFilter() : filter;
             for (GroupId group : peer.groups()) {
-                if (group.isWhole() && !GroupMarks.hold(filter, group)) {
+                if (group.isComplete() && !GroupBloomFilter.contains(filter, group)) {
                     context.peers.goneFrom(peer, group);
                 }
             }
@@ -107,7 +107,7 @@ final class GroupMembership {
 
     /** Records a peer's JOIN in a group, unless its Bloom filter shows that it has since left. */
     void announced(KnownPeer peer, GroupId group) {
-        if (!SrpPacket.isSet(peer.groupMarks) || GroupMarks.hold(peer.groupMarks, group)) {
+        if (!SrpPacket.isSet(peer.groupMarks) || GroupBloomFilter.contains(peer.groupMarks, group)) {
             context.peers.seenIn(peer, group, context.now());
         }
     }
@@ -118,7 +118,7 @@ final class GroupMembership {
     }
 
     private void addIfInFilter(KnownPeer peer, GroupId group) {
-        if (SrpPacket.isSet(peer.groupMarks) && GroupMarks.hold(peer.groupMarks, group)) {
+        if (SrpPacket.isSet(peer.groupMarks) && GroupBloomFilter.contains(peer.groupMarks, group)) {
             context.peers.seenIn(peer, group, context.now());
         }
     }

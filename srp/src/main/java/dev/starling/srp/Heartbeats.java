@@ -5,7 +5,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.Env;
 import dev.starling.srp.body.PingBuilder;
 import dev.starling.srp.body.SrpBody;
-import dev.starling.srp.group.GroupMarks;
+import dev.starling.srp.group.GroupBloomFilter;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.peers.Moves;
 import dev.starling.srp.sending.Paces;
@@ -188,7 +188,7 @@ final class Heartbeats {
                     .build();
             SrpPacket packet = context.control(SrpType.PING, body)
                     .usr2(BYE)
-                    .usr3(GroupMarks.of(List.of()))
+                    .usr3(GroupBloomFilter.of(List.of()))
                     .usr4(context.mark())
                     .build();
             context.send(peer, packet, SendClass.CONTROL);

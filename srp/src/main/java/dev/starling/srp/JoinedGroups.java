@@ -3,9 +3,9 @@ package dev.starling.srp;
 import dev.starling.core.Bytes;
 import dev.starling.srp.group.GroupCipher;
 import dev.starling.srp.group.GroupId;
-import dev.starling.srp.group.GroupMarks;
+import dev.starling.srp.group.GroupBloomFilter;
 import dev.starling.srp.group.ReplayWindow;
-import dev.starling.srp.group.StrictSeal;
+import dev.starling.srp.group.StrictGroupCipher;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -24,7 +24,7 @@ final class JoinedGroups {
                     JoinedGroups.cipher(keys),
                     keys.isStrict()
                             ? new StrictState(
-                                    new StrictSeal(keys.sharedKey(), idOf(keys)),
+                                    new StrictGroupCipher(keys.sharedKey(), idOf(keys)),
                                     new ReplayWindow(),
                                     new ReplayWindow())
                             : null);
@@ -37,18 +37,18 @@ final class JoinedGroups {
      * @param direct a separate window for messages addressed to this peer, which would otherwise evict the published
      *     ones
      */
-    record StrictState(StrictSeal seal, ReplayWindow published, ReplayWindow direct) {
+    record StrictState(StrictGroupCipher seal, ReplayWindow published, ReplayWindow direct) {
         /** Marks a published message as seen, because this peer wrote it or received it earlier. */
         void markSeen(Bytes sealed) {
-            Bytes name = seal.name(sealed);
+            Bytes name = seal.replayKey(sealed);
             if (name != null) {
-                published.know(name);
+                published.markSeen(name);
             }
         }
     }
 
     private final Map<GroupId, Group> byId = new LinkedHashMap<>();
-    private Bytes filter = GroupMarks.of(List.of());
+    private Bytes filter = GroupBloomFilter.of(List.of());
 
     /** Returns the id of the group that a packet names. */
     static GroupId idOf(SrpPacket packet) {
@@ -68,7 +68,7 @@ final class JoinedGroups {
         if (byId.putIfAbsent(idOf(keys), new Group(keys)) != null) {
             return false;
         }
-        filter = GroupMarks.of(byId.keySet());
+        filter = GroupBloomFilter.of(byId.keySet());
         return true;
     }
 
@@ -77,7 +77,7 @@ final class JoinedGroups {
         if (byId.remove(id) == null) {
             return false;
         }
-        filter = GroupMarks.of(byId.keySet());
+        filter = GroupBloomFilter.of(byId.keySet());
         return true;
     }
 

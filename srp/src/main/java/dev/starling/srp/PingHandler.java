@@ -7,7 +7,7 @@ import dev.starling.srp.body.PingBuilder;
 import dev.starling.srp.body.PongBuilder;
 import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.group.GroupId;
-import dev.starling.srp.group.GroupMarks;
+import dev.starling.srp.group.GroupBloomFilter;
 import dev.starling.srp.peers.Feeds;
 import dev.starling.srp.peers.Greeting;
 import dev.starling.srp.peers.KnownPeer;
@@ -342,7 +342,7 @@ final class PingHandler {
         SrpPacket.Builder ping =
                 pingBuilder(expectPong(new PendingPing(from, socket, Purpose.CHALLENGE, context.now(), null)));
         for (GroupId group : context.groups.ids()) {
-            ping.subclusterId(group.subclusterId()).usr3(GroupMarks.LATER);
+            ping.subclusterId(group.subclusterId()).usr3(GroupBloomFilter.LATER);
             break;
         }
         context.send(from, socket, ping.build(), SendClass.CONTROL);

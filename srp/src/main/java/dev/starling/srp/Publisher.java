@@ -6,7 +6,7 @@ import dev.starling.identity.Identity;
 import dev.starling.srp.cache.PacketLifetime;
 import dev.starling.srp.group.EventSignature;
 import dev.starling.srp.group.GroupCipher;
-import dev.starling.srp.group.StrictSeal;
+import dev.starling.srp.group.StrictGroupCipher;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
 import java.util.ArrayDeque;
@@ -125,7 +125,7 @@ final class Publisher {
     }
 
     static int encryptionOverhead(ClusterKeys keys) {
-        return keys.isStrict() ? StrictSeal.OVERHEAD : GroupCipher.OVERHEAD;
+        return keys.isStrict() ? StrictGroupCipher.OVERHEAD : GroupCipher.OVERHEAD;
     }
 
     /**
@@ -154,8 +154,8 @@ final class Publisher {
         SrpPacket frame = packet.build();
         boolean direct = frame.type() == SrpType.STREAM;
         int lifetimeMs = direct ? DIRECT_LIFETIME_MS : (int) (PacketLifetime.ns(frame.ttlMs()) / 1_000_000);
-        StrictSeal.Letter content =
-                new StrictSeal.Letter(direct, context.epochMs() + lifetimeMs, lifetimeMs, eventHash, about, message);
+        StrictGroupCipher.Content content =
+                new StrictGroupCipher.Content(direct, context.epochMs() + lifetimeMs, lifetimeMs, eventHash, about, message);
         Bytes sealed = strict.seal().seal(identity, content, context.random());
         if (!direct) {
             strict.markSeen(sealed);

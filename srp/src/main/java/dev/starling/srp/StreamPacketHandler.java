@@ -5,7 +5,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.identity.Hashes;
 import dev.starling.srp.group.EventSignature;
 import dev.starling.srp.group.GroupCipher;
-import dev.starling.srp.group.StrictSeal;
+import dev.starling.srp.group.StrictGroupCipher;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
 import java.util.List;
@@ -170,10 +170,10 @@ final class StreamPacketHandler {
      * this peer.
      */
     private void deliverStrict(JoinedGroups.StrictState strict, SrpPacket head, Bytes sealed, KnownPeer source) {
-        StrictSeal.Signed signed = strict.seal().open(sealed);
+        StrictGroupCipher.SignedContent signed = strict.seal().open(sealed);
         if (signed == null
-                || !signed.letter().direct()
-                || !signed.letter().about().equals(context.selfId)
+                || !signed.content().direct()
+                || !signed.content().about().equals(context.selfId)
                 || !source.id.equals(Bytes.wrap(Hashes.sha256(signed.author().shared())))) {
             context.reject(SrpRejection.UNSEALABLE, "stream");
         } else if (DeliveryQueue.isNew(context, strict, signed)) {
@@ -183,10 +183,10 @@ final class StreamPacketHandler {
                     head.subclusterId(),
                     head.packetId(),
                     source.id,
-                    DeliveryQueue.field(signed.letter().eventHash()),
+                    DeliveryQueue.field(signed.content().eventHash()),
                     signed.author(),
                     /* verified= */ true,
-                    signed.letter().payload()));
+                    signed.content().payload()));
         }
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
 import dev.starling.srp.group.GroupId;
-import dev.starling.srp.group.GroupMarks;
+import dev.starling.srp.group.GroupBloomFilter;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,29 +21,29 @@ class GroupMarksTest {
         for (int i = 0; i < 16; i++) {
             groups.add(group("group " + i, "secret " + i));
         }
-        Bytes marks = GroupMarks.of(groups);
-        assertThat(groups).allMatch(each -> GroupMarks.hold(marks, each));
+        Bytes marks = GroupBloomFilter.of(groups);
+        assertThat(groups).allMatch(each -> GroupBloomFilter.contains(marks, each));
         int mistaken = 0;
         for (int i = 0; i < 2000; i++) {
-            mistaken += GroupMarks.hold(marks, group("other " + i, "secret " + i % 16)) ? 1 : 0;
+            mistaken += GroupBloomFilter.contains(marks, group("other " + i, "secret " + i % 16)) ? 1 : 0;
         }
         assertThat(mistaken).isLessThan(20);
     }
 
     @Test
     void two_names_with_one_secret_have_other_marks() {
-        Bytes kitchen = GroupMarks.of(List.of(group("kitchen", "s")));
-        assertThat(GroupMarks.hold(kitchen, group("kitchen", "s"))).isTrue();
-        assertThat(GroupMarks.hold(kitchen, group("garage", "s"))).isFalse();
+        Bytes kitchen = GroupBloomFilter.of(List.of(group("kitchen", "s")));
+        assertThat(GroupBloomFilter.contains(kitchen, group("kitchen", "s"))).isTrue();
+        assertThat(GroupBloomFilter.contains(kitchen, group("garage", "s"))).isFalse();
     }
 
     @Test
     void a_peer_without_groups_says_so() {
-        Bytes none = GroupMarks.of(List.of());
-        assertThat(GroupMarks.are(none)).isTrue();
+        Bytes none = GroupBloomFilter.of(List.of());
+        assertThat(GroupBloomFilter.isFilter(none)).isTrue();
         assertThat(SrpPacket.isSet(none)).isTrue();
-        assertThat(GroupMarks.hold(none, group("g", "g"))).isFalse();
-        assertThat(List.of(SrpPacket.UNSET, GroupMarks.LATER, Bytes.EMPTY, Bytes.wrap(new byte[32])))
-                .noneMatch(GroupMarks::are);
+        assertThat(GroupBloomFilter.contains(none, group("g", "g"))).isFalse();
+        assertThat(List.of(SrpPacket.UNSET, GroupBloomFilter.LATER, Bytes.EMPTY, Bytes.wrap(new byte[32])))
+                .noneMatch(GroupBloomFilter::isFilter);
     }
 }

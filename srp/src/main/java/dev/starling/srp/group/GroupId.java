@@ -8,7 +8,7 @@ import dev.starling.core.Bytes;
  */
 public record GroupId(Bytes clusterId, Bytes subclusterId) implements Comparable<GroupId> {
     /** Returns whether both ids are set. */
-    public boolean isWhole() {
+    public boolean isComplete() {
         return !clusterId.isZero() && !subclusterId.isZero();
     }
 

@@ -10,55 +10,55 @@ import java.util.SequencedMap;
  * same author and lifetime. A flood of other authors' messages therefore does not enable a replay.
  */
 public final class ReplayWindow {
-    private static final int LETTERS_MAX = 16_384;
+    private static final int MESSAGES_MAX = 16_384;
     private static final int FLOORS_MAX = 16_384;
     /** The tolerated clock skew. */
-    private static final long SLACK_MS = 300_000;
+    private static final long CLOCK_SKEW_MS = 300_000;
 
     /**
      * The key of a floor. Messages with different lifetimes do not expire in the order in which they were written, so
      * each lifetime has its own floor.
      */
-    private record Row(Bytes author, long lifeMs) {}
+    private record FloorKey(Bytes author, long lifetimeMs) {}
 
-    private record Ending(Row row, long endsMs) {}
+    private record Expiry(FloorKey floorKey, long endsMs) {}
 
-    private static final Ending UNCHECKED = new Ending(new Row(Bytes.EMPTY, 0), Long.MIN_VALUE);
+    private static final Expiry UNCHECKED = new Expiry(new FloorKey(Bytes.EMPTY, 0), Long.MIN_VALUE);
 
-    private final SequencedMap<Bytes, Ending> letters = new LinkedHashMap<>();
-    private final SequencedMap<Row, Long> floors = new LinkedHashMap<>();
+    private final SequencedMap<Bytes, Expiry> messages = new LinkedHashMap<>();
+    private final SequencedMap<FloorKey, Long> floors = new LinkedHashMap<>();
 
     /** Returns whether the message has expired. */
-    public static boolean isOver(StrictSeal.Letter letter, long nowMs) {
-        return letter.endsMs() < nowMs - SLACK_MS;
+    public static boolean isExpired(StrictGroupCipher.Content content, long nowMs) {
+        return content.expiresMs() < nowMs - CLOCK_SKEW_MS;
     }
 
     /** Records a message, and returns whether it had not been admitted before. */
-    public boolean admit(StrictSeal.Signed signed) {
-        StrictSeal.Letter letter = signed.letter();
-        Row row = new Row(signed.author(), letter.lifeMs());
+    public boolean admit(StrictGroupCipher.SignedContent signed) {
+        StrictGroupCipher.Content content = signed.content();
+        FloorKey floorKey = new FloorKey(signed.author(), content.lifetimeMs());
         Bytes key = Bytes.concat(signed.author(), signed.nonce());
-        if (letter.endsMs() <= floors.getOrDefault(row, Long.MIN_VALUE)
-                || letters.putIfAbsent(key, new Ending(row, letter.endsMs())) != null) {
+        if (content.expiresMs() <= floors.getOrDefault(floorKey, Long.MIN_VALUE)
+                || messages.putIfAbsent(key, new Expiry(floorKey, content.expiresMs())) != null) {
             return false;
         }
-        forgetOldest();
+        evictOldest();
         return true;
     }
 
     /**
-     * Marks the message with this {@linkplain StrictSeal#name key} as seen. Its signature is unverified, so it does not
+     * Marks the message with this {@linkplain StrictGroupCipher#replayKey key} as seen. Its signature is unverified, so it does not
      * raise a floor.
      */
-    public void know(Bytes name) {
-        letters.putIfAbsent(name, UNCHECKED);
-        forgetOldest();
+    public void markSeen(Bytes name) {
+        messages.putIfAbsent(name, UNCHECKED);
+        evictOldest();
     }
 
-    private void forgetOldest() {
-        if (letters.size() > LETTERS_MAX) {
-            Ending oldest = letters.pollFirstEntry().getValue();
-            floors.putLast(oldest.row(), Math.max(oldest.endsMs(), floors.getOrDefault(oldest.row(), Long.MIN_VALUE)));
+    private void evictOldest() {
+        if (messages.size() > MESSAGES_MAX) {
+            Expiry oldest = messages.pollFirstEntry().getValue();
+            floors.putLast(oldest.floorKey(), Math.max(oldest.endsMs(), floors.getOrDefault(oldest.floorKey(), Long.MIN_VALUE)));
             if (floors.size() > FLOORS_MAX) {
                 floors.pollFirstEntry();
             }

@@ -3,7 +3,7 @@ package dev.starling.srp.peers;
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.srp.group.GroupId;
-import dev.starling.srp.group.GroupMarks;
+import dev.starling.srp.group.GroupBloomFilter;
 import dev.starling.srp.summary.Comparison;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -117,7 +117,7 @@ public final class KnownPeer {
     /** The number of consecutive unanswered heartbeats. */
     public int unanswered;
 
-    /** The peer's last Bloom filter of groups ({@link GroupMarks}), which is unset if it sends no filter. */
+    /** The peer's last Bloom filter of groups ({@link GroupBloomFilter}), which is unset if it sends no filter. */
     public Bytes groupMarks = UNTOLD;
 
     /** The peer's network, or null if it is not directly connected or has a loopback or private address. */
@@ -215,7 +215,7 @@ public final class KnownPeer {
     /** Returns whether the peer has been seen in this group or its Bloom filter contains it. */
     public boolean isIn(GroupId group) {
         return groups.contains(group)
-                || (!groupMarks.isZero() && group.isWhole() && GroupMarks.hold(groupMarks, group));
+                || (!groupMarks.isZero() && group.isComplete() && GroupBloomFilter.contains(groupMarks, group));
     }
 
     /** Returns whether the peer has been seen in any group with this cluster id or subcluster id. */

@@ -8,11 +8,11 @@ import org.junit.jupiter.api.Test;
 class ReplayWindowTest {
     private final ReplayWindow window = new ReplayWindow();
 
-    private static StrictSeal.Signed letter(String author, long writtenMs, int lifeMs) {
-        return new StrictSeal.Signed(
+    private static StrictGroupCipher.SignedContent letter(String author, long writtenMs, int lifeMs) {
+        return new StrictGroupCipher.SignedContent(
                 Bytes.utf8(author),
                 Bytes.utf8(writtenMs + "/" + lifeMs),
-                new StrictSeal.Letter(false, writtenMs + lifeMs, lifeMs, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY));
+                new StrictGroupCipher.Content(false, writtenMs + lifeMs, lifeMs, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY));
     }
 
     @Test

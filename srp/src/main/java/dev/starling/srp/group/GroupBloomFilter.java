@@ -8,7 +8,7 @@ import java.util.Collection;
  * in usr3, which the reference implementation ignores, so that peers notice when a member leaves. A peer that knows a
  * group's ids can test for it. With sixteen groups, the false positive rate is below one in a thousand.
  */
-public final class GroupMarks {
+public final class GroupBloomFilter {
     /** The placeholder for a datagram that must be small. It means that the filter follows later. */
     public static final Bytes LATER = Bytes.of((byte) 2);
 
@@ -19,30 +19,30 @@ public final class GroupMarks {
     private static final int BITS = 8 * (LENGTH - 1);
     private static final int BITS_PER_GROUP = 8;
 
-    private GroupMarks() {}
+    private GroupBloomFilter() {}
 
     public static Bytes of(Collection<GroupId> groups) {
-        byte[] marks = new byte[LENGTH];
-        marks[0] = FIRST;
+        byte[] filter = new byte[LENGTH];
+        filter[0] = FIRST;
         for (GroupId group : groups) {
             for (int i = 0; i < BITS_PER_GROUP; i++) {
                 int bit = bit(group, i);
-                marks[1 + bit / 8] |= (byte) (1 << (bit % 8));
+                filter[1 + bit / 8] |= (byte) (1 << (bit % 8));
             }
         }
-        return Bytes.wrap(marks);
+        return Bytes.wrap(filter);
     }
 
     /** Returns whether a field holds a filter. */
-    public static boolean are(Bytes field) {
+    public static boolean isFilter(Bytes field) {
         return field.length() == LENGTH && field.at(0) == FIRST;
     }
 
     /** Returns whether the filter contains a group. */
-    public static boolean hold(Bytes marks, GroupId group) {
+    public static boolean contains(Bytes filter, GroupId group) {
         for (int i = 0; i < BITS_PER_GROUP; i++) {
             int bit = bit(group, i);
-            if (((marks.at(1 + bit / 8) >> (bit % 8)) & 1) == 0) {
+            if (((filter.at(1 + bit / 8) >> (bit % 8)) & 1) == 0) {
                 return false;
             }
         }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * member can neither alter the message nor re-encrypt it as a new one. Non-members see neither the author nor the
  * event.
  */
-public final class StrictSeal {
+public final class StrictGroupCipher {
     private static final int KEY_BYTES = 32;
     private static final int SIGNATURE_BYTES = 64;
     private static final int SIGNED_AT = KEY_BYTES + SIGNATURE_BYTES;
@@ -29,26 +29,26 @@ public final class StrictSeal {
      * The signed content of a message.
      *
      * @param direct whether it is for one peer rather than for the group
-     * @param endsMs its expiry time in milliseconds since 1970
-     * @param lifeMs the time from its creation to its expiry
+     * @param expiresMs its expiry time in milliseconds since 1970
+     * @param lifetimeMs the time from its creation to its expiry
      * @param eventHash the event hash of 32 bytes, all zero if there is no event
      * @param about the id of the preceding message, or of the recipient of a direct message; 32 bytes, all zero if
      *     there is no such id
      */
-    public record Letter(boolean direct, long endsMs, int lifeMs, Bytes eventHash, Bytes about, Bytes payload) {}
+    public record Content(boolean direct, long expiresMs, int lifetimeMs, Bytes eventHash, Bytes about, Bytes payload) {}
 
     /**
      * A message with its verified author.
      *
      * @param nonce the value that distinguishes it from the author's other messages
      */
-    public record Signed(Bytes author, Bytes nonce, Letter letter) {}
+    public record SignedContent(Bytes author, Bytes nonce, Content content) {}
 
     private final Bytes purpose;
     private final SecretBox box;
 
     /** Creates the cipher for a group. */
-    public StrictSeal(Bytes sharedKey, GroupId group) {
+    public StrictGroupCipher(Bytes sharedKey, GroupId group) {
         purpose = Bytes.concat(Bytes.utf8("starling srp letter"), group.clusterId(), group.subclusterId());
         box = new SecretBox(Hashes.hkdfSha256(sharedKey.shared(), purpose.shared(), SecretBox.KEY_BYTES));
     }
@@ -59,19 +59,19 @@ public final class StrictSeal {
                 sharedKey.shared(), Bytes.utf8("starling srp strict group").shared(), KEY_BYTES));
     }
 
-    public Bytes seal(Identity author, Letter letter, RandomGenerator random) {
+    public Bytes seal(Identity author, Content content, RandomGenerator random) {
         byte[] nonce = new byte[SecretBox.NONCE_BYTES];
         random.nextBytes(nonce);
-        byte[] plain = new byte[PAYLOAD_AT + letter.payload().length()];
+        byte[] plain = new byte[PAYLOAD_AT + content.payload().length()];
         ByteBuffer.wrap(plain)
                 .put(author.publicKey().shared())
                 .position(SIGNED_AT)
-                .put((byte) (letter.direct() ? 1 : 0))
-                .putLong(letter.endsMs())
-                .putInt(letter.lifeMs())
-                .put(Arrays.copyOf(letter.eventHash().shared(), KEY_BYTES))
-                .put(Arrays.copyOf(letter.about().shared(), KEY_BYTES))
-                .put(letter.payload().shared());
+                .put((byte) (content.direct() ? 1 : 0))
+                .putLong(content.expiresMs())
+                .putInt(content.lifetimeMs())
+                .put(Arrays.copyOf(content.eventHash().shared(), KEY_BYTES))
+                .put(Arrays.copyOf(content.about().shared(), KEY_BYTES))
+                .put(content.payload().shared());
         System.arraycopy(author.sign(digest(nonce, plain)), 0, plain, KEY_BYTES, SIGNATURE_BYTES);
         return Bytes.wrap(box.seal(nonce, plain));
     }
@@ -85,7 +85,7 @@ public final class StrictSeal {
      * Returns the replay key of a message, which is its author and nonce, without verifying the signature. Returns null
      * if the message is not of this group.
      */
-    public @Nullable Bytes name(Bytes sealed) {
+    public @Nullable Bytes replayKey(Bytes sealed) {
         byte[] plain = box.open(sealed.shared());
         return plain == null || plain.length < PAYLOAD_AT
                 ? null
@@ -93,7 +93,7 @@ public final class StrictSeal {
     }
 
     /** Decrypts and verifies a message. Returns null if it is not of this group or its signature is invalid. */
-    public @Nullable Signed open(Bytes sealed) {
+    public @Nullable SignedContent open(Bytes sealed) {
         byte[] plain = box.open(sealed.shared());
         if (plain == null || plain.length < PAYLOAD_AT) {
             return null;
@@ -106,13 +106,13 @@ public final class StrictSeal {
             return null;
         }
         int aboutAt = PAYLOAD_AT - KEY_BYTES;
-        Letter letter = new Letter(
+        Content content = new Content(
                 plain[SIGNED_AT] != 0,
                 ByteBuffer.wrap(plain).getLong(SIGNED_AT + 1),
                 ByteBuffer.wrap(plain).getInt(SIGNED_AT + 1 + Long.BYTES),
                 all.slice(aboutAt - KEY_BYTES, aboutAt),
                 all.slice(aboutAt, PAYLOAD_AT),
                 all.slice(PAYLOAD_AT, plain.length));
-        return new Signed(author, nonce, letter);
+        return new SignedContent(author, nonce, content);
     }
 }
