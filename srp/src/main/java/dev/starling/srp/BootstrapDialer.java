@@ -6,7 +6,7 @@ import dev.starling.core.Env;
 import dev.starling.identity.Hashes;
 import dev.starling.srp.peers.AddressBook;
 import dev.starling.srp.peers.KnownPeer;
-import dev.starling.srp.peers.Scouts;
+import dev.starling.srp.peers.AddressProber;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 /**
  * Connects to the network without an introduction. Bootstrap peers that the user configured are pinged until they
  * respond, and again after the connection is lost. Peers remembered from an earlier run are pinged a few times. Public
- * peers are recorded in an address book for {@link Scouts}.
+ * peers are recorded in an address book for {@link AddressProber}.
  */
 final class BootstrapDialer {
     private static final int MAX = 256;
@@ -38,7 +38,7 @@ final class BootstrapDialer {
     private final PingHandler pingHandler;
     private final Map<Endpoint, Entry> entries = new LinkedHashMap<>(4);
     private final AddressBook book;
-    final Scouts prober;
+    final AddressProber prober;
 
     BootstrapDialer(SrpContext context, PingHandler pingHandler) {
         this.context = context;
@@ -47,7 +47,7 @@ final class BootstrapDialer {
                 context.setup.identity().seed().shared(),
                 Bytes.utf8("starling srp addresses").shared(),
                 SECRET_BYTES));
-        prober = new Scouts(
+        prober = new AddressProber(
                 book, context.peers, new ProberEnvironment(), context.config.timers().keepalive());
     }
 
@@ -74,7 +74,7 @@ final class BootstrapDialer {
     /** Records the address of a peer that was introduced by the peer at {@code source} or has connected from there. */
     void recordAddress(Bytes id, Endpoint at, int natBits, Endpoint source) {
         if (seeksNeighbours() && natBits == NatType.UNRESTRICTED.bits()) {
-            book.heard(new AddressBook.Address(id, at), source);
+            book.addNew(new AddressBook.Address(id, at), source);
         }
     }
 
@@ -113,7 +113,7 @@ final class BootstrapDialer {
                 continue;
             }
             if (seeksNeighbours() && !peer.indexed() && peer.natBits() == 0) {
-                book.answered(new AddressBook.Address(peer.peerId(), peer.endpoint()));
+                book.markTried(new AddressBook.Address(peer.peerId(), peer.endpoint()));
                 continue;
             }
             remember(peer);
@@ -175,7 +175,7 @@ final class BootstrapDialer {
     }
 
     /** Connects the address prober to this peer. */
-    private final class ProberEnvironment implements Scouts.Surroundings {
+    private final class ProberEnvironment implements AddressProber.Environment {
         @Override
         public long now() {
             return context.now();
@@ -187,7 +187,7 @@ final class BootstrapDialer {
         }
 
         @Override
-        public boolean isStranded() {
+        public boolean isIsolated() {
             return context.peers.neighbours()
                             < Math.min(
                                     JoinHandler.SETTLED_DEGREE,
@@ -201,7 +201,7 @@ final class BootstrapDialer {
         }
 
         @Override
-        public void look(Endpoint at) {
+        public void probe(Endpoint at) {
             context.probe(at, SrpMachine.MAIN, pingHandler.probePing(at));
         }
 

@@ -243,7 +243,7 @@ final class CacheSynchronizer {
     void summaryHash(KnownPeer peer, Bytes hash) {
         if (context.config.repair().antiEntropy()
                 && peer.direct()
-                && (backoff == 1 || !peer.takesNotes())
+                && (backoff == 1 || !peer.supportsNotes())
                 && isSyncDue(peer)
                 && !isInProgress(peer)
                 && !hash.equals(context.cache.hash())) {
@@ -272,7 +272,7 @@ final class CacheSynchronizer {
         }
         peer.syncedNs = context.now();
         peer.comparison.begin();
-        if (!peer.takesNotes()) {
+        if (!peer.supportsNotes()) {
             sendSummary(peer, context.cache.summary(""), SendClass.CONTROL);
         } else if (mayCompareNow(peer, drawn)) {
             sketches.probe(peer, false);

@@ -84,12 +84,12 @@ final class GroupMembership {
     /** Updates a peer's groups from a ping or pong that it created. */
     void update(KnownPeer peer, SrpPacket packet) {
         Bytes filter = packet.usr3();
-        if (SrpContext.isFromStarling(packet) && GroupBloomFilter.isFilter(filter) && !filter.equals(peer.groupMarks)) {
+        if (SrpContext.isFromStarling(packet) && GroupBloomFilter.isFilter(filter) && !filter.equals(peer.groupFilter)) {
             // Most neighbours are in the same groups as this peer, so share the filter instance.
-            peer.groupMarks = filter.equals(context.groupFilter()) ? context.groupFilter() : filter;
+            peer.groupFilter = filter.equals(context.groupFilter()) ? context.groupFilter() : filter;
             for (GroupId group : peer.groups()) {
                 if (group.isComplete() && !GroupBloomFilter.contains(filter, group)) {
-                    context.peers.goneFrom(peer, group);
+                    context.peers.removeFromGroup(peer, group);
                 }
             }
             context.groups.ids().forEach(group -> addIfInFilter(peer, group));
@@ -107,7 +107,7 @@ final class GroupMembership {
 
     /** Records a peer's JOIN in a group, unless its Bloom filter shows that it has since left. */
     void announced(KnownPeer peer, GroupId group) {
-        if (!SrpPacket.isSet(peer.groupMarks) || GroupBloomFilter.contains(peer.groupMarks, group)) {
+        if (!SrpPacket.isSet(peer.groupFilter) || GroupBloomFilter.contains(peer.groupFilter, group)) {
             context.peers.seenIn(peer, group, context.now());
         }
     }
@@ -118,20 +118,20 @@ final class GroupMembership {
     }
 
     private void addIfInFilter(KnownPeer peer, GroupId group) {
-        if (SrpPacket.isSet(peer.groupMarks) && GroupBloomFilter.contains(peer.groupMarks, group)) {
+        if (SrpPacket.isSet(peer.groupFilter) && GroupBloomFilter.contains(peer.groupFilter, group)) {
             context.peers.seenIn(peer, group, context.now());
         }
     }
 
     /** Expires the memberships of a peer that does not send its groups and whose JOINs have stopped. */
     void expireMemberships(KnownPeer peer) {
-        if (SrpPacket.isSet(peer.groupMarks) || peer.groups().isEmpty()) {
+        if (SrpPacket.isSet(peer.groupFilter) || peer.groups().isEmpty()) {
             return;
         }
         long oldestNs = context.now() - MEMBERSHIP_TICKS * context.config.timers().keepalive();
         for (GroupId group : peer.groups()) {
             if (peer.seenInNs(group) < oldestNs) {
-                context.peers.goneFrom(peer, group);
+                context.peers.removeFromGroup(peer, group);
             }
         }
     }

@@ -7,7 +7,7 @@ import dev.starling.srp.body.PingBuilder;
 import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.group.GroupBloomFilter;
 import dev.starling.srp.peers.KnownPeer;
-import dev.starling.srp.peers.Moves;
+import dev.starling.srp.peers.AddressMigrations;
 import dev.starling.srp.sending.Paces;
 import dev.starling.srp.sending.SendClass;
 import java.util.List;
@@ -35,10 +35,10 @@ final class Heartbeats {
 
     private final SrpContext context;
     private final PingHandler pingHandler;
-    private final Moves migrations;
+    private final AddressMigrations migrations;
     private long nextNs = Env.NEVER;
 
-    Heartbeats(SrpContext context, PingHandler pingHandler, Moves migrations) {
+    Heartbeats(SrpContext context, PingHandler pingHandler, AddressMigrations migrations) {
         this.context = context;
         this.pingHandler = pingHandler;
         this.migrations = migrations;
@@ -90,15 +90,15 @@ final class Heartbeats {
 
     private void checkPeer(KnownPeer peer, long now) {
         Endpoint before = peer.endpoint;
-        if (migrations.isDone(peer, now)) {
+        if (migrations.completeIfSilent(peer, now)) {
             abandon(before);
-            pingHandler.alive(peer, peer.provenNs);
+            pingHandler.alive(peer, peer.validatedNs);
             context.emit(
                     new SrpEvent.Connected(peer.id, peer.endpoint, NatType.of(peer.natBits), SrpEvent.Path.DIRECT));
         }
         int missed = peer.unanswered;
         long expiry = context.config.timers().peerExpiry();
-        if (missed >= UNANSWERED_MAX || !peer.heardSince(now - expiry) || now - peer.provenNs >= expiry) {
+        if (missed >= UNANSWERED_MAX || !peer.heardSince(now - expiry) || now - peer.validatedNs >= expiry) {
             pingHandler.drop(peer);
             abandon(peer.endpoint);
             return;
@@ -110,10 +110,10 @@ final class Heartbeats {
         // period.
         boolean idle = peer.starling && peer.heartbeatNs == 0 && !young && (peer.choosesFeeders || context.isIdle());
         long period = peer.period(context.config.timers().heartbeat(), idle, context.selfId);
-        boolean silent = now - peer.heardNs >= period || now - peer.sentNs >= period;
+        boolean silent = now - peer.lastReceivedNs >= period || now - peer.sentNs >= period;
         // Datagrams can be spoofed, so even a busy peer must revalidate its address periodically.
-        boolean unproven = now - peer.provenNs >= expiry / (idle ? 2 : 4);
-        if (missed > 0 ? now - peer.beatNs >= RETRY_NS : silent || unproven) {
+        boolean unproven = now - peer.validatedNs >= expiry / (idle ? 2 : 4);
+        if (missed > 0 ? now - peer.lastHeartbeatNs >= RETRY_NS : silent || unproven) {
             sendHeartbeat(peer);
         }
     }
@@ -128,7 +128,7 @@ final class Heartbeats {
 
     /** Sends a heartbeat to a peer. It is repeated until the peer responds or is dropped. */
     void sendHeartbeat(KnownPeer peer) {
-        peer.beatNs = context.now();
+        peer.lastHeartbeatNs = context.now();
         pingHandler.memberships.expireMemberships(peer);
         if (context.natBits == 0 || peer.natBits == 0) {
             // A reference peer without a NAT type would answer a plain ping with a pong that reference peers reject
@@ -211,15 +211,15 @@ final class Heartbeats {
      * flow to it. Sending to a peer that does not respond is suspended until a datagram arrives from it.
      */
     void sent(KnownPeer peer) {
-        if (peer.heardNs > peer.unheardFromNs) {
-            peer.unheardFromNs = peer.heardNs;
-            peer.unheard = 0;
+        if (peer.lastReceivedNs > peer.unheardFromNs) {
+            peer.unheardFromNs = peer.lastReceivedNs;
+            peer.sentSinceHeard = 0;
         }
-        if (peer.unheard < PING_AFTER_PACKETS) {
-            peer.unheard++;
-            peer.wordAskedNs = context.now();
+        if (peer.sentSinceHeard < PING_AFTER_PACKETS) {
+            peer.sentSinceHeard++;
+            peer.responseRequestedNs = context.now();
         }
-        if (peer.unheard == PING_AFTER_PACKETS && peer.beatNs <= context.now() - PING_INTERVAL_NS) {
+        if (peer.sentSinceHeard == PING_AFTER_PACKETS && peer.lastHeartbeatNs <= context.now() - PING_INTERVAL_NS) {
             // Responses may be lost in the relayed traffic itself, so ping often but count it as one unanswered
             // heartbeat.
             int unanswered = Math.max(1, peer.unanswered);
@@ -230,10 +230,10 @@ final class Heartbeats {
 
     /** Returns whether packets may be sent to the peer, because it is alive and no response is overdue. */
     boolean isResponsive(KnownPeer peer) {
-        boolean overdue = peer.elsewhere == null
-                && peer.unheard >= PING_AFTER_PACKETS
-                && peer.heardNs <= peer.unheardFromNs
-                && context.now() - peer.wordAskedNs >= RESPONSE_TIMEOUT_NS;
+        boolean overdue = peer.newEndpoint == null
+                && peer.sentSinceHeard >= PING_AFTER_PACKETS
+                && peer.lastReceivedNs <= peer.unheardFromNs
+                && context.now() - peer.responseRequestedNs >= RESPONSE_TIMEOUT_NS;
         return !overdue && pingHandler.alive(peer);
     }
 }

@@ -2,7 +2,7 @@ package dev.starling.srp;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
-import dev.starling.srp.peers.Feeds;
+import dev.starling.srp.peers.FeederSelector;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
 import java.util.ArrayList;
@@ -25,14 +25,14 @@ final class Multicast {
 
     private final SrpContext context;
     private final Heartbeats heartbeats;
-    private final Feeds feeds;
+    private final FeederSelector feeds;
     /**
      * The peers that receive the local fragmented message currently being sent without having chosen this peer as a
      * feeder.
      */
     private List<KnownPeer> extraTargets = List.of();
 
-    Multicast(SrpContext context, Heartbeats heartbeats, Feeds feeds) {
+    Multicast(SrpContext context, Heartbeats heartbeats, FeederSelector feeds) {
         this.feeds = feeds;
         this.context = context;
         this.heartbeats = heartbeats;
@@ -58,9 +58,9 @@ final class Multicast {
         List<KnownPeer> chosen = fed(from);
         boolean all = context.setup.indexed() || !feeds.chooses();
         int spare = context.config.relay().fanout() + 2;
-        if (all || context.peers.anyUnchoosing()) {
+        if (all || context.peers.anyWithoutFeeders()) {
             for (KnownPeer peer : targets(packet, List.of(from), List.of())) {
-                if (!peer.choosesFeeders || (all && !chosen.contains(peer) && (peer.lonely || spare-- > 0))) {
+                if (!peer.choosesFeeders || (all && !chosen.contains(peer) && (peer.hasFewConnections || spare-- > 0))) {
                     chosen.add(peer);
                 }
             }
@@ -73,7 +73,7 @@ final class Multicast {
      * this peer.
      */
     void sendToRandomPeers(SrpPacket packet) {
-        if (!feeds.chooses() || context.peers.anyUnchoosing()) {
+        if (!feeds.chooses() || context.peers.anyWithoutFeeders()) {
             List<KnownPeer> chosen = targets(packet, List.of(), List.of());
             chosen.removeIf(peer -> peer.choosesFeeders && feeds.chooses());
             sendTo(packet, chosen);
@@ -203,7 +203,7 @@ final class Multicast {
      * late, while the others also get it from each other.
      */
     private static List<KnownPeer> preferFewConnections(List<KnownPeer> members) {
-        members.sort(Comparator.comparing(peer -> !peer.lonely));
+        members.sort(Comparator.comparing(peer -> !peer.hasFewConnections));
         return members.size() > MEMBERS_OF_INDEXED ? members.subList(0, MEMBERS_OF_INDEXED) : members;
     }
 }

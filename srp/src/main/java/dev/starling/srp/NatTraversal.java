@@ -168,7 +168,7 @@ final class NatTraversal {
         context.peers.state(peer, KnownPeer.State.PROXIED);
         peer.proxyId = introducer.id;
         peer.natBits = introduced.natBits();
-        peer.heardNs = context.now();
+        peer.lastReceivedNs = context.now();
         if (first) {
             context.emit(new SrpEvent.Connected(
                     peer.id, introduced.to(), NatType.of(introduced.natBits()), SrpEvent.Path.PROXIED));

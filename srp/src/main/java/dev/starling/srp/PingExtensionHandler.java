@@ -5,10 +5,10 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.identity.Hashes;
 import dev.starling.srp.body.SrpBody;
-import dev.starling.srp.peers.Feeds;
-import dev.starling.srp.peers.Greeting;
+import dev.starling.srp.peers.FeederSelector;
+import dev.starling.srp.peers.PingExtension;
 import dev.starling.srp.peers.KnownPeer;
-import dev.starling.srp.peers.Proof;
+import dev.starling.srp.peers.IdentityProof;
 import dev.starling.srp.sketch.Note;
 import dev.starling.tables.ExpiringMap;
 import java.nio.ByteBuffer;
@@ -32,14 +32,14 @@ final class PingExtensionHandler {
     private static final int SECRET_BYTES = 16;
 
     private final SrpContext context;
-    private final Feeds feeds;
+    private final FeederSelector feeds;
     private final ExpiringMap<Bytes, Boolean> provenIds;
     /**
      * The key for tokens. It is the same in every run, so the tokens of neighbours that miss a restart remain valid.
      */
     private final byte[] secret;
 
-    PingExtensionHandler(SrpContext context, Feeds feeds) {
+    PingExtensionHandler(SrpContext context, FeederSelector feeds) {
         this.context = context;
         this.feeds = feeds;
         secret = Hashes.hkdfSha256(
@@ -50,26 +50,26 @@ final class PingExtensionHandler {
     }
 
     private int flags() {
-        return feeds.chooses() ? Greeting.CHOOSES_FEEDERS : 0;
+        return feeds.chooses() ? PingExtension.CHOOSES_FEEDERS : 0;
     }
 
     /** Returns the extension field for a ping to an unconnected peer, which requests an identity proof. */
     Bytes forFirstContact() {
-        return Greeting.ofPing(flags() | Greeting.PROVE);
+        return PingExtension.ofPing(flags() | PingExtension.PROVE);
     }
 
     /** Returns the extension field for a heartbeat. */
     Bytes forHeartbeat(KnownPeer peer) {
-        if (peer.takesNotes() && peer.proof != Proof.PLACED && peer.proofsAsked < PROOF_REQUESTS_MAX) {
+        if (peer.supportsNotes() && peer.proof != IdentityProof.PLACED && peer.proofsAsked < PROOF_REQUESTS_MAX) {
             peer.proofsAsked++;
             return forFirstContact();
         }
-        return Greeting.ofPing(flags());
+        return PingExtension.ofPing(flags());
     }
 
     /** Returns the extension field for a ping that measures the path. */
     Bytes forMeasurement() {
-        return Greeting.ofPing(flags() | Greeting.COUNT);
+        return PingExtension.ofPing(flags() | PingExtension.COUNT);
     }
 
     /**
@@ -77,8 +77,8 @@ final class PingExtensionHandler {
      * expensive, so their pongs omit the hash.
      */
     static boolean isMeasurement(SrpPacket ping) {
-        Greeting extension = Greeting.decode(ping.usr1());
-        return extension != null && extension.has(Greeting.COUNT);
+        PingExtension extension = PingExtension.decode(ping.usr1());
+        return extension != null && extension.has(PingExtension.COUNT);
     }
 
     /**
@@ -94,20 +94,20 @@ final class PingExtensionHandler {
 
     /** Adds the extension fields that a ping has requested to its pong. */
     void fillPong(SrpPacket.Builder pong, Endpoint to, SrpPacket packet, SrpBody.Ping ping) {
-        Greeting requested = Greeting.decode(packet.usr1());
+        PingExtension requested = PingExtension.decode(packet.usr1());
         String pingId = ping.pingId();
         if (requested == null || pingId == null || !SrpContext.isFromStarling(packet)) {
             return;
         }
         KnownPeer known = context.peers.at(to);
-        int flags = flags() | (known != null && feeds.isFeeder(known) ? Greeting.FEED_ME : 0);
-        flags |= context.evictions.any(context.now()) ? Greeting.FULL : 0;
-        Greeting extension = new Greeting(flags, tokenFor(to), Greeting.bits(to.ip()), Greeting.bits(self()));
+        int flags = flags() | (known != null && feeds.isFeeder(known) ? PingExtension.FEED_ME : 0);
+        flags |= context.evictions.any(context.now()) ? PingExtension.FULL : 0;
+        PingExtension extension = new PingExtension(flags, tokenFor(to), PingExtension.bits(to.ip()), PingExtension.bits(self()));
         pong.usr1(extension.encode());
-        if (requested.has(Greeting.PROVE)) {
+        if (requested.has(PingExtension.PROVE)) {
             pong.usr2(context.setup.identity().publicKey())
                     .sig(extension.sign(context.setup.identity(), ping.requesterPeerId(), pingId));
-        } else if (requested.has(Greeting.COUNT) && known != null && known.direct()) {
+        } else if (requested.has(PingExtension.COUNT) && known != null && known.direct()) {
             pong.usr1(extension.encode(known.received));
         }
     }
@@ -122,48 +122,48 @@ final class PingExtensionHandler {
      * if the sender may not use its claimed id.
      */
     @Nullable
-    Proof proofOf(Endpoint from, SrpPacket packet, SrpBody.Pong pong, String pingId) {
+    IdentityProof proofOf(Endpoint from, SrpPacket packet, SrpBody.Pong pong, String pingId) {
         Bytes id = pong.responderPeerId();
         KnownPeer known = context.peers.get(id);
         boolean there = known != null && known.direct();
-        Proof had = known != null && there ? known.proof : Proof.NONE;
+        IdentityProof had = known != null && there ? known.proof : IdentityProof.NONE;
         boolean same = known != null && there && known.endpoint.equals(from);
-        Greeting extension = Greeting.decode(packet.usr1());
-        if (same && (had == Proof.PLACED || !SrpPacket.isSet(packet.sig()))) {
+        PingExtension extension = PingExtension.decode(packet.usr1());
+        if (same && (had == IdentityProof.PLACED || !SrpPacket.isSet(packet.sig()))) {
             return had;
         }
         if (extension == null || !SrpPacket.isSet(packet.sig())) {
-            return had != Proof.NONE || provenIds.contains(id, context.now()) ? refused(id) : Proof.NONE;
+            return had != IdentityProof.NONE || provenIds.contains(id, context.now()) ? refused(id) : IdentityProof.NONE;
         }
         if (!extension.isSigned(id, packet.usr2(), packet.sig(), context.selfId, pingId)) {
             return refused(id);
         }
-        return extension.isPlaced(from.ip(), self()) ? Proof.PLACED : Proof.SIGNED;
+        return extension.isAddressBound(from.ip(), self()) ? IdentityProof.PLACED : IdentityProof.SIGNED;
     }
 
-    private @Nullable Proof refused(Bytes id) {
+    private @Nullable IdentityProof refused(Bytes id) {
         context.reject(SrpRejection.BAD_ID, "peer id " + id + " without its key");
         return null;
     }
 
     /** Applies the extension fields of a connected peer's pong that echoes a pending ping id. */
-    void onPong(KnownPeer peer, SrpPacket pong, Proof proof) {
-        Greeting extension = SrpContext.isFromStarling(pong) ? Greeting.decode(pong.usr1()) : null;
+    void onPong(KnownPeer peer, SrpPacket pong, IdentityProof proof) {
+        PingExtension extension = SrpContext.isFromStarling(pong) ? PingExtension.decode(pong.usr1()) : null;
         peer.proof = proof;
-        peer.full = extension != null && extension.has(Greeting.FULL);
+        peer.full = extension != null && extension.has(PingExtension.FULL);
         peer.token = extension == null ? 0 : extension.token();
         context.peers.choosesFeeders(
-                peer, extension != null && peer.takesNotes() && extension.has(Greeting.CHOOSES_FEEDERS));
-        feeds.feed(peer, extension != null && peer.takesNotes() && extension.has(Greeting.FEED_ME));
+                peer, extension != null && peer.supportsNotes() && extension.has(PingExtension.CHOOSES_FEEDERS));
+        feeds.feed(peer, extension != null && peer.supportsNotes() && extension.has(PingExtension.FEED_ME));
     }
 
     /** Clears the state of a disconnected peer. A proven id stays reserved for its key for a while. */
     void onDisconnect(KnownPeer peer) {
-        if (peer.proof != Proof.NONE) {
+        if (peer.proof != IdentityProof.NONE) {
             provenIds.expire(context.now());
             provenIds.put(peer.id, Boolean.TRUE, context.now() + PROVEN_ID_NS);
         }
-        peer.proof = Proof.NONE;
+        peer.proof = IdentityProof.NONE;
         peer.proofsAsked = 0;
         peer.token = 0;
     }

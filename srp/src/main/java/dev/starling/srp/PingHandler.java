@@ -8,11 +8,11 @@ import dev.starling.srp.body.PongBuilder;
 import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.group.GroupId;
 import dev.starling.srp.group.GroupBloomFilter;
-import dev.starling.srp.peers.Feeds;
-import dev.starling.srp.peers.Greeting;
+import dev.starling.srp.peers.FeederSelector;
+import dev.starling.srp.peers.PingExtension;
 import dev.starling.srp.peers.KnownPeer;
-import dev.starling.srp.peers.Moves;
-import dev.starling.srp.peers.Proof;
+import dev.starling.srp.peers.AddressMigrations;
+import dev.starling.srp.peers.IdentityProof;
 import dev.starling.srp.sending.NamedAddresses;
 import dev.starling.srp.sending.Pace;
 import dev.starling.srp.sending.SendClass;
@@ -88,17 +88,17 @@ final class PingHandler {
     private final Listener listener;
     final GroupMembership memberships;
     private final ExpiringMap<String, PendingPing> pending;
-    private final Moves migrations;
+    private final AddressMigrations migrations;
     private final ExpiringMap<Endpoint, Boolean> challenged;
     final PingExtensionHandler extensions;
     final Heartbeats heartbeats;
     private @Nullable NatTypeDetector natDetector;
 
-    PingHandler(SrpContext context, Feeds feeds, Listener listener) {
+    PingHandler(SrpContext context, FeederSelector feeds, Listener listener) {
         this.context = context;
         this.listener = listener;
         memberships = new GroupMembership(context);
-        migrations = new Moves(context.peers);
+        migrations = new AddressMigrations(context.peers);
         extensions = new PingExtensionHandler(context, feeds);
         heartbeats = new Heartbeats(context, this, migrations);
         int peers = context.config.limits().peers();
@@ -114,7 +114,7 @@ final class PingHandler {
     boolean alive(KnownPeer peer) {
         return peer.direct()
                 && peer.heardSince(context.now() - 4 * context.config.timers().keepalive())
-                && (peer.unanswered < SUSPECT_AFTER || peer.elsewhere != null);
+                && (peer.unanswered < SUSPECT_AFTER || peer.newEndpoint != null);
     }
 
     /** Builds a connection request. The pong echoes {@code pingId}. */
@@ -208,7 +208,7 @@ final class PingHandler {
                 heartbeats.onBye(known);
                 return;
             }
-            known.lonely = GroupMembership.hasFewConnections(packet);
+            known.hasFewConnections = GroupMembership.hasFewConnections(packet);
             if (known.choosesFeeders) {
                 // The pong counts as this peer's keep-alive.
                 known.sentNs = context.now();
@@ -380,14 +380,14 @@ final class PingHandler {
             Pace.Mark mark = ping.mark();
             if (mark != null) {
                 long count = SrpContext.isFromStarling(packet)
-                        ? Greeting.countOf(packet.usr1()).orElse(Pace.UNCOUNTED)
+                        ? PingExtension.countOf(packet.usr1()).orElse(Pace.UNCOUNTED)
                         : Pace.UNCOUNTED;
                 context.queue.answered(from, mark, count, context.now());
             }
             if (ping.socket() == SrpMachine.MAIN && isElsewhere(pong)) {
                 listener.observedAddressChanged();
             }
-            Proof proof = extensions.proofOf(from, packet, pong, pingId);
+            IdentityProof proof = extensions.proofOf(from, packet, pong, pingId);
             if (proof != null) {
                 evictWeakerHolder(pong.responderPeerId(), from, proof);
                 onValidated(socket, from, packet, pong, ping, proof);
@@ -420,14 +420,14 @@ final class PingHandler {
     }
 
     /** Drops the peer that currently holds the id if its identity proof is weaker. */
-    private void evictWeakerHolder(Bytes id, Endpoint at, Proof proof) {
+    private void evictWeakerHolder(Bytes id, Endpoint at, IdentityProof proof) {
         KnownPeer holder = context.peers.get(id);
         if (holder != null && holder.direct() && !holder.endpoint.equals(at) && holder.proof.compareTo(proof) < 0) {
             drop(holder);
         }
     }
 
-    private void onValidated(int socket, Endpoint from, SrpPacket packet, SrpBody.Pong pong, PendingPing ping, Proof proof) {
+    private void onValidated(int socket, Endpoint from, SrpPacket packet, SrpBody.Pong pong, PendingPing ping, IdentityProof proof) {
         KnownPeer peer = admit(pong.responderPeerId(), from, true);
         if (peer == null) {
             context.reject(SrpRejection.ENOUGH_PEERS, "peer table");
@@ -440,7 +440,7 @@ final class PingHandler {
         Integer nat = pong.natType();
         int natBits = nat != null && NatType.valid(nat) ? nat : peer.natBits;
         if (peer.direct() && !peer.endpoint.equals(from)) {
-            migrations.seen(peer, from, socket, natBits, proof, context.now());
+            migrations.start(peer, from, socket, natBits, proof, context.now());
             heartbeats.sendHeartbeat(peer);
             return;
         }
@@ -453,7 +453,7 @@ final class PingHandler {
             context.peers.move(peer, from, socket);
         }
         context.peers.state(peer, KnownPeer.State.DIRECT);
-        peer.provenNs = context.now();
+        peer.validatedNs = context.now();
         peer.proxyId = null;
         if (ping.mark() == null) {
             peer.roundTripNs = context.now() - ping.atNs();
@@ -462,7 +462,7 @@ final class PingHandler {
         extensions.onPong(peer, packet, proof);
         onOwnPacket(peer, packet);
         if (first) {
-            peer.directNs = peer.provenNs;
+            peer.directNs = peer.validatedNs;
             context.emit(new SrpEvent.Connected(peer.id, from, NatType.of(peer.natBits), SrpEvent.Path.DIRECT));
             listener.connected(peer);
             if (context.natBits != 0 && !Boolean.TRUE.equals(pong.isConnection())) {
@@ -497,7 +497,7 @@ final class PingHandler {
         }
         KnownPeer leaving = context.peers.idlest();
         if (leaving == null && proven) {
-            leaving = context.peers.crowding(at.ip(), other -> context.budget.isTrusted(other.endpoint));
+            leaving = context.peers.evictionCandidate(at.ip(), other -> context.budget.isTrusted(other.endpoint));
             if (leaving == null && context.setup.indexed()) {
                 leaving = context.peers.longestKnown(other -> !context.budget.isTrusted(other.endpoint));
             }
@@ -523,7 +523,7 @@ final class PingHandler {
 
     /** Records that a datagram has arrived from the peer's endpoint, which counts as a keep-alive. */
     void alive(KnownPeer peer, long nowNs) {
-        peer.heardNs = nowNs;
+        peer.lastReceivedNs = nowNs;
         peer.unanswered = 0;
     }
 
@@ -570,7 +570,7 @@ final class PingHandler {
             drop(peer);
         }
         pending.clear();
-        migrations.forgetAll();
+        migrations.clear();
         challenged.clear();
     }
 }

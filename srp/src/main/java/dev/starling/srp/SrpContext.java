@@ -328,7 +328,7 @@ final class SrpContext {
      * Sends a note if the peer supports notes. A note has no packet id, because it is neither relayed nor remembered.
      */
     void send(KnownPeer to, Note note, SendClass priority) {
-        if (to.takesNotes()) {
+        if (to.supportsNotes()) {
             SrpPacket packet = SrpPacket.of(SrpType.SYNC)
                     .usr3(Note.MARK)
                     .message(note.encode(to.token))
@@ -340,7 +340,7 @@ final class SrpContext {
     /** Sends an encoded packet to a known peer, so that one encoding can serve several peers. */
     boolean send(KnownPeer to, SrpType type, byte[] data, SendClass priority) {
         to.sentNs = now();
-        Endpoint elsewhere = to.elsewhere;
+        Endpoint elsewhere = to.newEndpoint;
         if (elsewhere != null && type != SrpType.PING) {
             send(elsewhere, to.socket, type, data, priority);
         }

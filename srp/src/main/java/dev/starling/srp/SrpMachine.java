@@ -14,9 +14,9 @@ import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.cache.PacketLifetime;
 import dev.starling.srp.cache.PacketOrigin;
 import dev.starling.srp.group.GroupId;
-import dev.starling.srp.peers.Feeds;
+import dev.starling.srp.peers.FeederSelector;
 import dev.starling.srp.peers.KnownPeer;
-import dev.starling.srp.peers.Proof;
+import dev.starling.srp.peers.IdentityProof;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.srp.sketch.Note;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     public record Link(Bytes peerId, Endpoint endpoint, int natBits, SrpEvent.Path path, boolean indexed) {}
 
     private final SrpContext context;
-    private final Feeds feeds;
+    private final FeederSelector feeds;
     private final PingHandler pingHandler;
     private final DeliveryQueue deliveries;
     private final NatTypeDetector natDetector;
@@ -89,7 +89,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         // Experiments with pure random forwarding configure plain relaying or no anti-entropy, and need feeders
         // disabled.
         boolean chooses = relay.sameCluster() && config.repair().antiEntropy();
-        feeds = new Feeds(context.peers, new FeedEvents(), chooses ? relay.fanout() : 0, setup.indexed());
+        feeds = new FeederSelector(context.peers, new FeedEvents(), chooses ? relay.fanout() : 0, setup.indexed());
         pingHandler = new PingHandler(context, feeds, new LinkEvents());
         deliveries = new DeliveryQueue(context);
         natDetector = new NatTypeDetector(context, this::reachable);
@@ -380,20 +380,20 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         public void accepted(SrpPacket packet, PacketOrigin origin) {
             KnownPeer sender = sender(origin);
             if (origin.live()) {
-                feeds.fresh(packet.packetId(), sender);
+                feeds.onFirstCopy(packet.packetId(), sender);
             }
             // Only a publisher sends to peers that did not ask; any other such sender has found the packet missing
             // here.
             if (sender != null && (!origin.live() || packet.hops() > 1)) {
-                feeds.helped(sender);
+                feeds.onRepairedBy(sender);
             }
-            cacheSync.accepted(origin.live(), feeds.areEnough() && !context.peers.anyUnchoosing());
+            cacheSync.accepted(origin.live(), feeds.hasEnoughFeeders() && !context.peers.anyWithoutFeeders());
             gaps.onPacket(packet, origin);
         }
 
         @Override
         public void duplicate(SrpPacket packet, PacketOrigin origin) {
-            feeds.again(packet.packetId(), sender(origin));
+            feeds.onCopy(packet.packetId(), sender(origin));
         }
 
         private @Nullable KnownPeer sender(PacketOrigin origin) {
@@ -408,7 +408,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     }
 
     /** Connects the feeder selection to this peer. */
-    private final class FeedEvents implements Feeds.Surroundings {
+    private final class FeedEvents implements FeederSelector.Environment {
         @Override
         public long now() {
             return context.now();
@@ -426,7 +426,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         }
 
         @Override
-        public void ask(KnownPeer peer, boolean feeder) {
+        public void requestFeed(KnownPeer peer, boolean feeder) {
             context.send(peer, new Note.Feed(feeder), SendClass.CONTROL);
         }
 
@@ -436,7 +436,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
         }
 
         @Override
-        public void steppedIn(KnownPeer peer) {
+        public void replacementConfirmed(KnownPeer peer) {
             cacheSync.begin(peer);
         }
     }
@@ -574,7 +574,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
     /** Returns whether a connected peer has proven that its id is the hash of its key. */
     public boolean isProven(Bytes peerId) {
         KnownPeer peer = context.peers.get(peerId);
-        return peer != null && peer.proof != Proof.NONE;
+        return peer != null && peer.proof != IdentityProof.NONE;
     }
 
     /** Returns the state to persist for the next run, without the packets. */

@@ -130,7 +130,7 @@ final class StreamPacketHandler {
             return;
         }
         if (!source.direct()) {
-            source.heardNs = context.now();
+            source.lastReceivedNs = context.now();
         }
         SrpPacket head = packet;
         Bytes sealed = packet.message();

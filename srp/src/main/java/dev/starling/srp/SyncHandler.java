@@ -1,7 +1,7 @@
 package dev.starling.srp;
 
 import dev.starling.core.Endpoint;
-import dev.starling.srp.peers.Feeds;
+import dev.starling.srp.peers.FeederSelector;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.srp.sketch.Note;
@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 final class SyncHandler {
     private final SrpContext context;
     private final PingExtensionHandler extensions;
-    private final Feeds feeds;
+    private final FeederSelector feeds;
     private final CacheSynchronizer cacheSync;
 
-    SyncHandler(SrpContext context, PingExtensionHandler extensions, Feeds feeds, CacheSynchronizer cacheSync) {
+    SyncHandler(SrpContext context, PingExtensionHandler extensions, FeederSelector feeds, CacheSynchronizer cacheSync) {
         this.context = context;
         this.extensions = extensions;
         this.feeds = feeds;

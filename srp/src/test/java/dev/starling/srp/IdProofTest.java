@@ -6,7 +6,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.identity.Identity;
-import dev.starling.srp.peers.Greeting;
+import dev.starling.srp.peers.PingExtension;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -60,7 +60,7 @@ class IdProofTest {
     @Test
     void a_proof_holds_for_one_asker_one_ping_and_the_addresses_in_it() {
         Identity signer = owner.identity;
-        Greeting greeting = new Greeting(0, 1, 0x0b000001, 0x0b000002);
+        PingExtension greeting = new PingExtension(0, 1, 0x0b000001, 0x0b000002);
         Bytes signature = greeting.sign(signer, seed.id(), "0123456789ab");
         Bytes key = signer.publicKey();
         assertThat(greeting.isSigned(owner.id(), key, signature, seed.id(), "0123456789ab"))
@@ -69,7 +69,7 @@ class IdProofTest {
                 .isFalse();
         assertThat(greeting.isSigned(owner.id(), key, signature, owner.id(), "0123456789ab"))
                 .isFalse();
-        assertThat(new Greeting(0, 1, 0x0b000001, 0x0c000001)
+        assertThat(new PingExtension(0, 1, 0x0b000001, 0x0c000001)
                         .isSigned(owner.id(), key, signature, seed.id(), "0123456789ab"))
                 .isFalse();
         Identity other = Identity.generate(new SplittableRandom(9));
@@ -87,11 +87,11 @@ class IdProofTest {
         IpAddress between = IpAddress.parse("12.0.0.1");
         IpAddress asker = seed.main.ip();
         int own = owner.main.ip().ipv4();
-        assertThat(new Greeting(0, 1, asker.ipv4(), own).isPlaced(owner.main.ip(), IpAddress.ANY))
+        assertThat(new PingExtension(0, 1, asker.ipv4(), own).isAddressBound(owner.main.ip(), IpAddress.ANY))
                 .isTrue();
-        assertThat(new Greeting(0, 1, asker.ipv4(), 0).isPlaced(owner.main.ip(), asker))
+        assertThat(new PingExtension(0, 1, asker.ipv4(), 0).isAddressBound(owner.main.ip(), asker))
                 .isTrue();
-        assertThat(new Greeting(0, 1, between.ipv4(), own).isPlaced(between, asker))
+        assertThat(new PingExtension(0, 1, between.ipv4(), own).isAddressBound(between, asker))
                 .isFalse();
     }
 }

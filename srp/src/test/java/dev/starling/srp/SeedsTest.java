@@ -170,7 +170,7 @@ class SeedsTest {
                 case 0 -> table.remove(peer);
                 case 1 -> table.indexed(peer, random.nextBoolean());
                 case 2 -> table.seenIn(peer, group, i);
-                case 3 -> table.goneFrom(peer, group);
+                case 3 -> table.removeFromGroup(peer, group);
                 case 4 -> table.move(peer, at, SrpMachine.MAIN);
                 default -> table.state(peer, KnownPeer.State.values()[random.nextInt(3)]);
             }

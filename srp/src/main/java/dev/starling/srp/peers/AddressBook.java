@@ -30,9 +30,9 @@ public final class AddressBook {
      * The number of tried slots that one network can occupy. The next constant is the number of new slots that one
      * source network can fill.
      */
-    static final int TRIED_A_NETWORK = TRIED / 8;
+    static final int TRIED_PER_NETWORK = TRIED / 8;
 
-    static final int NEW_A_SOURCE = NEW / 8;
+    static final int NEW_PER_SOURCE = NEW / 8;
 
     /**
      * The number of consecutive unanswered probes after which a tried address can be replaced. A new address can be
@@ -40,7 +40,7 @@ public final class AddressBook {
      */
     static final int FAILURES_MAX = 3;
 
-    private static final long AGAIN_NS = 60_000_000_000L;
+    private static final long RETRY_NS = 60_000_000_000L;
     private static final int DOUBLINGS_MAX = 4;
 
     /** A peer's id and endpoint, as reported by itself or by another peer. */
@@ -58,7 +58,7 @@ public final class AddressBook {
 
     private final byte[] secret;
     /** The entries by slot, with the tried table first. The iteration order depends only on the slot numbers. */
-    private final Map<Integer, Entry> places = new HashMap<>(0);
+    private final Map<Integer, Entry> slots = new HashMap<>(0);
 
     /**
      * Creates an empty book.
@@ -70,14 +70,14 @@ public final class AddressBook {
     }
 
     /** Adds an address to the new table. The peer at {@code source} has reported it or owns it. */
-    public void heard(Address address, Endpoint source) {
-        if (placeOf(address.at()) >= 0) {
+    public void addNew(Address address, Endpoint source) {
+        if (slotOf(address.at()) >= 0) {
             return;
         }
-        int place = TRIED + place(network(source), NEW_A_SOURCE, address.at(), NEW);
-        Entry holder = places.get(place);
+        int slot = TRIED + slotFor(network(source), NEW_PER_SOURCE, address.at(), NEW);
+        Entry holder = slots.get(slot);
         if (holder == null || holder.failures > 0) {
-            places.put(place, new Entry(address));
+            slots.put(slot, new Entry(address));
         }
     }
 
@@ -85,17 +85,17 @@ public final class AddressBook {
      * Moves an address to the tried table, because it has responded to a locally initiated probe in this or an earlier
      * run.
      */
-    public void answered(Address address) {
-        int before = placeOf(address.at());
-        int place = place(network(address.at()), TRIED_A_NETWORK, address.at(), TRIED);
-        Entry holder = places.get(place);
+    public void markTried(Address address) {
+        int before = slotOf(address.at());
+        int slot = slotFor(network(address.at()), TRIED_PER_NETWORK, address.at(), TRIED);
+        Entry holder = slots.get(slot);
         Entry entry = new Entry(address);
-        Entry old = places.remove(before);
+        Entry old = slots.remove(before);
         entry.dueNs = old == null ? Long.MIN_VALUE : old.dueNs;
-        if (holder == null || place == before || holder.failures >= FAILURES_MAX) {
-            places.put(place, entry);
+        if (holder == null || slot == before || holder.failures >= FAILURES_MAX) {
+            slots.put(slot, entry);
         } else if (before >= 0) {
-            places.put(before, entry);
+            slots.put(before, entry);
         }
     }
 
@@ -108,9 +108,9 @@ public final class AddressBook {
     public @Nullable Address draw(RandomGenerator random, Predicate<Address> wanted, boolean online, long nowNs) {
         List<Entry> tried = new ArrayList<>();
         List<Entry> untried = new ArrayList<>();
-        places.forEach((place, entry) -> {
+        slots.forEach((slot, entry) -> {
             if (entry.dueNs <= nowNs && wanted.test(entry.address)) {
-                (place < TRIED ? tried : untried).add(entry);
+                (slot < TRIED ? tried : untried).add(entry);
             }
         });
         List<Entry> from = tried.isEmpty() || (!untried.isEmpty() && random.nextBoolean()) ? untried : tried;
@@ -118,7 +118,7 @@ public final class AddressBook {
             return null;
         }
         Entry entry = from.get(random.nextInt(from.size()));
-        entry.dueNs = nowNs + (AGAIN_NS << Math.min(entry.failures, DOUBLINGS_MAX));
+        entry.dueNs = nowNs + (RETRY_NS << Math.min(entry.failures, DOUBLINGS_MAX));
         entry.failures += online ? 1 : 0;
         return entry.address;
     }
@@ -126,8 +126,8 @@ public final class AddressBook {
     /** Returns the tried addresses. */
     public List<Address> tried() {
         List<Address> found = new ArrayList<>();
-        places.forEach((place, entry) -> {
-            if (place < TRIED) {
+        slots.forEach((slot, entry) -> {
+            if (slot < TRIED) {
                 found.add(entry.address);
             }
         });
@@ -136,11 +136,11 @@ public final class AddressBook {
 
     /** Returns the number of addresses in both tables. */
     public int size() {
-        return places.size();
+        return slots.size();
     }
 
-    private int placeOf(Endpoint at) {
-        for (Map.Entry<Integer, Entry> each : places.entrySet()) {
+    private int slotOf(Endpoint at) {
+        for (Map.Entry<Integer, Entry> each : slots.entrySet()) {
             if (each.getValue().address.at().equals(at)) {
                 return each.getKey();
             }
@@ -149,7 +149,7 @@ public final class AddressBook {
     }
 
     /** Returns the slot of an address. The host selects one of the few slots that the network can reach. */
-    private int place(long network, int reach, Endpoint at, int table) {
+    private int slotFor(long network, int reach, Endpoint at, int table) {
         return hash(table, network, hash(reach, network, host(at)) % reach) % table;
     }
 
@@ -168,7 +168,7 @@ public final class AddressBook {
      */
     private static long network(Endpoint at) {
         IpAddress ip = at.ip();
-        return isNear(ip) ? host(at) : ip.v4() ? ip.low() >>> 16 : ip.high() >>> 32 << 32;
+        return isLocal(ip) ? host(at) : ip.v4() ? ip.low() >>> 16 : ip.high() >>> 32 << 32;
     }
 
     /**
@@ -177,10 +177,10 @@ public final class AddressBook {
      */
     private static long host(Endpoint at) {
         IpAddress ip = at.ip();
-        return isNear(ip) ? ip.low() << 16 | at.port() : ip.v4() ? ip.low() : ip.high();
+        return isLocal(ip) ? ip.low() << 16 | at.port() : ip.v4() ? ip.low() : ip.high();
     }
 
-    private static boolean isNear(IpAddress ip) {
+    private static boolean isLocal(IpAddress ip) {
         return ip.isLoopback() || ip.isPrivate();
     }
 }

@@ -17,9 +17,9 @@ public final class KnownPeer {
      * The idle heartbeat period in sixteenths of the normal one: 25 s for a heartbeat of 15 s. Some routers drop a NAT
      * mapping after 30 s.
      */
-    private static final int CALM_SIXTEENTHS = 27;
+    private static final int IDLE_SIXTEENTHS = 27;
 
-    private static final Bytes UNTOLD = Bytes.of((byte) 0);
+    private static final Bytes NO_FILTER = Bytes.of((byte) 0);
 
     /** The path on which a peer is reached. */
     public enum State {
@@ -41,7 +41,7 @@ public final class KnownPeer {
      * to both.
      */
     @Nullable
-    public Endpoint elsewhere;
+    public Endpoint newEndpoint;
 
     public State state = State.KNOWN;
     public int natBits;
@@ -53,18 +53,18 @@ public final class KnownPeer {
     public Bytes proxyId;
 
     /** The time at which a datagram last arrived from the peer, or {@link Long#MIN_VALUE} if none has. */
-    public long heardNs = Long.MIN_VALUE;
+    public long lastReceivedNs = Long.MIN_VALUE;
 
     public long sentNs = Long.MIN_VALUE;
     /**
      * The time at which the peer last echoed an unpredictable value from {@link #endpoint}. All other traffic may be
      * spoofed.
      */
-    public long provenNs = Long.MIN_VALUE;
+    public long validatedNs = Long.MIN_VALUE;
     /** The time at which the peer became {@link State#DIRECT}. */
     public long directNs;
     /** The time at which the peer was last sent a heartbeat. */
-    public long beatNs = Long.MIN_VALUE;
+    public long lastHeartbeatNs = Long.MIN_VALUE;
     /** The time of the peer's last plain ping. The next field is the heartbeat interval derived from those pings. */
     public long plainPingNs = Long.MIN_VALUE;
 
@@ -77,10 +77,10 @@ public final class KnownPeer {
      * The number of packets sent since the peer was last heard. The next two fields hold when it was heard and when the
      * count last grew, which starts the response timeout.
      */
-    public int unheard;
+    public int sentSinceHeard;
 
     public long unheardFromNs = Long.MIN_VALUE;
-    public long wordAskedNs = Long.MIN_VALUE;
+    public long responseRequestedNs = Long.MIN_VALUE;
 
     /** The RTT of the last heartbeat, or 0 while it is unknown. */
     public long roundTripNs;
@@ -101,7 +101,7 @@ public final class KnownPeer {
     public long token;
 
     /** The level of the peer's identity proof. The next field counts the proof requests since it connected. */
-    public Proof proof = Proof.NONE;
+    public IdentityProof proof = IdentityProof.NONE;
 
     public int proofsAsked;
 
@@ -109,16 +109,16 @@ public final class KnownPeer {
     public boolean choosesFeeders;
 
     /** The time until which the peer is not selected as a feeder, because it failed as one. */
-    public long shunnedUntilNs = Long.MIN_VALUE;
+    public long feederBackoffUntilNs = Long.MIN_VALUE;
 
     /** Whether the peer last reported that it has few connections. */
-    public boolean lonely;
+    public boolean hasFewConnections;
 
     /** The number of consecutive unanswered heartbeats. */
     public int unanswered;
 
     /** The peer's last Bloom filter of groups ({@link GroupBloomFilter}), which is unset if it sends no filter. */
-    public Bytes groupMarks = UNTOLD;
+    public Bytes groupFilter = NO_FILTER;
 
     /** The peer's network, or null if it is not directly connected or has a loopback or private address. */
     PeerTable.@Nullable Network network;
@@ -138,7 +138,7 @@ public final class KnownPeer {
     }
 
     /** Returns whether the peer supports notes. */
-    public boolean takesNotes() {
+    public boolean supportsNotes() {
         return token != 0;
     }
 
@@ -147,7 +147,7 @@ public final class KnownPeer {
     }
 
     public boolean heardSince(long ns) {
-        return heardNs != Long.MIN_VALUE && heardNs >= ns;
+        return lastReceivedNs != Long.MIN_VALUE && lastReceivedNs >= ns;
     }
 
     /**
@@ -167,12 +167,12 @@ public final class KnownPeer {
      * mappings allow. One exchange refreshes both directions, so the two peers alternate, because each must revalidate
      * its address periodically.
      */
-    public long period(long usualNs, boolean calm, Bytes selfId) {
-        if (!calm) {
+    public long period(long usualNs, boolean idle, Bytes selfId) {
+        if (!idle) {
             return heartbeatNs == 0 ? usualNs : heartbeatNs;
         }
-        int turn = provenNs < heardNs ? 0 : selfId.compareTo(id) < 0 ? 2 : 3;
-        return usualNs * (CALM_SIXTEENTHS + turn) / 16;
+        int turn = validatedNs < lastReceivedNs ? 0 : selfId.compareTo(id) < 0 ? 2 : 3;
+        return usualNs * (IDLE_SIXTEENTHS + turn) / 16;
     }
 
     /** Returns an immutable list of the groups in which the peer has been seen, oldest first. */
@@ -187,9 +187,9 @@ public final class KnownPeer {
 
     /** Records that the peer was seen in a group, and returns whether the group is new. */
     boolean seenIn(GroupId group, long nowNs) {
-        int place = groups.indexOf(group);
-        if (place >= 0) {
-            seenInNs[place] = nowNs;
+        int index = groups.indexOf(group);
+        if (index >= 0) {
+            seenInNs[index] = nowNs;
             return false;
         }
         List<GroupId> more = new ArrayList<>(groups);
@@ -201,21 +201,21 @@ public final class KnownPeer {
     }
 
     /** Removes a group, and returns whether the peer was in it. */
-    boolean goneFrom(GroupId group) {
-        int place = groups.indexOf(group);
-        if (place >= 0) {
+    boolean removeGroup(GroupId group) {
+        int index = groups.indexOf(group);
+        if (index >= 0) {
             List<GroupId> fewer = new ArrayList<>(groups);
-            fewer.remove(place);
+            fewer.remove(index);
             groups = List.copyOf(fewer);
-            System.arraycopy(seenInNs, place + 1, seenInNs, place, groups.size() - place);
+            System.arraycopy(seenInNs, index + 1, seenInNs, index, groups.size() - index);
         }
-        return place >= 0;
+        return index >= 0;
     }
 
     /** Returns whether the peer has been seen in this group or its Bloom filter contains it. */
     public boolean isIn(GroupId group) {
         return groups.contains(group)
-                || (!groupMarks.isZero() && group.isComplete() && GroupBloomFilter.contains(groupMarks, group));
+                || (!groupFilter.isZero() && group.isComplete() && GroupBloomFilter.contains(groupFilter, group));
     }
 
     /** Returns whether the peer has been seen in any group with this cluster id or subcluster id. */

@@ -60,7 +60,7 @@ public final class PeerTable {
     private int inNetworks;
 
     /** The few networks that have reached their share of a full table. */
-    private final List<Network> crowds = new ArrayList<>();
+    private final List<Network> fullNetworks = new ArrayList<>();
     /** The number of directly connected peers that choose their feeders. */
     private int choosing;
 
@@ -142,7 +142,7 @@ public final class PeerTable {
         }
         KnownPeer found = null;
         for (KnownPeer peer : byId.values()) {
-            if (!peer.indexed && !peer.direct() && (found == null || peer.heardNs < found.heardNs)) {
+            if (!peer.indexed && !peer.direct() && (found == null || peer.lastReceivedNs < found.lastReceivedNs)) {
                 found = peer;
             }
         }
@@ -157,17 +157,17 @@ public final class PeerTable {
      * @param spared the peers that must not be evicted
      */
     @Nullable
-    public KnownPeer crowding(IpAddress newcomer, Predicate<KnownPeer> spared) {
-        if (crowds.isEmpty()) {
+    public KnownPeer evictionCandidate(IpAddress newcomer, Predicate<KnownPeer> spared) {
+        if (fullNetworks.isEmpty()) {
             return null;
         }
         Network own = networks.get(newcomer.prefix());
-        Network crowd =
-                crowds.contains(own) ? own : Collections.max(crowds, Comparator.comparingInt(each -> each.peers));
-        return longestKnown(peer -> peer.network == crowd && !spared.test(peer));
+        Network fullNetwork =
+                fullNetworks.contains(own) ? own : Collections.max(fullNetworks, Comparator.comparingInt(each -> each.peers));
+        return longestKnown(peer -> peer.network == fullNetwork && !spared.test(peer));
     }
 
-    private int crowdSize() {
+    private int networkLimit() {
         return Math.max(2, max / NETWORK_SHARE);
     }
 
@@ -184,7 +184,7 @@ public final class PeerTable {
 
     /** Changes a peer's endpoint and socket. */
     public void move(KnownPeer peer, Endpoint endpoint, int socket) {
-        takeOut(byEndpoint, peer.endpoint, peer);
+        removeFrom(byEndpoint, peer.endpoint, peer);
         leaveNetwork(peer);
         peer.endpoint = endpoint;
         peer.socket = socket;
@@ -204,8 +204,8 @@ public final class PeerTable {
         }
         if (before) {
             choosesFeeders(peer, false);
-            takeOut(direct, peer);
-            takeOut(indexed, peer);
+            removeFrom(direct, peer);
+            removeFrom(indexed, peer);
             leaveNetwork(peer);
         } else {
             // The peer is validated at this endpoint, so it replaces any other peer known there.
@@ -225,7 +225,7 @@ public final class PeerTable {
     }
 
     /** Returns whether any directly connected peer relies on random forwarding instead of feeders. */
-    public boolean anyUnchoosing() {
+    public boolean anyWithoutFeeders() {
         return choosing < direct.size();
     }
 
@@ -236,7 +236,7 @@ public final class PeerTable {
             if (value && peer.direct()) {
                 indexed.add(peer);
             } else {
-                takeOut(indexed, peer);
+                removeFrom(indexed, peer);
             }
         }
     }
@@ -253,8 +253,8 @@ public final class PeerTable {
                 network = new Network(ip.prefix());
                 networks.put(network.prefix, network);
             }
-            if (++network.peers == crowdSize()) {
-                crowds.add(network);
+            if (++network.peers == networkLimit()) {
+                fullNetworks.add(network);
             }
             inNetworks++;
             peer.network = network;
@@ -265,8 +265,8 @@ public final class PeerTable {
         Network network = peer.network;
         peer.network = null;
         inNetworks -= network == null ? 0 : 1;
-        if (network != null && network.peers == crowdSize()) {
-            crowds.remove(network);
+        if (network != null && network.peers == networkLimit()) {
+            fullNetworks.remove(network);
         }
         if (network != null && --network.peers == 0) {
             networks.remove(network.prefix);
@@ -283,16 +283,16 @@ public final class PeerTable {
         if (peer.seenIn(known.group(), nowNs)) {
             known.peers().add(peer);
             if (peer.groups().size() > GROUPS_MAX) {
-                goneFrom(peer, peer.groups().getFirst());
+                removeFromGroup(peer, peer.groups().getFirst());
             }
         }
     }
 
     /** Records that a peer has left a group. */
-    public void goneFrom(KnownPeer peer, GroupId group) {
+    public void removeFromGroup(KnownPeer peer, GroupId group) {
         Members known = members.get(group);
-        if (peer.goneFrom(group) && known != null) {
-            takeOut(known.peers(), peer);
+        if (peer.removeGroup(group) && known != null) {
+            removeFrom(known.peers(), peer);
             if (known.peers().isEmpty()) {
                 members.remove(group);
             }
@@ -307,19 +307,19 @@ public final class PeerTable {
 
     public void remove(KnownPeer peer) {
         state(peer, KnownPeer.State.KNOWN);
-        peer.groups().forEach(group -> goneFrom(peer, group));
-        takeOut(byId, peer.id, peer);
-        takeOut(byEndpoint, peer.endpoint, peer);
+        peer.groups().forEach(group -> removeFromGroup(peer, group));
+        removeFrom(byId, peer.id, peer);
+        removeFrom(byEndpoint, peer.endpoint, peer);
     }
 
-    private static <K> void takeOut(ShrinkingMap<K, KnownPeer> table, K key, KnownPeer peer) {
+    private static <K> void removeFrom(ShrinkingMap<K, KnownPeer> table, K key, KnownPeer peer) {
         if (table.get(key) == peer) {
             table.remove(key);
             table.shrink();
         }
     }
 
-    private static void takeOut(List<KnownPeer> list, KnownPeer peer) {
+    private static void removeFrom(List<KnownPeer> list, KnownPeer peer) {
         int at = list.indexOf(peer);
         if (at >= 0) {
             KnownPeer last = list.removeLast();
@@ -373,16 +373,16 @@ public final class PeerTable {
      */
     public List<KnownPeer> draw(int count, RandomGenerator random, Predicate<KnownPeer> wanted) {
         List<KnownPeer> drawn = new ArrayList<>(count + 1);
-        boolean apart = count == 0;
-        for (int i = 0; i < Math.min(direct.size(), TRIES_MAX) && (drawn.size() < count || !apart); i++) {
+        boolean drawnByNetwork = count == 0;
+        for (int i = 0; i < Math.min(direct.size(), TRIES_MAX) && (drawn.size() < count || !drawnByNetwork); i++) {
             Collections.swap(direct, i, i + random.nextInt(direct.size() - i));
             KnownPeer peer = direct.get(i);
             if (!wanted.test(peer)) {
                 continue;
             }
             Network network = peer.network;
-            if (!apart && (network == null || network.peers == 1 || random.nextInt(network.peers) == 0)) {
-                apart = true;
+            if (!drawnByNetwork && (network == null || network.peers == 1 || random.nextInt(network.peers) == 0)) {
+                drawnByNetwork = true;
                 drawn.addFirst(peer);
             } else if (drawn.size() < count) {
                 drawn.add(peer);

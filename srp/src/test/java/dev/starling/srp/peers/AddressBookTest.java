@@ -28,11 +28,11 @@ class AddressBookTest {
     @Test
     void one_network_fills_at_most_an_eighth_of_the_new_table_whatever_it_tells_of() {
         for (int i = 0; i < 5000; i++) {
-            book.heard(address(i, 1), address(7, i).at());
+            book.addNew(address(i, 1), address(7, i).at());
         }
-        assertThat(book.size()).isBetween(AddressBook.NEW_A_SOURCE / 2, AddressBook.NEW_A_SOURCE);
+        assertThat(book.size()).isBetween(AddressBook.NEW_PER_SOURCE / 2, AddressBook.NEW_PER_SOURCE);
         for (int i = 0; i < 5000; i++) {
-            book.heard(address(i, 2), address(i, 3).at());
+            book.addNew(address(i, 2), address(i, 3).at());
         }
         assertThat(book.size()).as("many networks").isEqualTo(AddressBook.NEW);
     }
@@ -40,23 +40,23 @@ class AddressBookTest {
     @Test
     void one_network_fills_at_most_an_eighth_of_the_tried_table_and_one_host_one_place() {
         for (int port = 1024; port < 2000; port++) {
-            book.answered(address(7, 1, port));
+            book.markTried(address(7, 1, port));
         }
         assertThat(book.tried()).hasSize(1);
         for (int host = 0; host < 5000; host++) {
-            book.answered(address(7, host));
+            book.markTried(address(7, host));
         }
-        assertThat(book.tried()).hasSizeBetween(AddressBook.TRIED_A_NETWORK / 2, AddressBook.TRIED_A_NETWORK);
+        assertThat(book.tried()).hasSizeBetween(AddressBook.TRIED_PER_NETWORK / 2, AddressBook.TRIED_PER_NETWORK);
     }
 
     @Test
     void what_is_only_heard_of_is_not_tried_and_is_kept_once() {
         for (int source = 0; source < 100; source++) {
-            book.heard(address(1, 1), address(source, 2).at());
+            book.addNew(address(1, 1), address(source, 2).at());
         }
         assertThat(book.size()).isEqualTo(1);
         assertThat(book.tried()).isEmpty();
-        book.answered(address(1, 1));
+        book.markTried(address(1, 1));
         assertThat(book.size()).isEqualTo(1);
         assertThat(book.tried()).containsExactly(address(1, 1));
     }
@@ -65,25 +65,25 @@ class AddressBookTest {
     void a_tried_address_keeps_its_place_until_it_has_failed_three_times_while_others_answered_us() {
         Address holder = address(1, 1, 9000);
         Address rival = address(1, 1, 9001);
-        book.answered(holder);
+        book.markTried(holder);
         long now = 0;
         for (int i = 0; i < 10; i++) {
             now += 60 * MINUTE;
             assertThat(book.draw(random, any -> true, /* online= */ false, now)).isEqualTo(holder);
         }
         for (int failures = 0; failures < AddressBook.FAILURES_MAX; failures++) {
-            book.answered(rival);
+            book.markTried(rival);
             assertThat(book.tried()).containsExactly(holder);
             now += 60 * MINUTE;
             assertThat(book.draw(random, any -> true, /* online= */ true, now)).isEqualTo(holder);
         }
-        book.answered(rival);
+        book.markTried(rival);
         assertThat(book.tried()).containsExactly(rival);
     }
 
     @Test
     void an_address_that_does_not_answer_is_asked_ever_more_rarely_down_to_once_in_16_minutes() {
-        book.heard(address(1, 1), address(2, 2).at());
+        book.addNew(address(1, 1), address(2, 2).at());
         List<Integer> minutes = new ArrayList<>();
         for (int minute = 0; minute < 50; minute++) {
             if (book.draw(random, any -> true, /* online= */ true, minute * MINUTE) != null) {
@@ -96,9 +96,9 @@ class AddressBookTest {
     @Test
     void one_tried_address_is_drawn_as_often_as_a_table_full_of_new_ones() {
         Address tried = address(1, 1);
-        book.answered(tried);
+        book.markTried(tried);
         for (int i = 2; i < 2000; i++) {
-            book.heard(address(i, 1), address(i, 2).at());
+            book.addNew(address(i, 1), address(i, 2).at());
         }
         int drawn = 0;
         for (int i = 0; i < 1000; i++) {
@@ -111,8 +111,8 @@ class AddressBookTest {
     void places_depend_on_the_secret() {
         AddressBook other = new AddressBook(new byte[] {2});
         for (int i = 0; i < 1000; i++) {
-            book.answered(address(i, 1));
-            other.answered(address(i, 1));
+            book.markTried(address(i, 1));
+            other.markTried(address(i, 1));
         }
         assertThat(book.tried()).hasSize(AddressBook.TRIED).isNotEqualTo(other.tried());
     }

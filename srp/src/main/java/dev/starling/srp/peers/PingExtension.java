@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param seen in a PONG, the IPv4 address from which the PING came; otherwise 0
  * @param own in a PONG, the sender's public address if it is known; otherwise 0
  */
-public record Greeting(int flags, long token, int seen, int own) {
+public record PingExtension(int flags, long token, int seen, int own) {
     /** The sender chooses its feeders and wants no randomly forwarded packets. */
     public static final int CHOOSES_FEEDERS = 1;
 
@@ -52,15 +52,15 @@ public record Greeting(int flags, long token, int seen, int own) {
      * Decodes the field, or returns null if it holds no extension. Additional bytes are reserved for later versions and
      * are ignored.
      */
-    public static @Nullable Greeting decode(Bytes field) {
+    public static @Nullable PingExtension decode(Bytes field) {
         if (field.length() < PING_BYTES || field.at(0) != VERSION) {
             return null;
         }
         ByteBuffer in = ByteBuffer.wrap(field.shared()).position(PING_BYTES);
         int flags = field.at(1) & 0xff;
         return field.length() < PONG_BYTES
-                ? new Greeting(flags, 0, 0, 0)
-                : new Greeting(flags, in.getLong(), in.getInt(), in.getInt());
+                ? new PingExtension(flags, 0, 0, 0)
+                : new PingExtension(flags, in.getLong(), in.getInt(), in.getInt());
     }
 
     /** Encodes the field for a PONG. */
@@ -99,18 +99,18 @@ public record Greeting(int flags, long token, int seen, int own) {
     }
 
     /** Returns the signature with which a PONG that carries this field proves its sender's id. */
-    public Bytes sign(Identity identity, Bytes askerId, String pingId) {
-        return Bytes.wrap(identity.sign(signed(askerId, pingId)));
+    public Bytes sign(Identity identity, Bytes requesterId, String pingId) {
+        return Bytes.wrap(identity.sign(signed(requesterId, pingId)));
     }
 
     /** Returns whether the key hashes to the id and has signed this field in response to the given ping. */
-    public boolean isSigned(Bytes id, Bytes key, Bytes signature, Bytes askerId, String pingId) {
+    public boolean isSigned(Bytes id, Bytes key, Bytes signature, Bytes requesterId, String pingId) {
         return id.equals(Bytes.wrap(Hashes.sha256(key.shared())))
-                && Ed25519.verify(key.shared(), signed(askerId, pingId), signature.shared());
+                && Ed25519.verify(key.shared(), signed(requesterId, pingId), signature.shared());
     }
 
-    private byte[] signed(Bytes askerId, String pingId) {
-        return Bytes.concat(Bytes.wrap(PURPOSE), askerId, encode(), Bytes.utf8(pingId))
+    private byte[] signed(Bytes requesterId, String pingId) {
+        return Bytes.concat(Bytes.wrap(PURPOSE), requesterId, encode(), Bytes.utf8(pingId))
                 .shared();
     }
 
@@ -122,13 +122,13 @@ public record Greeting(int flags, long token, int seen, int own) {
      * @param from the source address of the PONG
      * @param self this peer's public address, as far as it is known
      */
-    public boolean isPlaced(IpAddress from, IpAddress self) {
+    public boolean isAddressBound(IpAddress from, IpAddress self) {
         return (own != 0 && own == bits(from))
                 || (seen != 0 && seen == bits(self))
-                || (isNear(from) && isNear(IpAddress.ofIpv4(seen)));
+                || (isLocal(from) && isLocal(IpAddress.ofIpv4(seen)));
     }
 
-    private static boolean isNear(IpAddress ip) {
+    private static boolean isLocal(IpAddress ip) {
         return ip.isLoopback() || ip.isPrivate();
     }
 }

@@ -14,10 +14,10 @@ import java.util.random.RandomGenerator;
  * peer whose cache differs becomes a neighbour. A peer with few neighbours and no bootstrap peer connects to any
  * address that responds.
  */
-public final class Scouts {
+public final class AddressProber {
     private static final long SECOND = 1_000_000_000L;
-    private static final long LOOK_NS = 60 * SECOND;
-    private static final long STRANDED_NS = 2 * SECOND;
+    private static final long PROBE_INTERVAL_NS = 60 * SECOND;
+    private static final long ISOLATED_INTERVAL_NS = 2 * SECOND;
 
     /**
      * The maximum number of neighbours gained this way within {@link #FOUND_NS}. While packets are flowing, caches
@@ -31,19 +31,19 @@ public final class Scouts {
     private record Found(Endpoint at, long atNs) {}
 
     /** The services that the prober needs from its peer. */
-    public interface Surroundings {
+    public interface Environment {
         long now();
 
         RandomGenerator random();
 
         /** Returns whether there are few neighbours and no connected bootstrap peer that would introduce more. */
-        boolean isStranded();
+        boolean isIsolated();
 
         /** Returns whether no new packet has arrived for a while. */
         boolean isQuiet();
 
         /** Sends a reachability probe without connecting. */
-        void look(Endpoint at);
+        void probe(Endpoint at);
 
         /**
          * Requests a connection.
@@ -55,44 +55,44 @@ public final class Scouts {
 
     private final AddressBook book;
     private final PeerTable peers;
-    private final Surroundings around;
+    private final Environment environment;
     private final long periodNs;
     /** The peers that were connected because their caches differ. */
     private final List<Found> found = new ArrayList<>(0);
 
-    private long lookNs = Long.MIN_VALUE;
-    private long strandedNs;
+    private long nextProbeNs = Long.MIN_VALUE;
+    private long nextIsolatedProbeNs;
 
     /**
      * Creates a prober.
      *
      * @param tickNs the tick length; a longer tick, chosen to reduce idle traffic, also makes probes rarer
      */
-    public Scouts(AddressBook book, PeerTable peers, Surroundings around, long tickNs) {
-        periodNs = Math.max(LOOK_NS, 2 * tickNs);
+    public AddressProber(AddressBook book, PeerTable peers, Environment environment, long tickNs) {
+        periodNs = Math.max(PROBE_INTERVAL_NS, 2 * tickNs);
         this.book = book;
         this.peers = peers;
-        this.around = around;
+        this.environment = environment;
     }
 
     /** Sends a probe if one is due. It should be called about once per second. */
     public void tick() {
-        long now = around.now();
-        if (lookNs == Long.MIN_VALUE) {
+        long now = environment.now();
+        if (nextProbeNs == Long.MIN_VALUE) {
             // Give the configured and remembered peers time to respond first.
-            strandedNs = now + STRANDED_NS;
-            lookNs = now + LOOK_NS;
+            nextIsolatedProbeNs = now + ISOLATED_INTERVAL_NS;
+            nextProbeNs = now + PROBE_INTERVAL_NS;
         }
-        boolean stranded = now >= strandedNs && around.isStranded();
-        if (!stranded && now < lookNs) {
+        boolean isolated = now >= nextIsolatedProbeNs && environment.isIsolated();
+        if (!isolated && now < nextProbeNs) {
             return;
         }
-        strandedNs = now + STRANDED_NS;
-        lookNs = now + periodNs;
+        nextIsolatedProbeNs = now + ISOLATED_INTERVAL_NS;
+        nextProbeNs = now + periodNs;
         Address address =
-                book.draw(around.random(), each -> !isConnected(each.at()), peers.anyDirect(any -> true), now);
+                book.draw(environment.random(), each -> !isConnected(each.at()), peers.anyDirect(any -> true), now);
         if (address != null) {
-            around.look(address.at());
+            environment.probe(address.at());
         }
     }
 
@@ -103,21 +103,21 @@ public final class Scouts {
 
     /** Handles the response to a probe, and connects if that is useful. */
     public void answered(Bytes id, Endpoint at, boolean sameCache) {
-        book.answered(new Address(id, at));
+        book.markTried(new Address(id, at));
         found.removeIf(each -> !isConnected(each.at()));
         if (isConnected(at)) {
             return;
         }
-        long lately = found.stream()
-                .filter(each -> around.now() - each.atNs() < FOUND_NS)
+        long recent = found.stream()
+                .filter(each -> environment.now() - each.atNs() < FOUND_NS)
                 .count();
-        boolean quiet = around.isQuiet();
-        if (around.isStranded()) {
-            around.connect(at, /* needy= */ true);
-        } else if (!sameCache && lately < (quiet ? FOUND_MAX : FOUND_WHILE_BUSY_MAX)) {
+        boolean quiet = environment.isQuiet();
+        if (environment.isIsolated()) {
+            environment.connect(at, /* needy= */ true);
+        } else if (!sameCache && recent < (quiet ? FOUND_MAX : FOUND_WHILE_BUSY_MAX)) {
             // Full caches differ permanently, so claim the slots reserved for poorly connected peers only a few times.
-            around.connect(at, quiet && found.size() < FOUND_MAX);
-            found.add(new Found(at, around.now()));
+            environment.connect(at, quiet && found.size() < FOUND_MAX);
+            found.add(new Found(at, environment.now()));
         }
     }
 }

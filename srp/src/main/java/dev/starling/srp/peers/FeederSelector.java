@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
  * fails again. Under churn all three feeders may disappear between two packets, which leaves nothing to watch. So for a
  * while after one has disappeared, the others are asked to confirm whenever they are silent.
  */
-public final class Feeds {
+public final class FeederSelector {
     private static final long MS = 1_000_000L;
-    private static final long ASK_AGAIN_NS = 500 * MS;
-    private static final int ASKS_MAX = 3;
+    private static final long RETRY_NS = 500 * MS;
+    private static final int REQUESTS_MAX = 3;
     private static final long WATCH_NS = 900 * MS;
     private static final int STRIKES_MAX = 2;
     /**
@@ -40,12 +40,12 @@ public final class Feeds {
     private static final long USELESS_NS = 60_000 * MS;
 
     private static final long UNSTEADY_NS = 10_000 * MS;
-    private static final long GUEST_NS = 600_000 * MS;
+    private static final long EXTRA_FEEDER_NS = 600_000 * MS;
     private static final int FED_MAX = 64;
     private static final int FED_BY_INDEXED_MAX = 2048;
 
     /** The services that feeder selection needs from its peer. */
-    public interface Surroundings {
+    public interface Environment {
         long now();
 
         RandomGenerator random();
@@ -54,23 +54,23 @@ public final class Feeds {
         boolean alive(KnownPeer peer);
 
         /** Asks a peer to start or stop being a feeder of this peer. */
-        void ask(KnownPeer peer, boolean feeder);
+        void requestFeed(KnownPeer peer, boolean feeder);
 
         /** Reports how many feeders failed to deliver a watched packet. */
         void watched(int missing);
 
         /** Reports a feeder that replaces a lost one and may hold packets that were missed in the meantime. */
-        void steppedIn(KnownPeer peer);
+        void replacementConfirmed(KnownPeer peer);
     }
 
     private static final class Feeder {
         final KnownPeer peer;
         boolean agreed;
         boolean everAgreed;
-        int asks;
-        long againNs;
+        int requests;
+        long retryNs;
         /** Whether the watched packet is expected from this feeder and has not arrived. */
-        boolean owes;
+        boolean expected;
 
         int strikes;
 
@@ -80,7 +80,7 @@ public final class Feeds {
     }
 
     private final PeerTable peers;
-    private final Surroundings around;
+    private final Environment environment;
     private final int wanted;
     private final boolean indexed;
     private final List<Feeder> feeders = new ArrayList<>(0);
@@ -89,9 +89,9 @@ public final class Feeds {
      * An additional feeder that delivered a packet before the regular ones. It may be the only link to another part of
      * the network.
      */
-    private @Nullable KnownPeer guest;
+    private @Nullable KnownPeer extraFeeder;
 
-    private long guestUntilNs;
+    private long extraFeederUntilNs;
     private long unsteadyUntilNs = Long.MIN_VALUE;
     private @Nullable Bytes watched;
     private long watchedUntilNs = Env.NEVER;
@@ -104,9 +104,9 @@ public final class Feeds {
      *     forwarding
      * @param indexed whether this peer is indexed, in which case it also selects as many indexed feeders
      */
-    public Feeds(PeerTable peers, Surroundings around, int wanted, boolean indexed) {
+    public FeederSelector(PeerTable peers, Environment environment, int wanted, boolean indexed) {
         this.peers = peers;
-        this.around = around;
+        this.environment = environment;
         this.wanted = wanted;
         this.indexed = indexed;
     }
@@ -132,7 +132,7 @@ public final class Feeds {
     }
 
     public boolean isFeeder(KnownPeer peer) {
-        return peer == guest || find(peer) != null;
+        return peer == extraFeeder || find(peer) != null;
     }
 
     private @Nullable Feeder find(@Nullable KnownPeer peer) {
@@ -148,8 +148,8 @@ public final class Feeds {
     public void agreed(KnownPeer peer) {
         Feeder feeder = find(peer);
         if (feeder != null && !feeder.agreed) {
-            if (!feeder.everAgreed && around.now() < unsteadyUntilNs) {
-                around.steppedIn(peer);
+            if (!feeder.everAgreed && environment.now() < unsteadyUntilNs) {
+                environment.replacementConfirmed(peer);
             }
             feeder.agreed = true;
             feeder.everAgreed = true;
@@ -158,7 +158,7 @@ public final class Feeds {
     }
 
     /** Returns whether enough independent feeders deliver each packet that a missing copy indicates a problem. */
-    public boolean areEnough() {
+    public boolean hasEnoughFeeders() {
         int independent = 0;
         for (Feeder feeder : feeders) {
             independent += feeder.agreed && !fed.contains(feeder.peer) ? 1 : 0;
@@ -171,9 +171,9 @@ public final class Feeds {
      * from the start, with equal weight for each network.
      */
     public void connected(KnownPeer peer) {
-        if (chooses() && !peer.indexed && fits(peer) && count(false) >= wanted) {
-            int crowd = peer.network == null ? 1 : peer.network.peers;
-            if (around.random().nextInt(Math.max(1, peers.networksOfNeighbours()) * crowd) < wanted) {
+        if (chooses() && !peer.indexed && isCandidate(peer) && count(false) >= wanted) {
+            int peersInNetwork = peer.network == null ? 1 : peer.network.peers;
+            if (environment.random().nextInt(Math.max(1, peers.networksOfNeighbours()) * peersInNetwork) < wanted) {
                 add(peer);
             }
         }
@@ -181,15 +181,15 @@ public final class Feeds {
     }
 
     public void disconnected(KnownPeer peer) {
-        guest = guest == peer ? null : guest;
+        extraFeeder = extraFeeder == peer ? null : extraFeeder;
         fed.remove(peer);
         if (feeders.remove(find(peer))) {
-            nextNs = around.now();
+            nextNs = environment.now();
         }
     }
 
-    private boolean fits(KnownPeer peer) {
-        return peer.choosesFeeders && around.alive(peer) && peer.shunnedUntilNs <= around.now() && !isFeeder(peer);
+    private boolean isCandidate(KnownPeer peer) {
+        return peer.choosesFeeders && environment.alive(peer) && peer.feederBackoffUntilNs <= environment.now() && !isFeeder(peer);
     }
 
     private int count(boolean ofIndexed) {
@@ -205,20 +205,20 @@ public final class Feeds {
         if (!chooses()) {
             return;
         }
-        if (around.now() >= guestUntilNs) {
-            endVisit();
+        if (environment.now() >= extraFeederUntilNs) {
+            dismissExtraFeeder();
         }
-        if (around.now() < unsteadyUntilNs) {
-            askSilent(feeder -> true);
+        if (environment.now() < unsteadyUntilNs) {
+            reconfirmSilent(feeder -> true);
         }
         List<KnownPeer> more;
         while (count(false) < wanted
-                && !(more = peers.draw(1, around.random(), peer -> !peer.indexed && fits(peer))).isEmpty()) {
+                && !(more = peers.draw(1, environment.random(), peer -> !peer.indexed && isCandidate(peer))).isEmpty()) {
             add(more.getFirst());
         }
         int ofIndexed = (indexed ? wanted : wanted - count(false)) - count(true);
         if (ofIndexed > 0) {
-            peers.drawIndexed(ofIndexed, around.random(), this::fits).forEach(this::add);
+            peers.drawIndexed(ofIndexed, environment.random(), this::isCandidate).forEach(this::add);
         }
         List<Feeder> agreed = new ArrayList<>(feeders);
         agreed.removeIf(feeder -> !feeder.agreed || (indexed && feeder.peer.indexed));
@@ -227,7 +227,7 @@ public final class Feeds {
             Feeder spare = agreed.stream()
                     .filter(feeder -> feeder.peer.indexed)
                     .findFirst()
-                    .orElseGet(() -> agreed.get(around.random().nextInt(agreed.size() - 1)));
+                    .orElseGet(() -> agreed.get(environment.random().nextInt(agreed.size() - 1)));
             agreed.remove(spare);
             dismiss(spare, 0);
         }
@@ -236,75 +236,75 @@ public final class Feeds {
     private void add(KnownPeer peer) {
         Feeder feeder = new Feeder(peer);
         feeders.add(feeder);
-        ask(feeder);
+        requestFeed(feeder);
     }
 
-    private void ask(Feeder feeder) {
-        feeder.asks++;
-        feeder.againNs = around.now() + Math.max(ASK_AGAIN_NS, feeder.peer.roundTripNs);
-        nextNs = Math.min(nextNs, feeder.againNs);
-        around.ask(feeder.peer, true);
+    private void requestFeed(Feeder feeder) {
+        feeder.requests++;
+        feeder.retryNs = environment.now() + Math.max(RETRY_NS, feeder.peer.roundTripNs);
+        nextNs = Math.min(nextNs, feeder.retryNs);
+        environment.requestFeed(feeder.peer, true);
     }
 
-    private void askSilent(Predicate<Feeder> wanted) {
+    private void reconfirmSilent(Predicate<Feeder> wanted) {
         for (Feeder feeder : feeders) {
-            if (feeder.agreed && wanted.test(feeder) && !feeder.peer.heardSince(around.now() - 2 * WATCH_NS)) {
-                askAnew(feeder);
+            if (feeder.agreed && wanted.test(feeder) && !feeder.peer.heardSince(environment.now() - 2 * WATCH_NS)) {
+                reconfirm(feeder);
             }
         }
     }
 
-    private void askAnew(Feeder feeder) {
+    private void reconfirm(Feeder feeder) {
         feeder.agreed = false;
-        feeder.asks = 0;
-        ask(feeder);
+        feeder.requests = 0;
+        requestFeed(feeder);
     }
 
     private void dismiss(Feeder feeder, long forNs) {
         feeders.remove(feeder);
-        feeder.peer.shunnedUntilNs = around.now() + forNs;
-        around.ask(feeder.peer, false);
+        feeder.peer.feederBackoffUntilNs = environment.now() + forNs;
+        environment.requestFeed(feeder.peer, false);
     }
 
     /**
      * Makes a peer that delivered a packet missed by the feeders an additional feeder. It does not replace a regular
      * one, because any peer can be first with junk.
      */
-    public void helped(KnownPeer peer) {
-        if (chooses() && !peer.indexed && fits(peer) && around.now() - peer.directNs >= SILENT_NS) {
-            endVisit();
-            guest = peer;
-            guestUntilNs = around.now() + GUEST_NS;
-            around.ask(peer, true);
+    public void onRepairedBy(KnownPeer peer) {
+        if (chooses() && !peer.indexed && isCandidate(peer) && environment.now() - peer.directNs >= SILENT_NS) {
+            dismissExtraFeeder();
+            extraFeeder = peer;
+            extraFeederUntilNs = environment.now() + EXTRA_FEEDER_NS;
+            environment.requestFeed(peer, true);
         }
     }
 
-    private void endVisit() {
-        KnownPeer leaving = guest;
-        guest = null;
+    private void dismissExtraFeeder() {
+        KnownPeer leaving = extraFeeder;
+        extraFeeder = null;
         if (leaving != null) {
-            around.ask(leaving, false);
+            environment.requestFeed(leaving, false);
         }
     }
 
     /** Handles the first copy of a multicast packet, and starts to watch it if no packet is being watched. */
-    public void fresh(Bytes packetId, @Nullable KnownPeer from) {
+    public void onFirstCopy(Bytes packetId, @Nullable KnownPeer from) {
         if (watched == null && !feeders.isEmpty()) {
             watched = packetId;
-            watchedUntilNs = around.now() + WATCH_NS;
+            watchedUntilNs = environment.now() + WATCH_NS;
             for (Feeder feeder : feeders) {
                 // A feeder that this peer also feeds may get the packet from here, and would not send it back.
-                feeder.owes = feeder.agreed && !fed.contains(feeder.peer);
+                feeder.expected = feeder.agreed && !fed.contains(feeder.peer);
             }
         }
-        again(packetId, from);
+        onCopy(packetId, from);
     }
 
     /** Handles any copy of a packet, and credits the feeder that sent it. */
-    public void again(Bytes packetId, @Nullable KnownPeer from) {
+    public void onCopy(Bytes packetId, @Nullable KnownPeer from) {
         Feeder feeder = Objects.equals(packetId, watched) ? find(from) : null;
         if (feeder != null) {
-            feeder.owes = false;
+            feeder.expected = false;
             feeder.strikes = 0;
         }
     }
@@ -314,9 +314,9 @@ public final class Feeds {
     }
 
     public void tick() {
-        long now = around.now();
+        long now = environment.now();
         if (now >= watchedUntilNs) {
-            judge();
+            evaluateWatch();
         }
         if (now < nextNs) {
             return;
@@ -326,10 +326,10 @@ public final class Feeds {
             if (feeder.agreed) {
                 continue;
             }
-            if (now < feeder.againNs) {
-                nextNs = Math.min(nextNs, feeder.againNs);
-            } else if (feeder.asks < ASKS_MAX) {
-                ask(feeder);
+            if (now < feeder.retryNs) {
+                nextNs = Math.min(nextNs, feeder.retryNs);
+            } else if (feeder.requests < REQUESTS_MAX) {
+                requestFeed(feeder);
             } else {
                 // A peer that never confirmed may simply be refusing, and may be drawn repeatedly, so it does not
                 // indicate churn.
@@ -342,27 +342,27 @@ public final class Feeds {
         choose();
     }
 
-    private void judge() {
+    private void evaluateWatch() {
         watched = null;
         watchedUntilNs = Env.NEVER;
         int missing = 0;
         for (Feeder feeder : List.copyOf(feeders)) {
-            if (!feeder.owes) {
+            if (!feeder.expected) {
                 continue;
             }
-            feeder.owes = false;
+            feeder.expected = false;
             missing++;
-            if (++feeder.strikes >= STRIKES_MAX && peers.anyDirect(this::fits)) {
+            if (++feeder.strikes >= STRIKES_MAX && peers.anyDirect(this::isCandidate)) {
                 dismiss(feeder, USELESS_NS);
             } else {
-                askAnew(feeder);
+                reconfirm(feeder);
             }
         }
-        if (missing > 0 || !areEnough()) {
+        if (missing > 0 || !hasEnoughFeeders()) {
             // Feeders that this peer also feeds are not expected to deliver the packet, but they may be gone too.
-            askSilent(feeder -> fed.contains(feeder.peer));
+            reconfirmSilent(feeder -> fed.contains(feeder.peer));
             choose();
         }
-        around.watched(missing);
+        environment.watched(missing);
     }
 }
