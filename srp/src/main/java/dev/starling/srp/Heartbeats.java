@@ -8,7 +8,7 @@ import dev.starling.srp.body.SrpBody;
 import dev.starling.srp.group.GroupBloomFilter;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.peers.AddressMigrations;
-import dev.starling.srp.sending.Paces;
+import dev.starling.srp.sending.CongestionControllers;
 import dev.starling.srp.sending.SendClass;
 import java.util.List;
 
@@ -145,7 +145,7 @@ final class Heartbeats {
 
     /** Sends the pings that measure busy paths (§20). They do not count as heartbeats if they go unanswered. */
     void measure() {
-        for (Paces.Due due; (due = context.congestion.nextPing(context.now())) != null; ) {
+        for (CongestionControllers.DuePing due; (due = context.congestion.nextPing(context.now())) != null; ) {
             KnownPeer peer = context.peers.at(due.to());
             if (peer == null || !peer.direct()) {
                 continue;

@@ -13,8 +13,8 @@ import dev.starling.srp.peers.PingExtension;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.peers.AddressMigrations;
 import dev.starling.srp.peers.IdentityProof;
-import dev.starling.srp.sending.NamedAddresses;
-import dev.starling.srp.sending.Pace;
+import dev.starling.srp.sending.DestinationFilter;
+import dev.starling.srp.sending.CongestionController;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.tables.ExpiringMap;
 import java.util.Objects;
@@ -55,7 +55,7 @@ final class PingHandler {
      *
      * @param mark the congestion controller's mark if the ping measures the path, otherwise null
      */
-    private record PendingPing(Endpoint to, int socket, Purpose purpose, long atNs, Pace.@Nullable Mark mark) {
+    private record PendingPing(Endpoint to, int socket, Purpose purpose, long atNs, CongestionController.@Nullable Mark mark) {
         boolean bootstrap() {
             return purpose == Purpose.BOOTSTRAP;
         }
@@ -177,7 +177,7 @@ final class PingHandler {
     }
 
     /** Registers an outgoing ping that measures the path, and returns the ping id to send. */
-    String expectPong(KnownPeer peer, Pace.Mark mark) {
+    String expectPong(KnownPeer peer, CongestionController.Mark mark) {
         return expectPong(new PendingPing(peer.endpoint, peer.socket, Purpose.USUAL, context.now(), mark));
     }
 
@@ -315,7 +315,7 @@ final class PingHandler {
     }
 
     private boolean mayProbe(int port) {
-        if (NamedAddresses.dialable(port)) {
+        if (DestinationFilter.dialable(port)) {
             return true;
         }
         context.reject(SrpRejection.BAD_ADDRESS, "probe port " + port);
@@ -377,12 +377,12 @@ final class PingHandler {
                 listener.refused(pong.responderPeerId());
                 return;
             }
-            Pace.Mark mark = ping.mark();
+            CongestionController.Mark mark = ping.mark();
             if (mark != null) {
                 long count = SrpContext.isFromStarling(packet)
-                        ? PingExtension.countOf(packet.usr1()).orElse(Pace.UNCOUNTED)
-                        : Pace.UNCOUNTED;
-                context.queue.answered(from, mark, count, context.now());
+                        ? PingExtension.countOf(packet.usr1()).orElse(CongestionController.UNCOUNTED)
+                        : CongestionController.UNCOUNTED;
+                context.queue.onPong(from, mark, count, context.now());
             }
             if (ping.socket() == SrpMachine.MAIN && isElsewhere(pong)) {
                 listener.observedAddressChanged();

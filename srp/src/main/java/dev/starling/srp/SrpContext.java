@@ -11,12 +11,12 @@ import dev.starling.srp.cache.RecentEvictions;
 import dev.starling.srp.cache.PacketCache;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.peers.PeerTable;
-import dev.starling.srp.sending.AddressBudget;
-import dev.starling.srp.sending.Departures;
-import dev.starling.srp.sending.NamedAddresses;
-import dev.starling.srp.sending.Paces;
-import dev.starling.srp.sending.ReceiveRates;
-import dev.starling.srp.sending.ReferenceQuota;
+import dev.starling.srp.sending.AmplificationLimiter;
+import dev.starling.srp.sending.PendingStreamSends;
+import dev.starling.srp.sending.DestinationFilter;
+import dev.starling.srp.sending.CongestionControllers;
+import dev.starling.srp.sending.ReceiveRateLimiter;
+import dev.starling.srp.sending.ReferencePeerQuota;
 import dev.starling.srp.sending.SeenPackets;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.srp.sending.SendQueue;
@@ -56,12 +56,12 @@ final class SrpContext {
     final PeerTable peers;
     final PacketCache<SrpPacket> cache;
     final SeenPackets seenPackets;
-    final Paces congestion;
+    final CongestionControllers congestion;
     final SendQueue queue;
-    final Departures pendingStreams = new Departures();
-    final AddressBudget budget;
-    final ReceiveRates rates;
-    private final ReferenceQuota referenceQuota;
+    final PendingStreamSends pendingStreams = new PendingStreamSends();
+    final AmplificationLimiter budget;
+    final ReceiveRateLimiter rates;
+    private final ReferencePeerQuota referenceQuota;
     final RecentEvictions evictions = new RecentEvictions();
     final ComposedMessageIds composed = new ComposedMessageIds();
     final JoinedGroups groups = new JoinedGroups();
@@ -96,11 +96,11 @@ final class SrpContext {
         peers = new PeerTable(limits.peers());
         cache = cache(limits);
         seenPackets = new SeenPackets(limits.gateEntries());
-        congestion = new Paces(this::roundTripNs, limits.peers());
+        congestion = new CongestionControllers(this::roundTripNs, limits.peers());
         queue = new SendQueue(queueLimits(limits), congestion);
         budget = budget(this.config);
         rates = rates(limits);
-        referenceQuota = new ReferenceQuota(limits.peers());
+        referenceQuota = new ReferencePeerQuota(limits.peers());
     }
 
     static PacketCache<SrpPacket> cache(SrpConfig.Limits limits) {
@@ -124,16 +124,16 @@ final class SrpContext {
         return peer == null ? 0 : peer.roundTripNs;
     }
 
-    static ReceiveRates rates(SrpConfig.Limits limits) {
-        return new ReceiveRates(
-                new ReceiveRates.Rate(limits.receivePerSecond(), limits.receiveBurst()),
-                new ReceiveRates.Rate(limits.controlPerSecond(), limits.controlBurst()),
+    static ReceiveRateLimiter rates(SrpConfig.Limits limits) {
+        return new ReceiveRateLimiter(
+                new ReceiveRateLimiter.Rate(limits.receivePerSecond(), limits.receiveBurst()),
+                new ReceiveRateLimiter.Rate(limits.controlPerSecond(), limits.controlBurst()),
                 limits.peers());
     }
 
-    static AddressBudget budget(SrpConfig config) {
+    static AmplificationLimiter budget(SrpConfig config) {
         SrpConfig.Timers timers = config.timers();
-        return new AddressBudget(new AddressBudget.Limits(
+        return new AmplificationLimiter(new AmplificationLimiter.Limits(
                 config.limits().peers(),
                 config.limits().pool(),
                 config.limits().openers(),
@@ -192,7 +192,7 @@ final class SrpContext {
 
     private void sendNow(int socket, Endpoint to, byte[] data) {
         out(new DatagramOutput.Send<>(socket, to, data));
-        Long ended = pendingStreams.left(data);
+        Long ended = pendingStreams.onSent(data);
         if (ended != null) {
             emit(new SrpEvent.Sent(ended));
         }
@@ -244,7 +244,7 @@ final class SrpContext {
     }
 
     private void failDropped() {
-        for (long token : pendingStreams.dropped(hop -> queue.waiting(hop.endpoint, SendClass.STREAM) == 0)) {
+        for (long token : pendingStreams.removeDropped(hop -> queue.waiting(hop.endpoint, SendClass.STREAM) == 0)) {
             emit(new SrpEvent.Failed(token, "the message was dropped before it was completely sent"));
         }
     }
@@ -378,7 +378,7 @@ final class SrpContext {
     }
 
     private boolean answerable(Endpoint to) {
-        if (NamedAddresses.answerable(to, mainLocal) || budget.isTrusted(to)) {
+        if (DestinationFilter.answerable(to, mainLocal) || budget.isTrusted(to)) {
             return true;
         }
         reject(SrpRejection.BAD_ADDRESS, to.toString());
@@ -387,7 +387,7 @@ final class SrpContext {
 
     /** Returns whether an address that a peer has named may be contacted, and counts a rejection otherwise. */
     boolean dialable(Endpoint to, @Nullable Endpoint by) {
-        if (NamedAddresses.dialable(to, by, mainLocal, publicEndpoint)) {
+        if (DestinationFilter.dialable(to, by, mainLocal, publicEndpoint)) {
             return true;
         }
         reject(SrpRejection.BAD_ADDRESS, to.toString());

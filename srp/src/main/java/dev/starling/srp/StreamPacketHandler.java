@@ -65,7 +65,7 @@ final class StreamPacketHandler {
         int waiting = context.queue.waiting(hop.endpoint, SendClass.STREAM);
         // Queuing it would drop fragments of earlier messages, and then none of them would be complete.
         boolean behindOthers = waiting > 0 || (packets.size() > 1 && context.queue.waiting(SendClass.STREAM) > 0);
-        if (behindOthers && context.queue.room(hop.endpoint, SendClass.STREAM) < packets.size()) {
+        if (behindOthers && context.queue.remainingCapacity(hop.endpoint, SendClass.STREAM) < packets.size()) {
             context.reject(SrpRejection.QUEUE_FULL, "stream");
             context.emit(new SrpEvent.Failed(
                     command.token(),

@@ -6,7 +6,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.srp.body.PongBuilder;
-import dev.starling.srp.sending.AddressBudget;
+import dev.starling.srp.sending.AmplificationLimiter;
 import dev.starling.srp.summary.CacheSummary;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -180,7 +180,7 @@ final class AmplificationTest {
         lan.run(10 * SECOND);
         assertThat(attacker.datagramsTo(NAMED::equals)).isBetween(1L, 6L);
         assertThat(attacker.datagramsTo(to -> to.ip().equals(NAMED.ip())))
-                .isLessThanOrEqualTo(AddressBudget.PROBES_PER_ADDRESS + 60L);
+                .isLessThanOrEqualTo(AmplificationLimiter.PROBES_PER_ADDRESS + 60L);
     }
 
     @Test

@@ -5,7 +5,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.identity.Hashes;
 import dev.starling.srp.cache.PacketCache;
-import dev.starling.srp.sending.AddressBudget;
+import dev.starling.srp.sending.AmplificationLimiter;
 import dev.starling.srp.sending.SeenPackets;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.srp.sending.SendQueue;
@@ -44,7 +44,7 @@ final class StateFigures {
 
     private static void rates() {
         RateTable<Endpoint> table = RateTable.perSecond(1000, 2000, 4096);
-        AddressBudget budget = SrpContext.budget(SrpConfig.DEFAULT);
+        AmplificationLimiter budget = SrpContext.budget(SrpConfig.DEFAULT);
         Endpoint[] peers = new Endpoint[1000];
         for (int i = 0; i < peers.length; i++) {
             peers[i] = new Endpoint(IpAddress.ofIpv4(0x01000000 + i * 977), 9000);

@@ -26,9 +26,9 @@ public final class SeenPackets {
      */
     private static final long MIDDLE_NS = 1800 * SECOND;
 
-    private final ExpiringMap<Bytes, Boolean> shortly;
-    private final ExpiringMap<Bytes, Boolean> middling;
-    private final ExpiringMap<Bytes, Boolean> lasting;
+    private final ExpiringMap<Bytes, Boolean> shortLived;
+    private final ExpiringMap<Bytes, Boolean> mediumLived;
+    private final ExpiringMap<Bytes, Boolean> longLived;
     private final List<ExpiringMap<Bytes, Boolean>> parts;
     private long latestNs;
 
@@ -39,10 +39,10 @@ public final class SeenPackets {
      *     four eighths
      */
     public SeenPackets(int capacity) {
-        shortly = new ExpiringMap<>(capacity / 8);
-        middling = new ExpiringMap<>(capacity * 3 / 8);
-        lasting = new ExpiringMap<>(capacity / 2);
-        parts = List.of(middling, shortly, lasting);
+        shortLived = new ExpiringMap<>(capacity / 8);
+        mediumLived = new ExpiringMap<>(capacity * 3 / 8);
+        longLived = new ExpiringMap<>(capacity / 2);
+        parts = List.of(mediumLived, shortLived, longLived);
     }
 
     /** Returns whether the id has been seen, so that its packet should be dropped. */
@@ -63,7 +63,7 @@ public final class SeenPackets {
     public void remember(Bytes id, long untilNs) {
         long remainingNs = untilNs - latestNs;
         ExpiringMap<Bytes, Boolean> part =
-                remainingNs <= SHORT_NS ? shortly : remainingNs <= MIDDLE_NS ? middling : lasting;
+                remainingNs <= SHORT_NS ? shortLived : remainingNs <= MIDDLE_NS ? mediumLived : longLived;
         // Any time works as "now", because an expired entry ends earlier than the requested time.
         if (!part.extend(id, untilNs, Long.MIN_VALUE)) {
             part.put(id, Boolean.TRUE, untilNs);
@@ -80,7 +80,7 @@ public final class SeenPackets {
 
     /** Returns the time at which the next id expires, or {@link dev.starling.core.Env#NEVER}. */
     long nextExpiryNs() {
-        return Math.min(shortly.nextExpiryNs(), Math.min(middling.nextExpiryNs(), lasting.nextExpiryNs()));
+        return Math.min(shortLived.nextExpiryNs(), Math.min(mediumLived.nextExpiryNs(), longLived.nextExpiryNs()));
     }
 
     /**
@@ -88,6 +88,6 @@ public final class SeenPackets {
      * partition.
      */
     int size() {
-        return shortly.size() + middling.size() + lasting.size();
+        return shortLived.size() + mediumLived.size() + longLived.size();
     }
 }

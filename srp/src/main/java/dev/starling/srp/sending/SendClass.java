@@ -30,7 +30,7 @@ public enum SendClass {
     static final int COUNT = ALL.length;
 
     /**
-     * Returns whether this class is subject to the {@link Pace} of its path. Packets that measure or maintain the path
+     * Returns whether this class is subject to the {@link CongestionController} of its path. Packets that measure or maintain the path
      * are not.
      */
     boolean isPaced() {

@@ -22,7 +22,7 @@ final class SendLane {
         int waiting;
 
         /** Whether a blocked destination is blocked by congestion control, which does not apply to control packets. */
-        boolean byPace;
+        boolean congestionLimited;
 
         Destination(Endpoint key, long order) {
             super(0, order);
@@ -71,12 +71,12 @@ final class SendLane {
     private final SendClass of;
     private final int index;
     /** The flows whose destinations may be sent to, in round-robin order. Hash codes do not affect that order. */
-    private final LinkedHashSet<Flow> turns = new LinkedHashSet<>(2);
+    private final LinkedHashSet<Flow> rotation = new LinkedHashSet<>(2);
 
     private @Nullable Item oldest;
     private @Nullable Item youngest;
     private int waiting;
-    private int passedOver;
+    private int skipped;
 
     SendLane(SendClass of) {
         this.of = of;
@@ -93,18 +93,18 @@ final class SendLane {
 
     /** Returns whether any destination may be sent to. */
     boolean ready() {
-        return !turns.isEmpty();
+        return !rotation.isEmpty();
     }
 
     /**
      * Returns how many datagrams of other classes have been sent while this class was ready, since it last sent one.
      */
-    int passedOver() {
-        return passedOver;
+    int skipped() {
+        return skipped;
     }
 
-    void countPassedOver() {
-        passedOver++;
+    void countSkipped() {
+        skipped++;
     }
 
     /** Appends a datagram. */
@@ -125,23 +125,23 @@ final class SendLane {
         flow.items.add(item);
         waiting++;
         destination.waiting++;
-        if (!destination.blocked() || (destination.byPace && !of.isPaced())) {
-            turns.add(flow);
+        if (!destination.blocked() || (destination.congestionLimited && !of.isPaced())) {
+            rotation.add(flow);
         }
     }
 
     /** Returns the next destination in round-robin order. */
     Destination first() {
-        return turns.getFirst().destination;
+        return rotation.getFirst().destination;
     }
 
     /** Removes the next datagram of the next destination, and moves that destination to the end of the rotation. */
     Item takeFirst() {
-        Flow flow = turns.removeFirst();
-        passedOver = 0;
+        Flow flow = rotation.removeFirst();
+        skipped = 0;
         Item item = take(flow);
         if (!flow.items.isEmpty()) {
-            turns.add(flow);
+            rotation.add(flow);
         }
         return item;
     }
@@ -156,7 +156,7 @@ final class SendLane {
         }
         take(flow);
         if (flow.items.isEmpty()) {
-            turns.remove(flow);
+            rotation.remove(flow);
         }
         return flow.destination;
     }
@@ -181,23 +181,23 @@ final class SendLane {
     /** Takes a destination that has exhausted its rate out of the rotation until it is resumed. */
     void suspend(Destination destination) {
         Flow flow = destination.flows[index];
-        if (flow != null && (of.isPaced() || !destination.byPace)) {
-            turns.remove(flow);
+        if (flow != null && (of.isPaced() || !destination.congestionLimited)) {
+            rotation.remove(flow);
         }
     }
 
     void resume(Destination destination) {
         Flow flow = destination.flows[index];
         if (flow != null && !flow.items.isEmpty()) {
-            turns.add(flow);
+            rotation.add(flow);
         }
     }
 
     void clear() {
-        turns.clear();
+        rotation.clear();
         oldest = null;
         youngest = null;
         waiting = 0;
-        passedOver = 0;
+        skipped = 0;
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The bounded queue of outgoing datagrams (docs/protocol/srp.md §11 and §20). It applies a total rate limit, a limit
  * per destination and congestion control, schedules by class, and serves the destinations of a class round-robin.
  *
- * <p>A higher class is sent first, but a class that has been skipped {@value #PASSED_OVER_MAX} times sends one
+ * <p>A higher class is sent first, but a class that has been skipped {@value #SKIPPED_MAX} times sends one
  * datagram, so no class starves. When the queue or one destination's share of it is full, the oldest datagram of the
  * lowest class is dropped, which may be the new one. Control packets are dropped only if nothing else is queued.
  *
@@ -30,7 +30,7 @@ public final class SendQueue {
     static final int BURST_PER_PEER = 64;
 
     /** The number of times that a class is skipped before it sends one datagram. */
-    static final int PASSED_OVER_MAX = 32;
+    static final int SKIPPED_MAX = 32;
 
     /**
      * The divisor that gives one destination's share of the queue. By default, the share holds all fragments of a 1 MiB
@@ -80,7 +80,7 @@ public final class SendQueue {
     private final TokenBucket openers;
     private final int openersTogether;
     private final RateTable<Endpoint> rates;
-    private final @Nullable Paces paces;
+    private final @Nullable CongestionControllers congestion;
     private final SendLane[] lanes = new SendLane[SendClass.COUNT];
     private final long[] dropped = new long[SendClass.COUNT];
     // This map is never iterated.
@@ -96,8 +96,8 @@ public final class SendQueue {
         this(limits, null);
     }
 
-    public SendQueue(Limits limits, @Nullable Paces paces) {
-        this.paces = paces;
+    public SendQueue(Limits limits, @Nullable CongestionControllers congestion) {
+        this.congestion = congestion;
         max = limits.waiting();
         destinationMax = Math.max(1, max / DESTINATION_SHARE);
         total = TokenBucket.perSecond(limits.perSecond(), BURST);
@@ -117,17 +117,17 @@ public final class SendQueue {
      * @return the datagram dropped because the queue was full, or null
      */
     @Nullable
-    public Loss send(Endpoint to, int socket, byte[] data, SendClass as, long nowNs, Sink sink) {
-        if (as != SendClass.OPENER && nothingBefore(to, nowNs) && total.has(1, nowNs) && takeTurn(to, as, nowNs)) {
+    public Loss send(Endpoint to, int socket, byte[] data, SendClass sendClass, long nowNs, Sink sink) {
+        if (sendClass != SendClass.OPENER && nothingBefore(to, nowNs) && total.has(1, nowNs) && tryAcquire(to, sendClass, nowNs)) {
             total.take(1, nowNs);
             sink.send(socket, to, data);
             return null;
         }
-        return enqueue(to, socket, data, as);
+        return enqueue(to, socket, data, sendClass);
     }
 
-    private boolean takeTurn(Endpoint to, SendClass as, long nowNs) {
-        return (paces == null || (rates.has(to, 1, nowNs) && paces.take(to, as, nowNs))) && rates.take(to, 1, nowNs);
+    private boolean tryAcquire(Endpoint to, SendClass sendClass, long nowNs) {
+        return (congestion == null || (rates.has(to, 1, nowNs) && congestion.take(to, sendClass, nowNs))) && rates.take(to, 1, nowNs);
     }
 
     private boolean nothingBefore(Endpoint to, long nowNs) {
@@ -154,7 +154,7 @@ public final class SendQueue {
      * Empties the queue regardless of the rates. It sends up to {@code maxPerDestination} datagrams per destination
      * and no port openers, and returns the number of message datagrams that it dropped.
      */
-    public int flush(int mostForOne, Sink sink) {
+    public int flush(int maxPerDestination, Sink sink) {
         resume(Env.NEVER);
         Map<Endpoint, Integer> sent = new HashMap<>();
         int left = 0;
@@ -162,8 +162,8 @@ public final class SendQueue {
             while (lane.ready()) {
                 Destination destination = lane.first();
                 Item item = lane.takeFirst();
-                gone(destination);
-                if (lane.of() != SendClass.OPENER && sent.merge(item.to, 1, Integer::sum) <= mostForOne) {
+                onDequeued(destination);
+                if (lane.of() != SendClass.OPENER && sent.merge(item.to, 1, Integer::sum) <= maxPerDestination) {
                     sink.send(item.socket, item.to, item.data);
                 } else if (lane.of().isPaced()) {
                     left++;
@@ -180,9 +180,9 @@ public final class SendQueue {
      * @return the datagram dropped because the queue was full, or null
      */
     @Nullable
-    public Loss enqueue(Endpoint to, int socket, byte[] data, SendClass as) {
+    public Loss enqueue(Endpoint to, int socket, byte[] data, SendClass sendClass) {
         // Port openers go to hundreds of ports of one address, which count as one destination.
-        Endpoint key = as == SendClass.OPENER ? new Endpoint(to.ip(), 0) : to;
+        Endpoint key = sendClass == SendClass.OPENER ? new Endpoint(to.ip(), 0) : to;
         Destination destination = destinations.get(key);
         boolean destinationFull = destination != null && destination.waiting >= destinationMax;
         Loss loss = null;
@@ -190,14 +190,14 @@ public final class SendQueue {
             Destination within = destinationFull ? destination : null;
             SendClass loser = lowest(within);
             loss = new Loss(loser, false);
-            if (loser.ordinal() < as.ordinal()) {
-                dropped[as.ordinal()]++;
-                return new Loss(as, true);
+            if (loser.ordinal() < sendClass.ordinal()) {
+                dropped[sendClass.ordinal()]++;
+                return new Loss(sendClass, true);
             }
             dropped[loser.ordinal()]++;
-            gone(lanes[loser.ordinal()].dropOldest(within));
+            onDequeued(lanes[loser.ordinal()].dropOldest(within));
         }
-        add(key, new Item(socket, to, data), as);
+        add(key, new Item(socket, to, data), sendClass);
         return loss;
     }
 
@@ -211,18 +211,18 @@ public final class SendQueue {
         throw new IllegalStateException("the queue is full but holds no datagram");
     }
 
-    private void add(Endpoint key, Item item, SendClass as) {
+    private void add(Endpoint key, Item item, SendClass sendClass) {
         Destination destination = destinations.get(key);
         if (destination == null) {
             destination = new Destination(key, order++);
             destinations.put(key, destination);
         }
-        lanes[as.ordinal()].add(destination, item);
+        lanes[sendClass.ordinal()].add(destination, item);
         waiting++;
     }
 
     /** Updates the accounting after a datagram for this destination has left the queue. */
-    private void gone(Destination destination) {
+    private void onDequeued(Destination destination) {
         waiting--;
         if (destination.waiting == 0) {
             destinations.remove(destination.key);
@@ -241,14 +241,14 @@ public final class SendQueue {
                 return;
             }
             Destination destination = lane.first();
-            if (takeTurn(destination.key, lane.of(), nowNs)) {
+            if (tryAcquire(destination.key, lane.of(), nowNs)) {
                 total.take(1, nowNs);
                 if (lane.of() == SendClass.OPENER) {
                     openers.take(1, nowNs);
                 }
                 Item item = lane.takeFirst();
-                gone(destination);
-                countPassedOver(lane);
+                onDequeued(destination);
+                countSkipped(lane);
                 sink.send(item.socket, item.to, item.data);
             } else {
                 suspend(destination, nowNs);
@@ -261,7 +261,7 @@ public final class SendQueue {
         SendLane first = null;
         for (SendLane lane : lanes) {
             if (lane.ready() && mayGo(lane, nowNs)) {
-                if (first != null && lane.passedOver() >= PASSED_OVER_MAX) {
+                if (first != null && lane.skipped() >= SKIPPED_MAX) {
                     return lane;
                 }
                 first = first == null ? lane : first;
@@ -274,10 +274,10 @@ public final class SendQueue {
         return lane.of() != SendClass.OPENER || openers.has(1, nowNs);
     }
 
-    private void countPassedOver(SendLane gone) {
-        for (int i = gone.of().ordinal() + 1; i < lanes.length; i++) {
+    private void countSkipped(SendLane sentLane) {
+        for (int i = sentLane.of().ordinal() + 1; i < lanes.length; i++) {
             if (lanes[i].ready()) {
-                lanes[i].countPassedOver();
+                lanes[i].countSkipped();
             }
         }
     }
@@ -286,28 +286,28 @@ public final class SendQueue {
         if (destination.blocked()) {
             blocked.remove(destination);
         }
-        destination.byPace = rates.has(destination.key, 1, nowNs);
+        destination.congestionLimited = rates.has(destination.key, 1, nowNs);
         for (SendLane lane : lanes) {
             lane.suspend(destination);
         }
         blocked.add(
                 destination,
-                paces != null && destination.byPace ? paces.nextNs(destination.key) : rates.nextNs(destination.key, 1));
+                congestion != null && destination.congestionLimited ? congestion.nextNs(destination.key) : rates.nextNs(destination.key, 1));
     }
 
-    /** Handles the pong of a ping that measures a path (see {@link Pace#answered}). */
-    public void answered(Endpoint from, Pace.Mark mark, long count, long nowNs) {
-        mark.of().answered(mark, count, nowNs);
+    /** Handles the pong of a ping that measures a path (see {@link CongestionController#lastPong}). */
+    public void onPong(Endpoint from, CongestionController.Mark mark, long count, long nowNs) {
+        mark.controller().onPong(mark, count, nowNs);
         Destination destination = destinations.get(from);
-        if (destination != null && destination.blocked() && destination.byPace) {
+        if (destination != null && destination.blocked() && destination.congestionLimited) {
             blocked.move(destination, nowNs);
         }
     }
 
     /** Drops the messages queued for an endpoint that no longer has a peer, and returns their number. */
     public int abandon(Endpoint to) {
-        if (paces != null) {
-            paces.forget(to);
+        if (congestion != null) {
+            congestion.remove(to);
         }
         Destination destination = destinations.get(to);
         if (destination == null) {
@@ -316,7 +316,7 @@ public final class SendQueue {
         int count = 0;
         for (SendLane lane : lanes) {
             while (lane.of().isPaced() && destination.waiting(lane.of().ordinal()) > 0) {
-                gone(lane.dropOldest(destination));
+                onDequeued(lane.dropOldest(destination));
                 count++;
             }
         }
@@ -352,7 +352,7 @@ public final class SendQueue {
     }
 
     /** Returns how many more datagrams for this endpoint can be queued before one is dropped. */
-    int room(Endpoint to) {
+    int remainingCapacity(Endpoint to) {
         Destination destination = destinations.get(to);
         int waitingThere = destination == null ? 0 : destination.waiting;
         return Math.max(0, Math.min(max - waiting, destinationMax - waitingThere));
@@ -362,12 +362,12 @@ public final class SendQueue {
      * Returns how many more datagrams of a class can be queued for this endpoint before one of that or a higher class
      * is dropped. Some capacity is reserved for control packets.
      */
-    public int room(Endpoint to, SendClass as) {
+    public int remainingCapacity(Endpoint to, SendClass sendClass) {
         int inAll = max;
-        for (int i = 0; i <= as.ordinal(); i++) {
+        for (int i = 0; i <= sendClass.ordinal(); i++) {
             inAll -= lanes[i].waiting();
         }
-        return Math.min(inAll, destinationMax - waiting(to, as)) - destinationMax / CONTROL_SHARE;
+        return Math.min(inAll, destinationMax - waiting(to, sendClass)) - destinationMax / CONTROL_SHARE;
     }
 
     /** Returns the number of queued datagrams. */
@@ -398,8 +398,8 @@ public final class SendQueue {
     /** Removes the state of idle endpoints. */
     public void expire(long nowNs) {
         rates.expire(nowNs);
-        if (paces != null) {
-            paces.expire(nowNs);
+        if (congestion != null) {
+            congestion.expire(nowNs);
         }
     }
 

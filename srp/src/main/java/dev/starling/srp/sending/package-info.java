@@ -8,7 +8,7 @@
  * </pre>
  *
  * <p>{@link dev.starling.srp.sending.SeenPackets} detects duplicates, and
- * {@link dev.starling.srp.sending.ReferenceQuota} tracks how many packets a reference peer still accepts.
+ * {@link dev.starling.srp.sending.ReferencePeerQuota} tracks how many packets a reference peer still accepts.
  */
 @NullMarked
 package dev.starling.srp.sending;

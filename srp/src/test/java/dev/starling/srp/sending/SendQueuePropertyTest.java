@@ -89,7 +89,7 @@ final class SendQueuePropertyTest {
                     : queue.enqueue(SendQueueTest.peer(peer), 0, data, as);
             if (loss != null && loss.of() == SendClass.CONTROL) {
                 lostControl++;
-                controlLostBeforeLower |= full && lower > 0 && queue.room(SendQueueTest.peer(peer)) > 0;
+                controlLostBeforeLower |= full && lower > 0 && queue.remainingCapacity(SendQueueTest.peer(peer)) > 0;
             }
         }
 

@@ -96,8 +96,8 @@ final class SendQueueTest {
         slow.enqueue(peer(200), 0, data(1), SendClass.SYNC);
         slow.enqueue(peer(201), 0, data(1), SendClass.SYNC);
         slow.drain(0, out);
-        assertThat(tags().indexOf(1)).isEqualTo(SendQueue.PASSED_OVER_MAX);
-        assertThat(tags().lastIndexOf(1)).isEqualTo(2 * SendQueue.PASSED_OVER_MAX + 1);
+        assertThat(tags().indexOf(1)).isEqualTo(SendQueue.SKIPPED_MAX);
+        assertThat(tags().lastIndexOf(1)).isEqualTo(2 * SendQueue.SKIPPED_MAX + 1);
     }
 
     @Test
@@ -127,9 +127,9 @@ final class SendQueueTest {
         for (int i = 0; i < 10; i++) {
             assertThat(small.enqueue(peer(1), 0, data(i), SendClass.PUBLISH)).isNull();
         }
-        assertThat(small.room(peer(1))).isZero();
-        assertThat(small.room(peer(2))).isEqualTo(9);
-        assertThat(small.room(peer(3))).isEqualTo(10);
+        assertThat(small.remainingCapacity(peer(1))).isZero();
+        assertThat(small.remainingCapacity(peer(2))).isEqualTo(9);
+        assertThat(small.remainingCapacity(peer(3))).isEqualTo(10);
         assertThat(small.enqueue(peer(1), 0, data(10), SendClass.PUBLISH))
                 .isEqualTo(new SendQueue.Loss(SendClass.PUBLISH, false));
         assertThat(small.enqueue(peer(1), 0, data(11), SendClass.SYNC))

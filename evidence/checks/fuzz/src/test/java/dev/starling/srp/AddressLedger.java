@@ -6,8 +6,8 @@ import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.srp.body.SrpBodies;
 import dev.starling.srp.body.SrpBody;
-import dev.starling.srp.sending.AddressBudget;
-import dev.starling.srp.sending.NamedAddresses;
+import dev.starling.srp.sending.AmplificationLimiter;
+import dev.starling.srp.sending.DestinationFilter;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -76,7 +76,7 @@ final class AddressLedger {
         assertThat(to.ip().isAny() || to.ip().isMulticastOrReserved())
                 .as("sent to %s", to)
                 .isFalse();
-        assertThat(NamedAddresses.dialable(to.port()) || heard.contains(to))
+        assertThat(DestinationFilter.dialable(to.port()) || heard.contains(to))
                 .as("sent to %s", to)
                 .isTrue();
         long out = bytesOut.merge(to.ip(), (long) data.length, Long::sum);
@@ -91,10 +91,10 @@ final class AddressLedger {
         if (named == null) {
             return 0;
         }
-        long pings = AddressBudget.PROBES_PER_ADDRESS + (nowNs - named) / 1_000_000_000L + 1;
+        long pings = AmplificationLimiter.PROBES_PER_ADDRESS + (nowNs - named) / 1_000_000_000L + 1;
         long bursts = 1 + (nowNs - named) / (2 * config.timers().introFallback());
         SrpConfig.Limits limits = config.limits();
-        return pings * AddressBudget.PROBE_BYTES_MAX
-                + bursts * (limits.openers() + (long) limits.pool() * AddressBudget.PROBE_BYTES_MAX);
+        return pings * AmplificationLimiter.PROBE_BYTES_MAX
+                + bursts * (limits.openers() + (long) limits.pool() * AmplificationLimiter.PROBE_BYTES_MAX);
     }
 }

@@ -7,7 +7,7 @@ import dev.starling.tables.RateTable;
  * Limits the PUBLISH and JOIN packets sent to each reference peer, which drops those beyond 1024 per minute of its
  * clock (docs/protocol/srp.md §11 M). All senders of such packets share one budget per peer.
  */
-public final class ReferenceQuota {
+public final class ReferencePeerQuota {
     /** The sustained rate. With a burst of {@value #BURST}, it allows at most 1020 packets in any minute. */
     private static final int PER_SECOND = 12;
 
@@ -20,7 +20,7 @@ public final class ReferenceQuota {
      *
      * @param peers the maximum number of peers to track
      */
-    public ReferenceQuota(int peers) {
+    public ReferencePeerQuota(int peers) {
         budgets = RateTable.perSecond(PER_SECOND, BURST, peers);
     }
 

@@ -9,22 +9,22 @@ import org.jspecify.annotations.Nullable;
  * Filters the destinations that other peers supply. A spoofed source or an address in a packet body must not make this
  * peer send to service ports, to broadcast or multicast addresses, or into networks that only this peer can reach.
  */
-public final class NamedAddresses {
+public final class DestinationFilter {
     private static final int PORT_MIN = 1024;
     /** The allowed ports below 1024, which peers use to pass restrictive firewalls: DNS, HTTP, NTP and QUIC. */
-    private static final Set<Integer> PORTS_OUT = Set.of(53, 80, 123, 443);
+    private static final Set<Integer> ALLOWED_LOW_PORTS = Set.of(53, 80, 123, 443);
 
-    private NamedAddresses() {}
+    private DestinationFilter() {}
 
     /**
      * Returns whether a port that a peer has named may be contacted. A datagram from any port is answered regardless.
      */
     public static boolean dialable(int port) {
-        return port >= PORT_MIN || PORTS_OUT.contains(port);
+        return port >= PORT_MIN || ALLOWED_LOW_PORTS.contains(port);
     }
 
     /**
-     * Returns whether a response may be sent to a datagram's claimed source. {@link AddressBudget} limits its volume.
+     * Returns whether a response may be sent to a datagram's claimed source. {@link AmplificationLimiter} limits its volume.
      *
      * @param local the local socket's address; a socket that is bound to a specific non-loopback address cannot receive
      *     from loopback
@@ -55,7 +55,7 @@ public final class NamedAddresses {
         if (ip.isLoopback()) {
             return local != null && local.ip().isLoopback();
         }
-        return !special(ip) || near(ip, by) || near(ip, local) || near(ip, seen);
+        return !special(ip) || sameNetwork(ip, by) || sameNetwork(ip, local) || sameNetwork(ip, seen);
     }
 
     /**
@@ -79,7 +79,7 @@ public final class NamedAddresses {
     }
 
     /** Returns whether two addresses share a /16, or a /64 for IPv6, which approximates the same site. */
-    private static boolean near(IpAddress ip, @Nullable Endpoint other) {
+    private static boolean sameNetwork(IpAddress ip, @Nullable Endpoint other) {
         if (other == null || ip.v4() != other.ip().v4()) {
             return false;
         }

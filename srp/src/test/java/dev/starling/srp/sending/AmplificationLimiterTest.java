@@ -9,16 +9,16 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-final class AddressBudgetTest {
+final class AmplificationLimiterTest {
     private static final long SECOND = 1_000_000_000L;
     private static final IpAddress VICTIM = IpAddress.parse("192.0.2.7");
     private static final Endpoint A = new Endpoint(VICTIM, 4000);
     private static final Endpoint A_OTHER_PORT = new Endpoint(VICTIM, 4001);
 
-    private static final AddressBudget.Limits LIMITS =
-            new AddressBudget.Limits(256, 256, 1024, 30 * SECOND, 120 * SECOND, 4096 * SECOND / 1000);
+    private static final AmplificationLimiter.Limits LIMITS =
+            new AmplificationLimiter.Limits(256, 256, 1024, 30 * SECOND, 120 * SECOND, 4096 * SECOND / 1000);
 
-    private final AddressBudget budget = new AddressBudget(LIMITS);
+    private final AmplificationLimiter budget = new AmplificationLimiter(LIMITS);
 
     @Test
     void nothing_is_sent_to_an_address_that_has_sent_nothing() {
@@ -59,8 +59,8 @@ final class AddressBudgetTest {
         for (int i = 0; i < 1000; i++) {
             budget.received(A, 1000, i);
         }
-        assertThat(budget.maySend(A, AddressBudget.CREDIT_MAX + 1, 1000)).isFalse();
-        assertThat(budget.maySend(A, AddressBudget.CREDIT_MAX, 1000)).isTrue();
+        assertThat(budget.maySend(A, AmplificationLimiter.CREDIT_MAX + 1, 1000)).isFalse();
+        assertThat(budget.maySend(A, AmplificationLimiter.CREDIT_MAX, 1000)).isTrue();
     }
 
     @Test
@@ -107,7 +107,7 @@ final class AddressBudgetTest {
         assertThat(budget.mayProbe(A, 257, 2 * SECOND)).isTrue();
         assertThat(budget.mayProbe(A, 257, 3 * SECOND)).isFalse();
         assertThat(budget.mayProbe(A, 257, 19 * SECOND)).isFalse();
-        for (int i = 0; i < AddressBudget.TRIES; i++) {
+        for (int i = 0; i < AmplificationLimiter.TRIES; i++) {
             assertThat(budget.mayProbe(A, 257, 63 * SECOND)).isTrue();
         }
         assertThat(budget.mayProbe(A, 257, 63 * SECOND)).isFalse();
@@ -115,8 +115,8 @@ final class AddressBudgetTest {
 
     @Test
     void a_probe_is_small() {
-        assertThat(budget.mayProbe(A, AddressBudget.PROBE_BYTES_MAX + 1, 0)).isFalse();
-        assertThat(budget.mayProbe(A, AddressBudget.PROBE_BYTES_MAX, 0)).isTrue();
+        assertThat(budget.mayProbe(A, AmplificationLimiter.PROBE_BYTES_MAX + 1, 0)).isFalse();
+        assertThat(budget.mayProbe(A, AmplificationLimiter.PROBE_BYTES_MAX, 0)).isTrue();
     }
 
     /** Attack row 17: a thousand peer ids that are all said to live at one address, on every port. */
@@ -127,12 +127,12 @@ final class AddressBudgetTest {
             Endpoint claimed = new Endpoint(VICTIM, 1024 + i % 1000);
             sent += budget.mayProbe(claimed, 257, i * SECOND / 1000) ? 1 : 0;
         }
-        assertThat(sent).isBetween(60, 60 + AddressBudget.PROBES_PER_ADDRESS);
+        assertThat(sent).isBetween(60, 60 + AmplificationLimiter.PROBES_PER_ADDRESS);
     }
 
     @Test
     void peers_of_one_machine_may_all_be_probed_unless_loopback_counts_as_public() {
-        AddressBudget strict = new AddressBudget(LIMITS, false);
+        AmplificationLimiter strict = new AmplificationLimiter(LIMITS, false);
         int sent = 0;
         int sentStrictly = 0;
         for (int port = 9000; port < 9100; port++) {
@@ -141,7 +141,7 @@ final class AddressBudgetTest {
             sentStrictly += strict.mayProbe(to, 257, 0) ? 1 : 0;
         }
         assertThat(sent).isEqualTo(100);
-        assertThat(sentStrictly).isEqualTo(AddressBudget.PROBES_PER_ADDRESS);
+        assertThat(sentStrictly).isEqualTo(AmplificationLimiter.PROBES_PER_ADDRESS);
     }
 
     @Test
@@ -193,7 +193,7 @@ final class AddressBudgetTest {
     void whatever_comes_no_unvalidated_address_gets_more_than_three_times_what_it_sent() {
         for (int seed = 0; seed < 20; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
-            AddressBudget flooded = new AddressBudget(LIMITS);
+            AmplificationLimiter flooded = new AmplificationLimiter(LIMITS);
             Map<IpAddress, Long> in = new LinkedHashMap<>();
             Map<IpAddress, Long> out = new LinkedHashMap<>();
             long now = 0;

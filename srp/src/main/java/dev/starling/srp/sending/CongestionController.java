@@ -6,7 +6,7 @@ package dev.starling.srp.sending;
  * datagrams received. One <em>window</em> of datagrams is sent per RTT, evenly paced. The window grows while it is
  * used, and shrinks on queuing delay or excessive loss.
  */
-public final class Pace {
+public final class CongestionController {
     /** The count of a peer that does not report received datagrams. */
     public static final long UNCOUNTED = -1;
 
@@ -21,9 +21,9 @@ public final class Pace {
      * The lower bound of the factor by which the window shrinks. The next constants are its upper bound and the divisor
      * for growth after slow start, which is at least one datagram per RTT.
      */
-    private static final double KEPT_MIN = 0.5;
+    private static final double DECREASE_MIN = 0.5;
 
-    private static final double KEPT_MAX = 0.8;
+    private static final double DECREASE_MAX = 0.8;
     private static final int GROWTH_SHARE = 16;
     private static final long ROUND_TRIP_UNKNOWN_NS = 200 * MS;
 
@@ -38,7 +38,7 @@ public final class Pace {
     private static final long SHORTEST_NS = 15_000 * MS;
 
     /** The time at the minimum window after which a remaining queuing delay is attributed to other causes. */
-    private static final long NOT_OURS_NS = 2000 * MS;
+    private static final long STANDING_QUEUE_NS = 2000 * MS;
 
     /**
      * The tolerated number of lost datagrams per {@link #LOST_OF}. Wireless links lose a few percent without being
@@ -55,12 +55,12 @@ public final class Pace {
     private static final int UNANSWERED_MANY = 2;
 
     /** The minimum number of datagrams between pings. Larger windows have four pings each. */
-    private static final int ASK_EVERY_MIN = 16;
+    private static final int PING_SPACING_MIN = 16;
 
-    private static final int ASKS_A_WINDOW = 4;
-    private static final long ASK_AGAIN_MAX_NS = 1000 * MS;
+    private static final int PINGS_PER_WINDOW = 4;
+    private static final long PING_RETRY_MAX_NS = 1000 * MS;
     /** The minimum RTT for sizing the window. On a shorter path, a ping would otherwise follow every few datagrams. */
-    private static final long NEAR_NS = 40 * MS;
+    private static final long RTT_FLOOR_NS = 40 * MS;
 
     /** The time for which a late timer may catch up in one burst. */
     private static final long SLACK_NS = 4 * MS;
@@ -68,10 +68,10 @@ public final class Pace {
     private static final int SLACK_DATAGRAMS = 4;
 
     /** The position of a ping in the datagram sequence of one controller. */
-    public record Mark(Pace of, long number, long sent, long atNs) {}
+    public record Mark(CongestionController controller, long number, long sent, long atNs) {}
 
     private double window = WINDOW_FIRST;
-    private boolean doubling = true;
+    private boolean slowStart = true;
 
     private long roundTripNs;
     private long latestRoundTripNs;
@@ -84,10 +84,10 @@ public final class Pace {
     private long dueNs;
     private boolean heldBack;
 
-    private Mark asked;
-    private Mark answered;
+    private Mark lastPing;
+    private Mark lastPong;
     private long received = UNCOUNTED;
-    private long judged;
+    private long sampled;
     private long lost;
     /** The number of datagrams sent when the window last shrank. Feedback about those does not shrink it again. */
     private long shrunkAt;
@@ -99,7 +99,7 @@ public final class Pace {
      *
      * @param knownNs the RTT of heartbeats, or 0 if it is unknown
      */
-    Pace(long knownNs, long nowNs) {
+    CongestionController(long knownNs, long nowNs) {
         roundTripNs = knownNs > 0 ? knownNs : ROUND_TRIP_UNKNOWN_NS;
         shortestNs = knownNs > 0 ? knownNs : Long.MAX_VALUE;
         shortestBeforeNs = shortestNs;
@@ -107,13 +107,13 @@ public final class Pace {
         pacedNs = nowNs;
         dueNs = nowNs;
         // The first ping is due immediately, to obtain the baseline of the peer's count.
-        answered = new Mark(this, 0, 0, nowNs);
-        asked = new Mark(this, 0, -WINDOW_MAX, nowNs);
+        lastPong = new Mark(this, 0, 0, nowNs);
+        lastPing = new Mark(this, 0, -WINDOW_MAX, nowNs);
     }
 
     /** Returns the time at which the next datagram may be sent. */
     long nextNs() {
-        boolean answersKeepUp = sent - answered.sent() < 2 * window + 2 * ASK_EVERY_MIN;
+        boolean answersKeepUp = sent - lastPong.sent() < 2 * window + 2 * PING_SPACING_MIN;
         return answersKeepUp ? Math.min(dueNs, pacedNs + SLOWEST_NS) : pacedNs + SLOWEST_NS;
     }
 
@@ -135,25 +135,25 @@ public final class Pace {
     }
 
     /** Returns whether a ping should follow the datagram that was just admitted. */
-    boolean wantsAnswer() {
+    boolean needsPing() {
         // A reference peer scans its whole cache for each pong, so ping it less often.
-        if (received == UNCOUNTED && answered.number() > 0 && pacedNs - asked.atNs() < SLOWEST_NS) {
+        if (received == UNCOUNTED && lastPong.number() > 0 && pacedNs - lastPing.atNs() < SLOWEST_NS) {
             return false;
         }
-        return sent - asked.sent() >= Math.max(ASK_EVERY_MIN, window / ASKS_A_WINDOW)
-                || (heldBack && pacedNs - asked.atNs() >= Math.clamp(roundTripNs, SLOWEST_NS, ASK_AGAIN_MAX_NS));
+        return sent - lastPing.sent() >= Math.max(PING_SPACING_MIN, window / PINGS_PER_WINDOW)
+                || (heldBack && pacedNs - lastPing.atNs() >= Math.clamp(roundTripNs, SLOWEST_NS, PING_RETRY_MAX_NS));
     }
 
     /** Records that a ping is being sent, and returns its mark. */
-    Mark ask(long nowNs) {
+    Mark onPingSent(long nowNs) {
         heldBack = false;
-        asked = new Mark(this, asked.number() + 1, sent, nowNs);
-        return asked;
+        lastPing = new Mark(this, lastPing.number() + 1, sent, nowNs);
+        return lastPing;
     }
 
     /** Returns the time at which the last ping was sent. */
-    long askedNs() {
-        return asked.atNs();
+    long lastPingNs() {
+        return lastPing.atNs();
     }
 
     /**
@@ -162,37 +162,37 @@ public final class Pace {
      * @param count the number of datagrams that the peer has received from this peer, modulo 2^32, or
      *     {@link #UNCOUNTED}
      */
-    void answered(Mark mark, long count, long nowNs) {
-        long datagrams = mark.sent() - answered.sent();
+    void onPong(Mark mark, long count, long nowNs) {
+        long datagrams = mark.sent() - lastPong.sent();
         if (datagrams <= 0) {
             // The pong is a duplicate or was overtaken by a later one.
             return;
         }
-        long tookNs = mark.atNs() - answered.atNs();
-        boolean used = datagrams * (double) Math.max(roundTripNs, NEAR_NS) >= window / 2 * tookNs;
-        long unanswered = mark.number() - answered.number() - 1;
-        answered = mark;
+        long tookNs = mark.atNs() - lastPong.atNs();
+        boolean used = datagrams * (double) Math.max(roundTripNs, RTT_FLOOR_NS) >= window / 2 * tookNs;
+        long unanswered = mark.number() - lastPong.number() - 1;
+        lastPong = mark;
         long queueNs = queueNs(nowNs - mark.atNs(), nowNs);
         double loss = loss(datagrams, count);
         if (queueNs <= QUEUE_MAX_NS || window > WINDOW_MIN) {
             yieldingNs = nowNs;
         }
-        doubling &= queueNs < QUEUE_BEGINS_NS;
+        slowStart &= queueNs < QUEUE_BEGINS_NS;
         if (mark.sent() <= shrunkAt) {
             lost = 0;
-            judged = 0;
-        } else if (nowNs - yieldingNs >= NOT_OURS_NS) {
+            sampled = 0;
+        } else if (nowNs - yieldingNs >= STANDING_QUEUE_NS) {
             // The path has become longer or other traffic fills it. In both cases, sending less does not reduce the
             // delay.
             shortestNs = latestRoundTripNs;
             shortestBeforeNs = latestRoundTripNs;
-            doubling = true;
+            slowStart = true;
         } else if (queueNs > QUEUE_MAX_NS) {
             shrink(1 - queueNs / (double) roundTripNs);
         } else if (loss > 0 || unanswered >= UNANSWERED_MANY) {
-            shrink(doubling ? KEPT_MIN : 1 - 2 * loss);
+            shrink(slowStart ? DECREASE_MIN : 1 - 2 * loss);
         } else if (used && unanswered == 0) {
-            double more = doubling ? datagrams : Math.max(1, window / GROWTH_SHARE) * Math.min(1, datagrams / window);
+            double more = slowStart ? datagrams : Math.max(1, window / GROWTH_SHARE) * Math.min(1, datagrams / window);
             window = Math.min(WINDOW_MAX, window + more);
         }
     }
@@ -225,19 +225,19 @@ public final class Pace {
         }
         // Datagrams that overtook a ping appear missing after it, so the earlier surplus offsets that loss.
         lost = Math.max(-LOST_MAX, lost + datagrams - arrived);
-        judged += datagrams;
-        boolean lossy = lost > LOST_MAX && lost * LOST_OF > LOST_MAX * judged;
-        double share = lossy ? lost / (double) judged : 0;
-        if (lossy || judged >= LOST_OF) {
+        sampled += datagrams;
+        boolean lossy = lost > LOST_MAX && lost * LOST_OF > LOST_MAX * sampled;
+        double lossRate = lossy ? lost / (double) sampled : 0;
+        if (lossy || sampled >= LOST_OF) {
             lost = Math.min(0, lost);
-            judged = 0;
+            sampled = 0;
         }
-        return share;
+        return lossRate;
     }
 
-    private void shrink(double kept) {
-        window = Math.max(WINDOW_MIN, window * Math.clamp(kept, KEPT_MIN, KEPT_MAX));
-        doubling = false;
+    private void shrink(double factor) {
+        window = Math.max(WINDOW_MIN, window * Math.clamp(factor, DECREASE_MIN, DECREASE_MAX));
+        slowStart = false;
         shrunkAt = sent;
     }
 }

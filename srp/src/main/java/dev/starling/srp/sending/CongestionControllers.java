@@ -10,24 +10,24 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link Pace} of each endpoint with heavy traffic. An endpoint that gets only a few messages needs no controller
+ * The {@link CongestionController} of each endpoint with heavy traffic. An endpoint that gets only a few messages needs no controller
  * and no pings.
  */
-public final class Paces {
+public final class CongestionControllers {
     /** The number of datagrams that may be sent in a burst before an endpoint gets a controller. */
-    static final int FEW = 16;
+    static final int INITIAL_BURST = 16;
 
     /** The time without a ping after which a controller is discarded as stale. */
     private static final long IDLE_NS = 5_000_000_000L;
 
     /** A ping that is due. */
-    public record Due(Endpoint to, Pace.Mark mark) {}
+    public record DuePing(Endpoint to, CongestionController.Mark mark) {}
 
     private final ToLongFunction<Endpoint> roundTripNs;
-    private final RateTable<Endpoint> few;
+    private final RateTable<Endpoint> initialBursts;
     // The iteration order does not matter. Each entry has had more than a few recent datagrams, so the total send rate
     // bounds the size.
-    private final Map<Endpoint, Pace> paces = new HashMap<>(0);
+    private final Map<Endpoint, CongestionController> controllers = new HashMap<>(0);
     private final SequencedSet<Endpoint> due = new LinkedHashSet<>(0);
 
     /**
@@ -35,26 +35,26 @@ public final class Paces {
      *
      * @param roundTripNs returns the heartbeat RTT of an endpoint, or 0 if it is unknown
      */
-    public Paces(ToLongFunction<Endpoint> roundTripNs, int endpoints) {
+    public CongestionControllers(ToLongFunction<Endpoint> roundTripNs, int endpoints) {
         this.roundTripNs = roundTripNs;
-        few = new RateTable<>(1, Pace.SLOWEST_NS, FEW, endpoints);
+        initialBursts = new RateTable<>(1, CongestionController.SLOWEST_NS, INITIAL_BURST, endpoints);
     }
 
     /** Returns whether a datagram of this class may be sent now, and counts it if so. */
-    boolean take(Endpoint to, SendClass as, long nowNs) {
-        Pace pace = paces.get(to);
-        if (pace == null) {
-            if (!as.isPaced() || few.take(to, 1, nowNs)) {
+    boolean take(Endpoint to, SendClass sendClass, long nowNs) {
+        CongestionController controller = controllers.get(to);
+        if (controller == null) {
+            if (!sendClass.isPaced() || initialBursts.take(to, 1, nowNs)) {
                 return true;
             }
-            pace = new Pace(roundTripNs.applyAsLong(to), nowNs);
-            paces.put(to, pace);
+            controller = new CongestionController(roundTripNs.applyAsLong(to), nowNs);
+            controllers.put(to, controller);
         }
-        if (as.isPaced() && !pace.take(nowNs)) {
+        if (sendClass.isPaced() && !controller.take(nowNs)) {
             return false;
         }
-        pace.sent();
-        if (as.isPaced() && pace.wantsAnswer()) {
+        controller.sent();
+        if (sendClass.isPaced() && controller.needsPing()) {
             due.add(to);
         }
         return true;
@@ -62,32 +62,32 @@ public final class Paces {
 
     /** Returns the time at which the next datagram may be sent to an endpoint for which one was refused. */
     long nextNs(Endpoint to) {
-        Pace pace = paces.get(to);
-        return pace == null ? 0 : pace.nextNs();
+        CongestionController controller = controllers.get(to);
+        return controller == null ? 0 : controller.nextNs();
     }
 
     /**
      * Returns the next due ping, which the caller must send immediately as a control packet, or null if no ping is due.
      */
-    public @Nullable Due nextPing(long nowNs) {
+    public @Nullable DuePing nextPing(long nowNs) {
         while (!due.isEmpty()) {
             Endpoint to = due.removeFirst();
-            Pace pace = paces.get(to);
-            if (pace != null) {
-                return new Due(to, pace.ask(nowNs));
+            CongestionController controller = controllers.get(to);
+            if (controller != null) {
+                return new DuePing(to, controller.onPingSent(nowNs));
             }
         }
         return null;
     }
 
-    void forget(Endpoint to) {
-        paces.remove(to);
+    void remove(Endpoint to) {
+        controllers.remove(to);
     }
 
     void expire(long nowNs) {
-        few.expire(nowNs);
-        if (!paces.isEmpty()) {
-            paces.values().removeIf(pace -> nowNs - pace.askedNs() >= IDLE_NS);
+        initialBursts.expire(nowNs);
+        if (!controllers.isEmpty()) {
+            controllers.values().removeIf(controller -> nowNs - controller.lastPingNs() >= IDLE_NS);
         }
     }
 }

@@ -30,7 +30,7 @@ import java.util.Set;
  * <p>A refused response may still be allowed as a probe: {@code maySend(…) || mayProbe(…)}. All tables are bounded and
  * evict the longest idle entry first.
  */
-public final class AddressBudget {
+public final class AmplificationLimiter {
     /** The ratio of bytes sent to bytes received, as RFC 9000 §8.1 allows. */
     static final int FACTOR = 3;
 
@@ -83,10 +83,10 @@ public final class AddressBudget {
      * @param pool the number of datagrams of up to {@value #PROBE_BYTES_MAX} bytes in a traversal
      * @param openers the number of one-byte datagrams in a traversal
      * @param tickNs the keep-alive period
-     * @param provenNs how long an address validation is valid
+     * @param validationNs how long an address validation is valid
      * @param traversalNs how long a traversal may send
      */
-    public record Limits(int peers, int pool, int openers, long tickNs, long provenNs, long traversalNs) {}
+    public record Limits(int peers, int pool, int openers, long tickNs, long validationNs, long traversalNs) {}
 
     private final Limits limits;
     private final boolean exemptLoopback;
@@ -104,7 +104,7 @@ public final class AddressBudget {
      * Creates a limiter for production use. It exempts loopback from the probe limit per IP address, because all peers
      * on one machine share that address.
      */
-    public AddressBudget(Limits limits) {
+    public AmplificationLimiter(Limits limits) {
         this(limits, true);
     }
 
@@ -113,7 +113,7 @@ public final class AddressBudget {
      *
      * @param exemptLoopback false to treat loopback addresses like any others, for attack tests
      */
-    public AddressBudget(Limits limits, boolean exemptLoopback) {
+    public AmplificationLimiter(Limits limits, boolean exemptLoopback) {
         this.limits = limits;
         this.exemptLoopback = exemptLoopback;
         int addresses = Math.max(ADDRESSES, 2 * limits.peers());
@@ -140,33 +140,33 @@ public final class AddressBudget {
      * port. Sending is then unlimited for the peer expiry time. Other traffic does not extend that time, because it may
      * be spoofed.
      */
-    public void validated(Endpoint who, long nowNs) {
+    public void validated(Endpoint endpoint, long nowNs) {
         latestNs = Math.max(latestNs, nowNs);
-        validated.put(who, Boolean.TRUE, nowNs + limits.provenNs());
+        validated.put(endpoint, Boolean.TRUE, nowNs + limits.validationNs());
     }
 
     /** Marks an endpoint that the user has configured as permanently validated. */
-    public void trusted(Endpoint who) {
-        trusted.remove(who);
-        trusted.add(who);
+    public void trusted(Endpoint endpoint) {
+        trusted.remove(endpoint);
+        trusted.add(endpoint);
         if (trusted.size() > TRUSTED_MAX) {
             trusted.remove(trusted.iterator().next());
         }
     }
 
     /** Returns whether the user has configured the endpoint. */
-    public boolean isTrusted(Endpoint who) {
-        return trusted.contains(who);
+    public boolean isTrusted(Endpoint endpoint) {
+        return trusted.contains(endpoint);
     }
 
     /** Returns whether the endpoint is validated, as of the latest time that this limiter has seen. */
-    public boolean isValidated(Endpoint who) {
-        return isValidated(who, latestNs);
+    public boolean isValidated(Endpoint endpoint) {
+        return isValidated(endpoint, latestNs);
     }
 
     /** Returns whether the endpoint is validated at the given time. */
-    public boolean isValidated(Endpoint who, long nowNs) {
-        return validated.contains(who, nowNs) || trusted.contains(who);
+    public boolean isValidated(Endpoint endpoint, long nowNs) {
+        return validated.contains(endpoint, nowNs) || trusted.contains(endpoint);
     }
 
     /** Returns whether a response of this size may be sent, and charges it if so. */

@@ -7,7 +7,7 @@ import dev.starling.tables.RateTable;
  * Limits the rate of datagrams accepted from each endpoint, separately for multicast packets (PUBLISH and JOIN) and for
  * all others (docs/protocol/srp.md §11).
  */
-public final class ReceiveRates {
+public final class ReceiveRateLimiter {
     private static final int ENDPOINTS_MAX = 32_768;
     private static final int CONNECTED_FACTOR = 4;
 
@@ -18,8 +18,8 @@ public final class ReceiveRates {
         }
     }
 
-    private final RateTable<Endpoint> spreadingOfStrangers;
-    private final RateTable<Endpoint> controlOfStrangers;
+    private final RateTable<Endpoint> spreadingOfUnconnected;
+    private final RateTable<Endpoint> controlOfUnconnected;
     private final RateTable<Endpoint> spreading;
     private final RateTable<Endpoint> control;
 
@@ -28,25 +28,25 @@ public final class ReceiveRates {
      *
      * @param peers the maximum number of known peers
      */
-    public ReceiveRates(Rate ofSpreading, Rate ofControl, int peers) {
+    public ReceiveRateLimiter(Rate ofSpreading, Rate ofControl, int peers) {
         int endpoints = Math.min(4 * peers, Math.max(ENDPOINTS_MAX, peers));
-        spreadingOfStrangers = ofSpreading.table(1, endpoints);
-        controlOfStrangers = ofControl.table(1, endpoints);
+        spreadingOfUnconnected = ofSpreading.table(1, endpoints);
+        controlOfUnconnected = ofControl.table(1, endpoints);
         spreading = ofSpreading.table(CONNECTED_FACTOR, endpoints);
         control = ofControl.table(CONNECTED_FACTOR, endpoints);
     }
 
     /** Returns whether a datagram is accepted, and counts it if so. */
     public boolean take(Endpoint from, boolean connected, boolean spreads, long nowNs) {
-        RateTable<Endpoint> ofStrangers = spreads ? spreadingOfStrangers : controlOfStrangers;
+        RateTable<Endpoint> ofUnconnected = spreads ? spreadingOfUnconnected : controlOfUnconnected;
         RateTable<Endpoint> ofConnected = spreads ? spreading : control;
-        return (connected ? ofConnected : ofStrangers).take(from, 1, nowNs);
+        return (connected ? ofConnected : ofUnconnected).take(from, 1, nowNs);
     }
 
     /** Removes the entries of endpoints whose allowance has fully recovered. */
     public void expire(long nowNs) {
-        spreadingOfStrangers.expire(nowNs);
-        controlOfStrangers.expire(nowNs);
+        spreadingOfUnconnected.expire(nowNs);
+        controlOfUnconnected.expire(nowNs);
         spreading.expire(nowNs);
         control.expire(nowNs);
     }
