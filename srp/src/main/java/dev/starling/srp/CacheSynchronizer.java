@@ -4,8 +4,8 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
-import dev.starling.srp.sketch.CatchUp;
-import dev.starling.srp.sketch.Note;
+import dev.starling.srp.sketch.CatchUpScheduler;
+import dev.starling.srp.sketch.SyncNote;
 import dev.starling.srp.summary.CacheSummary;
 import dev.starling.tables.ExpiringMap;
 import dev.starling.tables.TokenBucket;
@@ -100,7 +100,7 @@ final class CacheSynchronizer {
     private final ExpiringMap<Bytes, Boolean> askedOfReference = new ExpiringMap<>(ASKED_MAX);
 
     private int backoff = 1;
-    private final CatchUp catchUp = new CatchUp();
+    private final CatchUpScheduler catchUp = new CatchUpScheduler();
 
     /**
      * A peer that was deferred during catch-up. It is compared with when the source has finished or failed, to recover
@@ -303,7 +303,7 @@ final class CacheSynchronizer {
         }
     }
 
-    void onProbe(KnownPeer peer, Note.Probe probe) {
+    void onProbe(KnownPeer peer, SyncNote.Probe probe) {
         peer.packets = probe.packets();
         if (sketches.isEqual(probe) || !wantsHistory() || pushQueue.hasBacklog(peer) || !mayCompareNow(peer, /* drawn= */ false)) {
             return;

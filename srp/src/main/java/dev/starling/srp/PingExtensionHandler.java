@@ -9,7 +9,7 @@ import dev.starling.srp.peers.FeederSelector;
 import dev.starling.srp.peers.PingExtension;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.peers.IdentityProof;
-import dev.starling.srp.sketch.Note;
+import dev.starling.srp.sketch.SyncNote;
 import dev.starling.tables.ExpiringMap;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +89,7 @@ final class PingExtensionHandler {
         byte[] port = {(byte) (from.port() >> 8), (byte) from.port()};
         long hash = ByteBuffer.wrap(Hashes.sha256(secret, port, from.ip().toArray()))
                 .getLong();
-        return hash >>> (Long.SIZE - Byte.SIZE * Note.TOKEN_BYTES) | 1;
+        return hash >>> (Long.SIZE - Byte.SIZE * SyncNote.TOKEN_BYTES) | 1;
     }
 
     /** Adds the extension fields that a ping has requested to its pong. */

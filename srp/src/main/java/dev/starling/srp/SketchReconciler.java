@@ -4,8 +4,8 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Env;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
-import dev.starling.srp.sketch.Note;
-import dev.starling.srp.sketch.Sketch;
+import dev.starling.srp.sketch.SyncNote;
+import dev.starling.srp.sketch.IbltSketch;
 import dev.starling.tables.RateTable;
 import dev.starling.tables.TokenBucket;
 import java.nio.ByteBuffer;
@@ -94,7 +94,7 @@ final class SketchReconciler {
     }
 
     void probe(KnownPeer peer, boolean answer) {
-        Note.Probe probe = new Note.Probe(
+        SyncNote.Probe probe = new SyncNote.Probe(
                 answer, hash(), context.cache.packets(), context.cache.tally().encode());
         peer.syncAnswersUntilNs = context.now() + ANSWER_NS;
         context.send(peer, probe, SendClass.CONTROL);
@@ -104,7 +104,7 @@ final class SketchReconciler {
         return ByteBuffer.wrap(context.cache.hash().shared()).getLong();
     }
 
-    boolean isEqual(Note.Probe probe) {
+    boolean isEqual(SyncNote.Probe probe) {
         return probe.hash() == hash();
     }
 
@@ -124,7 +124,7 @@ final class SketchReconciler {
     }
 
     /** Handles a probe from a peer whose cache differs from the local one. */
-    void onProbe(KnownPeer peer, Note.Probe probe) {
+    void onProbe(KnownPeer peer, SyncNote.Probe probe) {
         int ours = context.cache.packets();
         if (ours == 0) {
             if (!probe.answer()) {
@@ -147,10 +147,10 @@ final class SketchReconciler {
             bySummaries.accept(peer);
             return;
         }
-        sendSymbols(peer, context.random().nextLong(), 0, Sketch.symbolsFor((int) differences));
+        sendSymbols(peer, context.random().nextLong(), 0, IbltSketch.symbolsFor((int) differences));
     }
 
-    void onMore(KnownPeer peer, Note.More more) {
+    void onMore(KnownPeer peer, SyncNote.MoreSymbols more) {
         sendSymbols(peer, more.salt(), more.hash() == hash() ? more.from() : 0, more.end());
     }
 
@@ -160,11 +160,11 @@ final class SketchReconciler {
             return;
         }
         long[] symbols = context.cache.sketch(salt).symbols(end);
-        for (int at = from; at < end; at += Note.SYMBOLS_MAX) {
-            List<Long> some = Arrays.stream(symbols, at, Math.min(end, at + Note.SYMBOLS_MAX))
+        for (int at = from; at < end; at += SyncNote.SYMBOLS_MAX) {
+            List<Long> some = Arrays.stream(symbols, at, Math.min(end, at + SyncNote.SYMBOLS_MAX))
                     .boxed()
                     .toList();
-            context.send(peer, new Note.Symbols(salt, hash(), at, end, some), SendClass.SYNC);
+            context.send(peer, new SyncNote.Symbols(salt, hash(), at, end, some), SendClass.SYNC);
         }
     }
 
@@ -196,7 +196,7 @@ final class SketchReconciler {
         return taken;
     }
 
-    void onSymbols(KnownPeer peer, Note.Symbols note) {
+    void onSymbols(KnownPeer peer, SyncNote.Symbols note) {
         if (note.end() > SYMBOLS_MAX
                 || note.symbols().isEmpty()
                 || note.from() + note.symbols().size() > note.end()) {
@@ -240,7 +240,7 @@ final class SketchReconciler {
         if (!peer.direct() || !mayDecode(peer, count)) {
             return;
         }
-        Sketch.Difference difference = context.cache.sketch(incoming.salt).against(incoming.symbols, incoming.known);
+        IbltSketch.Difference difference = context.cache.sketch(incoming.salt).decode(incoming.symbols, incoming.known);
         if (difference != null) {
             resolveDifference(peer, incoming.salt, difference);
             return;
@@ -250,30 +250,30 @@ final class SketchReconciler {
         if (gap == SYMBOLS_MAX || (count == SYMBOLS_MAX && incoming.attempts + 1 >= ATTEMPTS_MAX)) {
             bySummaries.accept(peer);
         } else if (++incoming.attempts < ATTEMPTS_MAX && open.size() < OPEN_MAX) {
-            int end = gap < count ? count : Math.min(SYMBOLS_MAX, count + Math.max(Note.SYMBOLS_MAX, count / 2));
+            int end = gap < count ? count : Math.min(SYMBOLS_MAX, count + Math.max(SyncNote.SYMBOLS_MAX, count / 2));
             incoming.dueNs = context.now() + MORE_NS;
             open.put(peer, incoming);
-            context.send(peer, new Note.More(incoming.salt, incoming.hash, gap, end), SendClass.CONTROL);
+            context.send(peer, new SyncNote.MoreSymbols(incoming.salt, incoming.hash, gap, end), SendClass.CONTROL);
         } else {
             context.reject(SrpRejection.BAD_BODY, "undecodable symbols");
         }
     }
 
-    private void resolveDifference(KnownPeer peer, long salt, Sketch.Difference difference) {
+    private void resolveDifference(KnownPeer peer, long salt, IbltSketch.Difference difference) {
         List<Long> shortIds = context.evictions.withoutEvicted(difference.theirs(), salt, context.now());
         List<Bytes> ours = difference.ours();
         int withheld = peer.full ? Math.max(0, ours.size() - UNSOLICITED_MAX) : 0;
         boolean pushing = pushQueue.enqueue(peer, ours.subList(withheld, ours.size()));
         lastDifference = difference.theirs().size() + (pushing ? withheld : ours.size());
-        for (int at = 0; at < shortIds.size(); at += Note.NAMES_MAX) {
-            List<Long> some = shortIds.subList(at, Math.min(shortIds.size(), at + Note.NAMES_MAX));
-            context.send(peer, new Note.Want(salt, some), SendClass.CONTROL);
+        for (int at = 0; at < shortIds.size(); at += SyncNote.SHORT_IDS_MAX) {
+            List<Long> some = shortIds.subList(at, Math.min(shortIds.size(), at + SyncNote.SHORT_IDS_MAX));
+            context.send(peer, new SyncNote.Want(salt, some), SendClass.CONTROL);
         }
     }
 
-    void onWant(KnownPeer peer, Note.Want want) {
+    void onWant(KnownPeer peer, SyncNote.Want want) {
         if (mayWork(peer, 0)) {
-            pushQueue.enqueue(peer, context.cache.sketch(want.salt()).named(want.names()));
+            pushQueue.enqueue(peer, context.cache.sketch(want.salt()).idsOf(want.shortIds()));
         }
     }
 

@@ -20,7 +20,7 @@ import dev.starling.srp.sending.ReferencePeerQuota;
 import dev.starling.srp.sending.SeenPackets;
 import dev.starling.srp.sending.SendClass;
 import dev.starling.srp.sending.SendQueue;
-import dev.starling.srp.sketch.Note;
+import dev.starling.srp.sketch.SyncNote;
 import java.util.HexFormat;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -327,10 +327,10 @@ final class SrpContext {
     /**
      * Sends a note if the peer supports notes. A note has no packet id, because it is neither relayed nor remembered.
      */
-    void send(KnownPeer to, Note note, SendClass priority) {
+    void send(KnownPeer to, SyncNote note, SendClass priority) {
         if (to.supportsNotes()) {
             SrpPacket packet = SrpPacket.of(SrpType.SYNC)
-                    .usr3(Note.MARK)
+                    .usr3(SyncNote.MARK)
                     .message(note.encode(to.token))
                     .build();
             send(to, packet, priority);

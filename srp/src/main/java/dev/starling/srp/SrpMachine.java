@@ -18,7 +18,7 @@ import dev.starling.srp.peers.FeederSelector;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.peers.IdentityProof;
 import dev.starling.srp.sending.SendClass;
-import dev.starling.srp.sketch.Note;
+import dev.starling.srp.sketch.SyncNote;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -427,7 +427,7 @@ public final class SrpMachine implements Machine<DatagramInput<SrpCommand>, Data
 
         @Override
         public void requestFeed(KnownPeer peer, boolean feeder) {
-            context.send(peer, new Note.Feed(feeder), SendClass.CONTROL);
+            context.send(peer, new SyncNote.FeedRequest(feeder), SendClass.CONTROL);
         }
 
         @Override

@@ -4,7 +4,7 @@ import dev.starling.core.Endpoint;
 import dev.starling.srp.peers.FeederSelector;
 import dev.starling.srp.peers.KnownPeer;
 import dev.starling.srp.sending.SendClass;
-import dev.starling.srp.sketch.Note;
+import dev.starling.srp.sketch.SyncNote;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,28 +27,28 @@ final class SyncHandler {
     void onSync(Endpoint from, @Nullable KnownPeer sender, SrpPacket packet) {
         if (sender == null || !sender.direct()) {
             context.reject(SrpRejection.UNKNOWN_PEER, "sync");
-        } else if (!packet.usr3().equals(Note.MARK)) {
+        } else if (!packet.usr3().equals(SyncNote.MARK)) {
             cacheSync.onSummary(sender, packet);
-        } else if (Note.tokenOf(packet.message()) != extensions.tokenFor(from)) {
+        } else if (SyncNote.tokenOf(packet.message()) != extensions.tokenFor(from)) {
             context.reject(SrpRejection.UNSOLICITED, "note without its token");
         } else {
-            dispatch(sender, Note.decode(packet.message()));
+            dispatch(sender, SyncNote.decode(packet.message()));
         }
     }
 
-    private void dispatch(KnownPeer sender, @Nullable Note note) {
+    private void dispatch(KnownPeer sender, @Nullable SyncNote note) {
         switch (note) {
             case null -> context.reject(SrpRejection.BAD_BODY, "note");
-            case Note.Feed(boolean on) -> {
+            case SyncNote.FeedRequest(boolean on) -> {
                 if (feeds.feed(sender, on)) {
-                    context.send(sender, new Note.Feeding(), SendClass.CONTROL);
+                    context.send(sender, new SyncNote.FeedConfirmation(), SendClass.CONTROL);
                 }
             }
-            case Note.Feeding() -> feeds.agreed(sender);
-            case Note.Probe probe -> cacheSync.onProbe(sender, probe);
-            case Note.Symbols symbols -> cacheSync.sketches.onSymbols(sender, symbols);
-            case Note.More more -> cacheSync.sketches.onMore(sender, more);
-            case Note.Want want -> cacheSync.sketches.onWant(sender, want);
+            case SyncNote.FeedConfirmation() -> feeds.agreed(sender);
+            case SyncNote.Probe probe -> cacheSync.onProbe(sender, probe);
+            case SyncNote.Symbols symbols -> cacheSync.sketches.onSymbols(sender, symbols);
+            case SyncNote.MoreSymbols more -> cacheSync.sketches.onMore(sender, more);
+            case SyncNote.Want want -> cacheSync.sketches.onWant(sender, want);
         }
     }
 }

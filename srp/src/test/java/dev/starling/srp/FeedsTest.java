@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
-import dev.starling.srp.sketch.Note;
+import dev.starling.srp.sketch.SyncNote;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,8 +80,8 @@ class FeedsTest {
     void a_forged_note_ends_no_feed() {
         Lan.Node by = peers().getFirst();
         byte[] forged = SrpCodec.encode(SrpPacket.of(SrpType.SYNC)
-                .usr3(Note.MARK)
-                .message(new Note.Feed(false).encode(1))
+                .usr3(SyncNote.MARK)
+                .message(new SyncNote.FeedRequest(false).encode(1))
                 .build());
         for (Lan.Node node : lan.nodes) {
             for (Endpoint source :

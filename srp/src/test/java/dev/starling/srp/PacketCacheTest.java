@@ -10,7 +10,7 @@ import dev.starling.srp.cache.SuccessorIndex;
 import dev.starling.srp.cache.PacketCache;
 import dev.starling.srp.cache.PacketCache.Outcome;
 import dev.starling.srp.cache.PacketCache.Refusal;
-import dev.starling.srp.sketch.Sketch;
+import dev.starling.srp.sketch.IbltSketch;
 import dev.starling.srp.summary.CacheSummary;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -256,9 +256,9 @@ final class PacketCacheTest {
             insertOwn("packet " + random.nextInt(60));
             cache.remove(id("packet " + random.nextInt(60)));
             if (random.nextInt(20) == 0) {
-                assertThat(cache.sketch(step).against(new Sketch(List.of(), step).symbols(200), all))
-                        .isEqualTo(new Sketch.Difference(List.copyOf(cache.ids()), List.of()));
-                assertThat(cache.sketch(step).symbols(20)).isEqualTo(new Sketch(cache.ids(), step).symbols(20));
+                assertThat(cache.sketch(step).decode(new IbltSketch(List.of(), step).symbols(200), all))
+                        .isEqualTo(new IbltSketch.Difference(List.copyOf(cache.ids()), List.of()));
+                assertThat(cache.sketch(step).symbols(20)).isEqualTo(new IbltSketch(cache.ids(), step).symbols(20));
             }
         }
     }

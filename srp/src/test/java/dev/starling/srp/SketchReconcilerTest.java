@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.core.Bytes;
 import dev.starling.identity.Hashes;
-import dev.starling.srp.sketch.Note;
+import dev.starling.srp.sketch.SyncNote;
 import dev.starling.srp.summary.CacheSummary;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -43,9 +43,9 @@ class SketchReconcilerTest {
     void equal_caches_cost_one_small_datagram_and_no_answer() {
         meet(500, 0, 0);
         lan.run(60 * SECOND);
-        assertThat(sent(SrpType.SYNC).map(packet -> Note.decode(packet.message())))
-                .hasAtLeastOneElementOfType(Note.Probe.class)
-                .doesNotHaveAnyElementsOfTypes(Note.Symbols.class, Note.Want.class);
+        assertThat(sent(SrpType.SYNC).map(packet -> SyncNote.decode(packet.message())))
+                .hasAtLeastOneElementOfType(SyncNote.Probe.class)
+                .doesNotHaveAnyElementsOfTypes(SyncNote.Symbols.class, SyncNote.Want.class);
         assertThat(sent(SrpType.SYNC)).allMatch(packet -> packet.message().length() <= 40);
     }
 
@@ -64,7 +64,7 @@ class SketchReconcilerTest {
         Puppet.lose(
                 lan,
                 sent -> sent.packet().type() == SrpType.SYNC
-                        && Note.decode(sent.packet().message()) instanceof Note.Symbols some
+                        && SyncNote.decode(sent.packet().message()) instanceof SyncNote.Symbols some
                         && some.from() == 0
                         && seen[0]++ < 2);
         lan.run(2 * SECOND);
@@ -99,7 +99,7 @@ class SketchReconcilerTest {
         lan.run(1200 * SECOND);
         lan.nodes.forEach(node -> node.sent.clear());
         lan.run(600 * SECOND);
-        assertThat(sent(SrpType.SYNC).filter(packet -> Note.decode(packet.message()) instanceof Note.Probe))
+        assertThat(sent(SrpType.SYNC).filter(packet -> SyncNote.decode(packet.message()) instanceof SyncNote.Probe))
                 .hasSizeBetween(1, 10);
     }
 
@@ -177,8 +177,8 @@ class SketchReconcilerTest {
         Puppet.lose(
                 lan,
                 sent -> sent.packet().type() == SrpType.SYNC
-                        && Note.decode(sent.packet().message()) instanceof Note.Symbols some
-                        && some.from() == Note.SYMBOLS_MAX);
+                        && SyncNote.decode(sent.packet().message()) instanceof SyncNote.Symbols some
+                        && some.from() == SyncNote.SYMBOLS_MAX);
         full.command(new SrpCommand.AddBootstrap(other.main));
         assertThat(lan.runUntil(() -> other.machine.cachePackets() > 7500, 20 * SECOND))
                 .isTrue();

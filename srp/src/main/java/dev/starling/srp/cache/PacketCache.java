@@ -2,9 +2,9 @@ package dev.starling.srp.cache;
 
 import dev.starling.core.Bytes;
 import dev.starling.core.IpAddress;
-import dev.starling.srp.sketch.IdRow;
-import dev.starling.srp.sketch.Sketch;
-import dev.starling.srp.sketch.Tally;
+import dev.starling.srp.sketch.PackedIdList;
+import dev.starling.srp.sketch.IbltSketch;
+import dev.starling.srp.sketch.DifferenceEstimator;
 import dev.starling.srp.summary.CacheSummary;
 import dev.starling.srp.summary.SummaryTrie;
 import dev.starling.tables.ExpiryHeap;
@@ -96,8 +96,8 @@ public final class PacketCache<P> {
     private final CacheQuotas<P> foreign;
     private final ExpiryHeap<CacheEntry<P>> expiry = new ExpiryHeap<>();
     private final SummaryTrie ids = new SummaryTrie();
-    private final Tally tally = new Tally();
-    private final IdRow idList = new IdRow();
+    private final DifferenceEstimator tally = new DifferenceEstimator();
+    private final PackedIdList idList = new PackedIdList();
     private final SuccessorIndex<P> successorIndex;
     private long bytes;
     private long inserted;
@@ -404,12 +404,12 @@ public final class PacketCache<P> {
     }
 
     /** Returns a sketch for finding the ids that differ from another cache. It is valid until this cache changes. */
-    public Sketch sketch(long salt) {
-        return new Sketch(idList, salt);
+    public IbltSketch sketch(long salt) {
+        return new IbltSketch(idList, salt);
     }
 
     /** Returns the estimator for the number of ids that differ from another cache. */
-    public Tally tally() {
+    public DifferenceEstimator tally() {
         return tally;
     }
 

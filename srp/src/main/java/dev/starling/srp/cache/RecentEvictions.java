@@ -1,8 +1,8 @@
 package dev.starling.srp.cache;
 
 import dev.starling.core.Bytes;
-import dev.starling.srp.sketch.IdRow;
-import dev.starling.srp.sketch.Sketch;
+import dev.starling.srp.sketch.PackedIdList;
+import dev.starling.srp.sketch.IbltSketch;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -15,7 +15,7 @@ public final class RecentEvictions {
     /** The capacity, which is about the number of full-size packets in a typical cache. */
     private static final int MAX = 16_384;
 
-    private final IdRow ids = new IdRow();
+    private final PackedIdList ids = new PackedIdList();
 
     /** The expiry time of each id, oldest first. */
     private final Deque<Long> endsNs = new ArrayDeque<>(0);
@@ -49,6 +49,6 @@ public final class RecentEvictions {
 
     /** Returns the short ids from a sketch that do not belong to an evicted packet. */
     public List<Long> withoutEvicted(List<Long> shortIds, long salt, long nowNs) {
-        return shortIds.isEmpty() || !any(nowNs) ? shortIds : new Sketch(ids, salt).lacking(shortIds);
+        return shortIds.isEmpty() || !any(nowNs) ? shortIds : new IbltSketch(ids, salt).lacking(shortIds);
     }
 }

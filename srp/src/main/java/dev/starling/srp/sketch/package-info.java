@@ -1,7 +1,7 @@
 /**
  * Set reconciliation, with which Starling peers find the difference of two caches in one round trip
- * (docs/protocol/srp.md §18). A {@link dev.starling.srp.sketch.Tally} estimates the size of the difference, a
- * {@link dev.starling.srp.sketch.Sketch} of that size recovers it, and {@link dev.starling.srp.sketch.Note} messages
+ * (docs/protocol/srp.md §18). A {@link dev.starling.srp.sketch.DifferenceEstimator} estimates the size of the difference, a
+ * {@link dev.starling.srp.sketch.IbltSketch} of that size recovers it, and {@link dev.starling.srp.sketch.SyncNote} messages
  * carry both.
  */
 @NullMarked

@@ -8,10 +8,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A list of packet ids in insertion order, with their first 16 bytes packed into a contiguous array. A {@link Sketch}
+ * A list of packet ids in insertion order, with their first 16 bytes packed into a contiguous array. A {@link IbltSketch}
  * reads the ids of a whole cache, and would otherwise incur three cache misses for each.
  */
-public final class IdRow {
+public final class PackedIdList {
     /** The ids. An element is null if its id was removed since the last compaction. */
     private @Nullable Bytes[] ids = {};
 
@@ -20,12 +20,12 @@ public final class IdRow {
     private long[] halves = {};
 
     private int end;
-    private int gone;
+    private int removed;
 
-    static IdRow of(Collection<Bytes> all) {
-        IdRow row = new IdRow();
-        all.forEach(id -> row.add(id, row.end));
-        return row;
+    static PackedIdList of(Collection<Bytes> all) {
+        PackedIdList list = new PackedIdList();
+        all.forEach(id -> list.add(id, list.end));
+        return list;
     }
 
     /**
@@ -35,11 +35,11 @@ public final class IdRow {
      */
     public void add(Bytes id, long number) {
         if (end == ids.length) {
-            closeUp();
-            int room = end + end / 2 + 2;
-            ids = Arrays.copyOf(ids, room);
-            numbers = Arrays.copyOf(numbers, room);
-            halves = Arrays.copyOf(halves, 2 * room);
+            compact();
+            int capacity = end + end / 2 + 2;
+            ids = Arrays.copyOf(ids, capacity);
+            numbers = Arrays.copyOf(numbers, capacity);
+            halves = Arrays.copyOf(halves, 2 * capacity);
         }
         ByteBuffer first = ByteBuffer.wrap(id.shared());
         halves[2 * end] = first.getLong();
@@ -55,13 +55,13 @@ public final class IdRow {
      */
     public void remove(long number) {
         // Fast path: a full cache evicts its oldest packet.
-        ids[numbers[gone] == number ? gone : Arrays.binarySearch(numbers, 0, end, number)] = null;
-        gone++;
+        ids[numbers[removed] == number ? removed : Arrays.binarySearch(numbers, 0, end, number)] = null;
+        removed++;
     }
 
     /** Compacts the list and returns its size. The ids then have consecutive indexes from 0 until the next change. */
-    int closeUp() {
-        if (gone > 0) {
+    int compact() {
+        if (removed > 0) {
             int to = 0;
             for (int from = 0; from < end; from++) {
                 if (ids[from] != null) {
@@ -73,20 +73,20 @@ public final class IdRow {
             }
             Arrays.fill(ids, to, end, null);
             end = to;
-            gone = 0;
+            removed = 0;
         }
         return end;
     }
 
-    Bytes id(int place) {
-        return Objects.requireNonNull(ids[place]);
+    Bytes id(int index) {
+        return Objects.requireNonNull(ids[index]);
     }
 
-    long firstHalf(int place) {
-        return halves[2 * place];
+    long firstHalf(int index) {
+        return halves[2 * index];
     }
 
-    long secondHalf(int place) {
-        return halves[2 * place + 1];
+    long secondHalf(int index) {
+        return halves[2 * index + 1];
     }
 }

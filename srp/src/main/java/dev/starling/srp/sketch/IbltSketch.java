@@ -22,17 +22,17 @@ import org.jspecify.annotations.Nullable;
  * words mapped to it, each with probability 1 / (1 + i/2). The paper's symbols also count their words to determine
  * which side holds one. Here the decoder checks its own set instead, so a symbol takes eight bytes.
  */
-public final class Sketch {
+public final class IbltSketch {
     /** The length of a short id in bytes. */
-    public static final int NAME_BYTES = 5;
+    public static final int SHORT_ID_BYTES = 5;
 
-    private static final int CHECK_BITS = Long.SIZE - Byte.SIZE * NAME_BYTES;
-    private static final int SIEVE_HOLES = 1 << 12;
+    private static final int CHECK_BITS = Long.SIZE - Byte.SIZE * SHORT_ID_BYTES;
+    private static final int FILTER_BITS = 1 << 12;
     /**
      * The number of words that are encoded in one batch. The steps of one word depend on each other, but those of
      * different words can be pipelined.
      */
-    private static final int ABREAST = 256;
+    private static final int BATCH_SIZE = 256;
 
     private static final long STEP = 0x9e3779b97f4a7c15L;
 
@@ -44,29 +44,29 @@ public final class Sketch {
      */
     public record Difference(List<Bytes> ours, List<Long> theirs) {}
 
-    private final IdRow ids;
-    private final long[] names;
+    private final PackedIdList ids;
+    private final long[] shortIds;
 
     /**
      * Creates a sketch of a collection.
      *
      * @param all ids of at least 16 bytes
      */
-    public Sketch(Collection<Bytes> all, long salt) {
-        this(IdRow.of(all), salt);
+    public IbltSketch(Collection<Bytes> all, long salt) {
+        this(PackedIdList.of(all), salt);
     }
 
     /** Creates a sketch that is valid until the list changes. */
-    public Sketch(IdRow ids, long salt) {
+    public IbltSketch(PackedIdList ids, long salt) {
         this.ids = ids;
-        names = new long[ids.closeUp()];
-        for (int i = 0; i < names.length; i++) {
-            names[i] = mix(mix(ids.firstHalf(i) ^ salt) ^ ids.secondHalf(i)) >>> CHECK_BITS;
+        shortIds = new long[ids.compact()];
+        for (int i = 0; i < shortIds.length; i++) {
+            shortIds[i] = mix(mix(ids.firstHalf(i) ^ salt) ^ ids.secondHalf(i)) >>> CHECK_BITS;
         }
     }
 
     /**
-     * Returns the number of symbols that decode a difference in 95 % of cases, given a {@link Tally} estimate of its
+     * Returns the number of symbols that decode a difference in 95 % of cases, given a {@link DifferenceEstimator} estimate of its
      * size.
      */
     public static int symbolsFor(int differences) {
@@ -80,23 +80,23 @@ public final class Sketch {
         return z ^ (z >>> 31);
     }
 
-    private static long word(long name) {
-        return name << CHECK_BITS | mix(name + STEP) >>> (Long.SIZE - CHECK_BITS);
+    private static long word(long shortId) {
+        return shortId << CHECK_BITS | mix(shortId + STEP) >>> (Long.SIZE - CHECK_BITS);
     }
 
     /** Returns the first {@code count} symbols. */
     public long[] symbols(int count) {
         long[] symbols = new long[count];
-        long[] words = new long[Math.min(names.length, ABREAST)];
-        int[] places = new int[words.length];
-        for (int from = 0; from < names.length && count > 0; from += ABREAST) {
-            int going = Math.min(ABREAST, names.length - from);
-            for (int i = 0; i < going; i++) {
-                words[i] = word(names[from + i]);
-                places[i] = 0;
+        long[] words = new long[Math.min(shortIds.length, BATCH_SIZE)];
+        int[] indexes = new int[words.length];
+        for (int from = 0; from < shortIds.length && count > 0; from += BATCH_SIZE) {
+            int active = Math.min(BATCH_SIZE, shortIds.length - from);
+            for (int i = 0; i < active; i++) {
+                words[i] = word(shortIds[from + i]);
+                indexes[i] = 0;
             }
-            for (int step = 1; going > 0; step++) {
-                going = step(words, places, going, step, symbols);
+            for (int step = 1; active > 0; step++) {
+                active = step(words, indexes, active, step, symbols);
             }
         }
         return symbols;
@@ -106,18 +106,18 @@ public final class Sketch {
      * Adds each word to its current symbol and advances it. The words that have not passed the end are compacted, and
      * their number is returned.
      */
-    private static int step(long[] words, int[] places, int going, int step, long[] symbols) {
-        for (int i = 0; i < going; i++) {
-            symbols[places[i]] ^= words[i];
-            places[i] = next(words[i], step, places[i]);
+    private static int step(long[] words, int[] indexes, int active, int step, long[] symbols) {
+        for (int i = 0; i < active; i++) {
+            symbols[indexes[i]] ^= words[i];
+            indexes[i] = next(words[i], step, indexes[i]);
         }
         int left = 0;
-        for (int i = 0; i < going; i++) {
-            int place = places[i];
+        for (int i = 0; i < active; i++) {
+            int index = indexes[i];
             words[left] = words[i];
-            places[left] = place;
+            indexes[left] = index;
             // Add one if the index is before the end, without an unpredictable branch.
-            left += (place - symbols.length) >>> (Integer.SIZE - 1);
+            left += (index - symbols.length) >>> (Integer.SIZE - 1);
         }
         return left;
     }
@@ -142,7 +142,7 @@ public final class Sketch {
      *
      * @param known the symbols that have arrived; the first symbol is required to confirm that decoding is complete
      */
-    public @Nullable Difference against(long[] theirs, BitSet known) {
+    public @Nullable Difference decode(long[] theirs, BitSet known) {
         long[] left = symbols(theirs.length);
         Deque<Integer> open = new ArrayDeque<>();
         for (int i = 0; i < left.length; i++) {
@@ -152,10 +152,10 @@ public final class Sketch {
         Set<Long> found = new LinkedHashSet<>();
         while (!open.isEmpty()) {
             int at = open.remove();
-            long name = left[at] >>> CHECK_BITS;
-            if (known.get(at) && left[at] != 0 && left[at] == word(name)) {
+            long shortId = left[at] >>> CHECK_BITS;
+            if (known.get(at) && left[at] != 0 && left[at] == word(shortId)) {
                 // Crafted symbols could yield the same short ids forever.
-                if (!found.add(name) || found.size() > left.length) {
+                if (!found.add(shortId) || found.size() > left.length) {
                     return null;
                 }
                 toggle(left[at], left, open);
@@ -165,9 +165,9 @@ public final class Sketch {
             return null;
         }
         List<Bytes> ours = new ArrayList<>();
-        BitSet sieve = sieve(found);
-        for (int i = 0; i < names.length && !found.isEmpty(); i++) {
-            if (sieve.get(hole(names[i])) && found.remove(names[i])) {
+        BitSet filter = filterOf(found);
+        for (int i = 0; i < shortIds.length && !found.isEmpty(); i++) {
+            if (filter.get(filterBit(shortIds[i])) && found.remove(shortIds[i])) {
                 ours.add(ids.id(i));
             }
         }
@@ -175,12 +175,12 @@ public final class Sketch {
     }
 
     /** Returns the ids with these short ids. */
-    public List<Bytes> named(Collection<Long> wanted) {
+    public List<Bytes> idsOf(Collection<Long> wanted) {
         Set<Long> set = new HashSet<>(wanted);
-        BitSet sieve = sieve(set);
+        BitSet filter = filterOf(set);
         List<Bytes> found = new ArrayList<>();
-        for (int i = 0; i < names.length; i++) {
-            if (sieve.get(hole(names[i])) && set.contains(names[i])) {
+        for (int i = 0; i < shortIds.length; i++) {
+            if (filter.get(filterBit(shortIds[i])) && set.contains(shortIds[i])) {
                 found.add(ids.id(i));
             }
         }
@@ -190,23 +190,23 @@ public final class Sketch {
     /** Returns the given short ids that match no id in this set. */
     public List<Long> lacking(Collection<Long> wanted) {
         Set<Long> left = new LinkedHashSet<>(wanted);
-        BitSet sieve = sieve(left);
-        for (long name : names) {
-            if (sieve.get(hole(name))) {
-                left.remove(name);
+        BitSet filter = filterOf(left);
+        for (long shortId : shortIds) {
+            if (filter.get(filterBit(shortId))) {
+                left.remove(shortId);
             }
         }
         return List.copyOf(left);
     }
 
     /** Builds a bit filter for a few wanted short ids, which avoids a set lookup for most others. */
-    private static BitSet sieve(Set<Long> wanted) {
-        BitSet sieve = new BitSet(SIEVE_HOLES);
-        wanted.forEach(name -> sieve.set(hole(name)));
-        return sieve;
+    private static BitSet filterOf(Set<Long> wanted) {
+        BitSet filter = new BitSet(FILTER_BITS);
+        wanted.forEach(shortId -> filter.set(filterBit(shortId)));
+        return filter;
     }
 
-    private static int hole(long name) {
-        return (int) name & (SIEVE_HOLES - 1);
+    private static int filterBit(long shortId) {
+        return (int) shortId & (FILTER_BITS - 1);
     }
 }

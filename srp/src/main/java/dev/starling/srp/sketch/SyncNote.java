@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A note: the body of a SYNC packet that only Starling peers exchange (docs/protocol/srp.md §18). It consists of the
  * token that the receiver issued, a kind, and the fields of that kind. Integers are big-endian.
  */
-public sealed interface Note {
+public sealed interface SyncNote {
     /** In usr3 of a SYNC, marks its body as a note. */
     Bytes MARK = Bytes.of((byte) 2);
 
@@ -22,7 +22,7 @@ public sealed interface Note {
     int SYMBOLS_MAX = 124;
 
     /** The maximum number of short ids in one note. */
-    int NAMES_MAX = 200;
+    int SHORT_IDS_MAX = 200;
 
     /**
      * A description of the sender's cache.
@@ -30,7 +30,7 @@ public sealed interface Note {
      * @param answer whether it responds to a probe and therefore must not be answered with another
      * @param hash the first bytes of the cache's summary hash
      */
-    record Probe(boolean answer, long hash, int packets, Bytes tally) implements Note {}
+    record Probe(boolean answer, long hash, int packets, Bytes tally) implements SyncNote {}
 
     /**
      * A range of the sketch symbols of the cache with this hash.
@@ -38,21 +38,21 @@ public sealed interface Note {
      * @param from the index of the first symbol in this note
      * @param end the end index of the batch that this and the following notes carry
      */
-    record Symbols(long salt, long hash, int from, int end, List<Long> symbols) implements Note {}
+    record Symbols(long salt, long hash, int from, int end, List<Long> symbols) implements SyncNote {}
 
     /**
      * A request for more symbols of the cache with this hash, or for all up to {@code end} if the cache has changed.
      */
-    record More(long salt, long hash, int from, int end) implements Note {}
+    record MoreSymbols(long salt, long hash, int from, int end) implements SyncNote {}
 
     /** A request for the packets with these short ids. */
-    record Want(long salt, List<Long> names) implements Note {}
+    record Want(long salt, List<Long> shortIds) implements SyncNote {}
 
     /** Asks the receiver to start or stop forwarding every new packet to the sender. */
-    record Feed(boolean on) implements Note {}
+    record FeedRequest(boolean on) implements SyncNote {}
 
     /** Confirms that the sender forwards every new packet to the receiver. */
-    record Feeding() implements Note {}
+    record FeedConfirmation() implements SyncNote {}
 
     /** Encodes this note for the peer that issued the token. */
     default Bytes encode(long token) {
@@ -68,28 +68,28 @@ public sealed interface Note {
                 out.putChar((char) some.from()).putChar((char) some.end());
                 some.symbols().forEach(out::putLong);
             }
-            case More more -> {
+            case MoreSymbols more -> {
                 out.put((byte) 4).putLong(more.salt()).putLong(more.hash());
                 out.putChar((char) more.from()).putChar((char) more.end());
             }
             case Want want -> {
                 out.put((byte) 5).putLong(want.salt());
-                want.names().forEach(name -> put(out, name, Sketch.NAME_BYTES));
+                want.shortIds().forEach(name -> put(out, name, IbltSketch.SHORT_ID_BYTES));
             }
-            case Feed feed -> out.put((byte) (feed.on() ? 6 : 7));
-            case Feeding() -> out.put((byte) 8);
+            case FeedRequest feed -> out.put((byte) (feed.on() ? 6 : 7));
+            case FeedConfirmation() -> out.put((byte) 8);
         }
         return Bytes.wrap(out.array());
     }
 
     private int size() {
         int body = switch (this) {
-            case Probe unused -> 12 + Tally.BYTES;
+            case Probe unused -> 12 + DifferenceEstimator.BYTES;
             case Symbols some -> 20 + Long.BYTES * some.symbols().size();
-            case More unused -> 20;
-            case Want want -> 8 + Sketch.NAME_BYTES * want.names().size();
-            case Feed unused -> 0;
-            case Feeding unused -> 0;
+            case MoreSymbols unused -> 20;
+            case Want want -> 8 + IbltSketch.SHORT_ID_BYTES * want.shortIds().size();
+            case FeedRequest unused -> 0;
+            case FeedConfirmation unused -> 0;
         };
         return TOKEN_BYTES + 1 + body;
     }
@@ -100,18 +100,18 @@ public sealed interface Note {
     }
 
     /** Decodes a note. Returns null if the body is truncated, too long or of an unknown kind. It never throws. */
-    static @Nullable Note decode(Bytes body) {
+    static @Nullable SyncNote decode(Bytes body) {
         ByteBuffer in = ByteBuffer.wrap(body.shared());
         try {
             get(in, TOKEN_BYTES);
             int kind = in.get();
-            Note note = switch (kind) {
+            SyncNote note = switch (kind) {
                 case 1, 2 -> probe(kind == 2, in);
                 case 3 -> new Symbols(in.getLong(), in.getLong(), in.getChar(), in.getChar(), rest(in, Long.BYTES));
-                case 4 -> new More(in.getLong(), in.getLong(), in.getChar(), in.getChar());
-                case 5 -> new Want(in.getLong(), rest(in, Sketch.NAME_BYTES));
-                case 6, 7 -> new Feed(kind == 6);
-                case 8 -> new Feeding();
+                case 4 -> new MoreSymbols(in.getLong(), in.getLong(), in.getChar(), in.getChar());
+                case 5 -> new Want(in.getLong(), rest(in, IbltSketch.SHORT_ID_BYTES));
+                case 6, 7 -> new FeedRequest(kind == 6);
+                case 8 -> new FeedConfirmation();
                 default -> null;
             };
             return in.hasRemaining() ? null : note;
@@ -123,7 +123,7 @@ public sealed interface Note {
     private static @Nullable Probe probe(boolean answer, ByteBuffer in) {
         long hash = in.getLong();
         int packets = in.getInt();
-        byte[] tally = new byte[Tally.BYTES];
+        byte[] tally = new byte[DifferenceEstimator.BYTES];
         in.get(tally);
         return packets < 0 ? null : new Probe(answer, hash, packets, Bytes.wrap(tally));
     }

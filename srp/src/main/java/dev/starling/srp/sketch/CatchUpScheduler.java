@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  * are deferred only for a limited time, because a source may be slow, claim packets that it lacks, or push junk
  * endlessly.
  */
-public final class CatchUp {
+public final class CatchUpScheduler {
     private static final long MS = 1_000_000L;
 
     /** The number of packets that counts as many, both for a neighbour's lead and for a run of pushed packets. */
-    private static final int MUCH = 32;
+    private static final int MANY_PACKETS = 32;
 
     /** The timeout for a source's first packets. The next constant is the timeout for each further packet. */
     private static final long FIRST_NS = 1000 * MS;
@@ -44,7 +44,7 @@ public final class CatchUp {
 
     /** Records that a pushed packet was new. */
     public void gained(long nowNs) {
-        inRow = hasGainedSince(nowNs - NEXT_NS) ? Math.min(inRow + 1, MUCH) : 1;
+        inRow = hasGainedSince(nowNs - NEXT_NS) ? Math.min(inRow + 1, MANY_PACKETS) : 1;
         gainedNs = nowNs;
     }
 
@@ -61,7 +61,7 @@ public final class CatchUp {
      */
     public boolean admits(Bytes peerId, long ahead, boolean drawn, long nowNs, RandomGenerator random) {
         boolean flowing = nowNs < flowEndNs();
-        if (ahead < MUCH && (!flowing || ahead <= -MUCH || random.nextInt(EQUALS_EVERY) == 0)) {
+        if (ahead < MANY_PACKETS && (!flowing || ahead <= -MANY_PACKETS || random.nextInt(EQUALS_EVERY) == 0)) {
             return true;
         }
         if (flowing) {
@@ -83,10 +83,10 @@ public final class CatchUp {
 
     /** Returns the time from which no neighbour is deferred, unless more packets arrive. */
     public long freeNs() {
-        return inRow == MUCH && gainedNs > takenNs ? flowEndNs() : Math.max(0, takenNs + FIRST_NS);
+        return inRow == MANY_PACKETS && gainedNs > takenNs ? flowEndNs() : Math.max(0, takenNs + FIRST_NS);
     }
 
     private long flowEndNs() {
-        return inRow == MUCH ? gainedNs + NEXT_NS : Long.MIN_VALUE;
+        return inRow == MANY_PACKETS ? gainedNs + NEXT_NS : Long.MIN_VALUE;
     }
 }

@@ -7,7 +7,7 @@ import dev.starling.core.Bytes;
  * calls a tally. Each id adds 1 or −1 to one counter. Shared ids cancel out, and the sum of the squared remainders
  * estimates the number of differing ids to within about a third.
  */
-public final class Tally {
+public final class DifferenceEstimator {
     /** The number of one-byte counters. */
     public static final int BYTES = 20;
 

@@ -6,12 +6,12 @@ import dev.starling.core.Bytes;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-class CatchUpTest {
+class CatchUpSchedulerTest {
     private static final long MS = 1_000_000L;
     private static final Bytes LIAR = Bytes.utf8("liar");
     private static final Bytes HONEST = Bytes.utf8("honest");
 
-    private final CatchUp catchUp = new CatchUp();
+    private final CatchUpScheduler catchUp = new CatchUpScheduler();
     private final SplittableRandom random = new SplittableRandom(1);
 
     private boolean admits(Bytes peer, long ahead, boolean drawn, long nowNs) {
