@@ -201,7 +201,7 @@ final class CacheSynchronizer {
         if (context.now() >= nextWantedNs) {
             nextWantedNs = Env.NEVER;
             context.peers
-                    .where(peer -> pingHandler.alive(peer) && peer.comparison.isWanted())
+                    .where(peer -> pingHandler.alive(peer) && peer.comparison.isPostponed())
                     .forEach(this::begin);
         }
         while (!comparing.isEmpty() && summaries.take(1, context.now())) {
@@ -221,7 +221,7 @@ final class CacheSynchronizer {
             return;
         }
         KnownPeer neighbour = neighbours.getFirst();
-        long intervalNs = neighbour.starling ? (neighbour.comparison.patience() - 1) * period : repair.syncWindow();
+        long intervalNs = neighbour.starling ? (neighbour.comparison.backoff() - 1) * period : repair.syncWindow();
         if (neighbour.syncedNs == Long.MIN_VALUE || context.now() - neighbour.syncedNs >= intervalNs) {
             begin(neighbour, /* drawn= */ true);
         }
@@ -298,7 +298,7 @@ final class CacheSynchronizer {
     }
 
     private void bySummaries(KnownPeer peer) {
-        if (!peer.comparison.goesOn()) {
+        if (!peer.comparison.isInProgress()) {
             sendSummary(peer, context.cache.summary(""), SendClass.CONTROL);
         }
     }
@@ -322,14 +322,14 @@ final class CacheSynchronizer {
     }
 
     private boolean isInProgress(KnownPeer peer) {
-        return peer.comparison.goesOn()
+        return peer.comparison.isInProgress()
                 || sketches.isInProgress(peer)
                 || pushQueue.hasBacklog(peer)
                 || peer.comparison.receivedSince(context.now() - RECEIVING_NS);
     }
 
     private void postpone(KnownPeer peer) {
-        peer.comparison.want();
+        peer.comparison.postpone();
         nextWantedNs = Math.min(nextWantedNs, context.now() + PUBLISHING_NS);
     }
 
@@ -411,8 +411,8 @@ final class CacheSynchronizer {
             Bytes their = theirs.buckets().get(digit);
             Bytes our = ours.buckets().get(digit);
             lacking |= their != null && our == null;
-            if (their == null && our != null && pushQueue.enqueue(peer, theirs.below(digit))) {
-                peer.comparison.useful();
+            if (their == null && our != null && pushQueue.enqueue(peer, theirs.bucketPrefix(digit))) {
+                peer.comparison.markUseful();
             }
         }
         if (lacking && peer.starling && !answer) {
@@ -429,7 +429,7 @@ final class CacheSynchronizer {
             Bytes their = theirs.buckets().get(digit);
             Bytes our = ours.buckets().get(digit);
             if (their != null && !their.equals(our) && (our != null || !peer.starling)) {
-                String prefix = theirs.below(digit);
+                String prefix = theirs.bucketPrefix(digit);
                 if (!reference || !resolveSmallBucket(peer, prefix, their)) {
                     queueDifference(peer, prefix);
                 }
@@ -465,7 +465,7 @@ final class CacheSynchronizer {
         if (ours.size() > SUBSET_SEARCH_MAX) {
             return false;
         }
-        List<Bytes> lacking = CacheSummary.beyond(ours, theirHash);
+        List<Bytes> lacking = CacheSummary.missingFrom(ours, theirHash);
         if (lacking == null) {
             queueDifference(peer, ALL_OF + prefix);
             // If that request did not help before, the peer holds a packet that is no longer accepted here, and it may
@@ -474,7 +474,7 @@ final class CacheSynchronizer {
             lacking = again ? ours : List.of();
         }
         if (pushQueue.enqueue(peer, lacking)) {
-            peer.comparison.useful();
+            peer.comparison.markUseful();
         }
         return true;
     }
@@ -484,7 +484,7 @@ final class CacheSynchronizer {
             sendSummary(peer, context.cache.summary(prefix), SendClass.CONTROL);
         } else if (peer.starling
                 || isFirstTime(peer, prefix, context.config.repair().syncWindow() / 2)) {
-            if (peer.comparison.differs(prefix)) {
+            if (peer.comparison.addDifference(prefix)) {
                 comparing.add(peer.id);
             } else {
                 context.reject(SrpRejection.TABLE_FULL, "differences");
@@ -508,7 +508,7 @@ final class CacheSynchronizer {
 
     private void descend(Bytes peerId) {
         KnownPeer peer = context.peers.get(peerId);
-        if (peer == null || !peer.comparison.goesOn()) {
+        if (peer == null || !peer.comparison.isInProgress()) {
             return;
         }
         if (!peer.direct()) {
@@ -522,7 +522,7 @@ final class CacheSynchronizer {
                         ? CacheSummary.of(prefix.substring(ALL_OF.length()), NOTHING)
                         : context.cache.summary(prefix),
                 SendClass.SYNC);
-        if (peer.comparison.goesOn()) {
+        if (peer.comparison.isInProgress()) {
             comparing.addLast(peerId);
         }
     }

@@ -111,8 +111,8 @@ class SketchReconcilerTest {
                 .toList();
         Bytes outer = Bytes.wrap(
                 Hashes.sha1(Bytes.utf8(ids.get(0).hex() + ids.get(2).hex()).shared()));
-        assertThat(CacheSummary.beyond(ids, outer)).containsExactly(ids.get(1));
-        assertThat(CacheSummary.beyond(ids.subList(0, 2), outer)).isNull();
+        assertThat(CacheSummary.missingFrom(ids, outer)).containsExactly(ids.get(1));
+        assertThat(CacheSummary.missingFrom(ids.subList(0, 2), outer)).isNull();
     }
 
     private Lan.Node newcomerToNeighboursWith(Lan network, int packets) {

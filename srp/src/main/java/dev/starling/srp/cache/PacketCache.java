@@ -384,7 +384,7 @@ public final class PacketCache<P> {
 
     /** Returns at most {@code max} ids under a prefix, in ascending order. */
     public List<Bytes> idsWithPrefix(String prefix, int max) {
-        return ids.under(prefix, max);
+        return ids.idsWithPrefix(prefix, max);
     }
 
     /** Returns an unmodifiable view of all ids, oldest first. */

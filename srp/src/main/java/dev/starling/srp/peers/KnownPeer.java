@@ -4,7 +4,7 @@ import dev.starling.core.Bytes;
 import dev.starling.core.Endpoint;
 import dev.starling.srp.group.GroupId;
 import dev.starling.srp.group.GroupBloomFilter;
-import dev.starling.srp.summary.Comparison;
+import dev.starling.srp.summary.ComparisonState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -95,7 +95,7 @@ public final class KnownPeer {
     public boolean full;
 
     /** The state of the cache comparison with the peer. */
-    public final Comparison comparison = new Comparison();
+    public final ComparisonState comparison = new ComparisonState();
 
     /** The token that the peer has issued for notes sent to it, or 0 if it does not support notes. */
     public long token;

@@ -71,7 +71,7 @@ public record CacheSummary(String prefix, Bytes hash, List<@Nullable Bytes> buck
      *
      * @param ids a few ids in ascending order; all their subsets are tried
      */
-    public static @Nullable List<Bytes> beyond(List<Bytes> ids, Bytes bucketHash) {
+    public static @Nullable List<Bytes> missingFrom(List<Bytes> ids, Bytes bucketHash) {
         List<byte[]> texts =
                 ids.stream().map(id -> Bytes.utf8(id.hex()).shared()).toList();
         for (int subset = (1 << ids.size()) - 1; subset > 0; subset--) {
@@ -92,7 +92,7 @@ public record CacheSummary(String prefix, Bytes hash, List<@Nullable Bytes> buck
     }
 
     /** Returns the prefix of the bucket with this index, which is one digit longer. */
-    public String below(int bucket) {
+    public String bucketPrefix(int bucket) {
         return prefix + DIGITS.charAt(bucket);
     }
 
@@ -127,8 +127,8 @@ public record CacheSummary(String prefix, Bytes hash, List<@Nullable Bytes> buck
         out[0] = (byte) digits;
         int pad = digits & 1;
         for (int i = 0; i < digits; i++) {
-            int place = i + pad;
-            out[1 + place / 2] |= (byte) (digit(prefix, i) << ((place & 1) == 0 ? DIGIT_BITS : 0));
+            int position = i + pad;
+            out[1 + position / 2] |= (byte) (digit(prefix, i) << ((position & 1) == 0 ? DIGIT_BITS : 0));
         }
         int at = put(out, 1 + prefixBytes, hash);
         for (int i = 0; i < BUCKETS; i++) {

@@ -37,7 +37,7 @@ public final class SummaryTrie {
      * The size at which a node is merged into a leaf. It is below half a leaf, so that insertions and removals do not
      * repeatedly split and merge it.
      */
-    private static final int JOIN_MAX = 16;
+    private static final int MERGE_MAX = 16;
 
     private static final int GROWTH = 8;
     private static final int[] NO_STARTS = {};
@@ -75,7 +75,7 @@ public final class SummaryTrie {
     private final Node root = new Node();
     private final MessageDigest sha1;
     private final byte[] text = new byte[TEXT_IDS * DIGITS];
-    private @Nullable CacheSummary whole;
+    private @Nullable CacheSummary rootSummary;
 
     public SummaryTrie() {
         try {
@@ -138,7 +138,7 @@ public final class SummaryTrie {
         if (contains(id)) {
             return false;
         }
-        whole = null;
+        rootSummary = null;
         add(root, id, 0);
         return true;
     }
@@ -195,7 +195,7 @@ public final class SummaryTrie {
         if (!contains(id)) {
             return false;
         }
-        whole = null;
+        rootSummary = null;
         remove(root, id, 0);
         return true;
     }
@@ -219,7 +219,7 @@ public final class SummaryTrie {
         if (child.count == 0) {
             node.children[digit] = null;
         }
-        if (node.count <= JOIN_MAX) {
+        if (node.count <= MERGE_MAX) {
             List<Bytes> ids = new ArrayList<>(node.count);
             collect(node, ids, node.count);
             node.children = null;
@@ -242,10 +242,10 @@ public final class SummaryTrie {
         if (!prefix.isEmpty()) {
             return CacheSummary.of(prefix, buckets(prefix));
         }
-        CacheSummary known = whole;
+        CacheSummary known = rootSummary;
         if (known == null) {
             known = CacheSummary.of(prefix, buckets(prefix));
-            whole = known;
+            rootSummary = known;
         }
         return known;
     }
@@ -344,7 +344,7 @@ public final class SummaryTrie {
     }
 
     /** Returns at most {@code max} ids under a prefix, in ascending order. */
-    public List<Bytes> under(String prefix, int max) {
+    public List<Bytes> idsWithPrefix(String prefix, int max) {
         List<Bytes> ids = new ArrayList<>();
         Node node = descend(prefix);
         if (node == null) {

@@ -2,7 +2,7 @@
  * Cache summaries: hashes over sets of packet ids, with which two peers find the packets that one of them lacks
  * (docs/protocol/srp.md §8). {@link dev.starling.srp.summary.SummaryTrie} stores the ids and their hashes,
  * {@link dev.starling.srp.summary.CacheSummary} is one level of it on the wire, and
- * {@link dev.starling.srp.summary.Comparison} tracks the progress of a comparison.
+ * {@link dev.starling.srp.summary.ComparisonState} tracks the progress of a comparison.
  */
 @NullMarked
 package dev.starling.srp.summary;

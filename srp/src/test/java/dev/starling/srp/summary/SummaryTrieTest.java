@@ -33,7 +33,7 @@ final class SummaryTrieTest {
         SummaryTrie trie = new SummaryTrie();
         assertThat(trie.hash()).isEqualTo(CacheSummary.EMPTY_HASH);
         assertThat(trie.summary("0123456789abcdef").hash()).isEqualTo(CacheSummary.EMPTY_HASH);
-        assertThat(trie.under("", 10)).isEmpty();
+        assertThat(trie.idsWithPrefix("", 10)).isEmpty();
     }
 
     @Test
@@ -64,7 +64,7 @@ final class SummaryTrieTest {
                         .as("seed %d step %d", seed, step)
                         .isEqualTo(naive(model, prefix));
                 int max = random.nextInt(80);
-                assertThat(trie.under(prefix, max))
+                assertThat(trie.idsWithPrefix(prefix, max))
                         .as("seed %d step %d prefix %s", seed, step, prefix)
                         .isEqualTo(under(model, prefix, max));
                 assertThat(trie.hash()).isEqualTo(naive(model, "").hash());
@@ -81,9 +81,9 @@ final class SummaryTrieTest {
         for (int i = 0; i < 256; i++) {
             assertThat(trie.add(Bytes.fromHex(stem + String.format("%02x", i)))).isTrue();
         }
-        assertThat(trie.under(stem + "a", 100)).hasSize(16);
+        assertThat(trie.idsWithPrefix(stem + "a", 100)).hasSize(16);
         assertThat(trie.summary(stem + "a").buckets()).doesNotContainNull();
-        assertThat(trie.under(stem + "ab", 100)).hasSize(1);
+        assertThat(trie.idsWithPrefix(stem + "ab", 100)).hasSize(1);
         assertThat(trie.summary(stem + "ab").buckets()).containsOnlyNulls();
         for (int i = 0; i < 256; i++) {
             assertThat(trie.remove(Bytes.fromHex(stem + String.format("%02x", i))))

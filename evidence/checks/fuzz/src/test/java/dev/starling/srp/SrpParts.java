@@ -120,7 +120,7 @@ public final class SrpParts {
         for (String prefix : List.of("", "0", "00", "0000000000")) {
             assertThat(one.summary(prefix)).isEqualTo(other.summary(prefix));
             assertThat(CacheSummary.decode(one.summary(prefix).encode())).isEqualTo(one.summary(prefix));
-            assertThat(one.under(prefix, 1000)).isSorted().isEqualTo(other.under(prefix, 1000));
+            assertThat(one.idsWithPrefix(prefix, 1000)).isSorted().isEqualTo(other.idsWithPrefix(prefix, 1000));
         }
         for (Bytes id : ids) {
             assertThat(one.contains(id)).isEqualTo(one.remove(id));

@@ -6,7 +6,7 @@ import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /** The progress of the cache comparison with one peer (docs/protocol/srp.md §8). */
-public final class Comparison {
+public final class ComparisonState {
     private static final int DIFFERING_MAX = 4096;
 
     /**
@@ -15,7 +15,7 @@ public final class Comparison {
      */
     private @Nullable SequencedSet<String> differing;
 
-    private boolean wanted;
+    private boolean postponed;
 
     /** The time at which the peer last pushed a packet. */
     private long receivedNs = Long.MIN_VALUE;
@@ -28,26 +28,26 @@ public final class Comparison {
     private boolean useful = true;
 
     /** The factor by which the next comparison is delayed, because a persistent difference costs the same each time. */
-    private int patience = 1;
+    private int backoff = 1;
 
     /** Marks the comparison as postponed, so that it starts as soon as possible. */
-    public void want() {
-        wanted = true;
+    public void postpone() {
+        postponed = true;
     }
 
-    public boolean isWanted() {
-        return wanted;
+    public boolean isPostponed() {
+        return postponed;
     }
 
     /** Queues a differing prefix. Returns false if too many are queued. */
-    public boolean differs(String prefix) {
+    public boolean addDifference(String prefix) {
         if (differing == null) {
             differing = new LinkedHashSet<>();
         }
         return differing.contains(prefix) || (differing.size() < DIFFERING_MAX && differing.add(prefix));
     }
 
-    public boolean goesOn() {
+    public boolean isInProgress() {
         return differing != null;
     }
 
@@ -60,7 +60,7 @@ public final class Comparison {
     }
 
     /** Records that a missing packet was found on either side. */
-    public void useful() {
+    public void markUseful() {
         useful = true;
     }
 
@@ -75,19 +75,19 @@ public final class Comparison {
 
     /** Starts a new comparison and updates the backoff from the previous one. */
     public void begin() {
-        wanted = false;
+        postponed = false;
         boolean idle = !useful && summaries > CacheSummary.BUCKETS;
-        patience = idle ? Math.min(2 * patience, 32) : 1;
+        backoff = idle ? Math.min(2 * backoff, 32) : 1;
         summaries = 0;
         useful = false;
     }
 
-    public int patience() {
-        return patience;
+    public int backoff() {
+        return backoff;
     }
 
     public void clear() {
         differing = null;
-        wanted = false;
+        postponed = false;
     }
 }
