@@ -30,13 +30,13 @@ public final class LifetimeMachine implements Machine<DatagramInput<Void>, Datag
      * The idle times tested, mostly just below the common timeouts of 30 s, 1 min and 2 min. The first tests whether a
      * reflector supports the method.
      */
-    private static final List<Integer> SILENCES_S = List.of(1, 10, 28, 58, 118);
+    private static final List<Integer> IDLE_TIMES_S = List.of(1, 10, 28, 58, 118);
 
     /** The longest idle time tested. */
-    public static final Duration LONGEST = Duration.ofSeconds(SILENCES_S.getLast());
+    public static final Duration LONGEST = Duration.ofSeconds(IDLE_TIMES_S.getLast());
 
     /** The duration of the initial exchange. Linux gives flows that last less than two seconds a shorter timeout. */
-    private static final long TALK_NS = 3 * SECOND;
+    private static final long WARM_UP_NS = 3 * SECOND;
 
     private enum Step {
         GREET,
@@ -44,7 +44,7 @@ public final class LifetimeMachine implements Machine<DatagramInput<Void>, Datag
         REACH
     }
 
-    private static final class Silent {
+    private static final class IdleSocket {
         final int socket;
         final Endpoint reflector;
         final int seconds;
@@ -53,123 +53,123 @@ public final class LifetimeMachine implements Machine<DatagramInput<Void>, Datag
         int port;
         boolean reached;
 
-        Silent(int socket, Endpoint reflector, int seconds) {
+        IdleSocket(int socket, Endpoint reflector, int seconds) {
             this.socket = socket;
             this.reflector = reflector;
             this.seconds = seconds;
         }
     }
 
-    private final List<Silent> all = new ArrayList<>();
-    private final Questions<Silent> questions = new Questions<>(StunPatience.SHORT);
+    private final List<IdleSocket> all = new ArrayList<>();
+    private final Questions<IdleSocket> transactions = new Questions<>(StunPatience.SHORT);
     private int opening;
-    private boolean over;
+    private boolean finished;
 
     public LifetimeMachine(List<Endpoint> reflectors) {
         if (reflectors.isEmpty()) {
             throw new IllegalArgumentException("the list of reflectors is empty");
         }
         for (Endpoint reflector : reflectors.subList(0, Math.min(REFLECTORS_MAX, reflectors.size()))) {
-            for (int seconds : SILENCES_S) {
-                all.add(new Silent(all.size() + 1, reflector, seconds));
+            for (int seconds : IDLE_TIMES_S) {
+                all.add(new IdleSocket(all.size() + 1, reflector, seconds));
             }
         }
     }
 
     @Override
     public void handle(DatagramInput<Void> input, Env<? super DatagramOutput<Optional<Lifetime>>> env) {
-        if (over) {
+        if (finished) {
             return;
         }
         switch (input) {
             case DatagramInput.SocketOpened<Void>(int socket, Endpoint local) -> {
                 if (socket == 0) {
                     opening = all.size();
-                    all.forEach(silent -> env.out(new DatagramOutput.OpenSocket<>(silent.socket)));
+                    all.forEach(idle -> env.out(new DatagramOutput.OpenSocket<>(idle.socket)));
                 } else {
                     opening--;
                 }
             }
             case DatagramInput.SocketFailed<Void>(int socket, String reason) -> {
                 opening--;
-                all.forEach(silent -> silent.nextNs = silent.socket == socket ? Env.NEVER : silent.nextNs);
+                all.forEach(idle -> idle.nextNs = idle.socket == socket ? Env.NEVER : idle.nextNs);
             }
             case DatagramInput.Received<Void>(int socket, Endpoint from, byte[] data) -> {
-                Questions.Answer<Silent> answer = questions.received(socket, from, data);
-                if (answer != null) {
-                    answered(answer.name(), answer.message(), env.nowNs());
+                Questions.Answer<IdleSocket> response = transactions.received(socket, from, data);
+                if (response != null) {
+                    onResponse(response.name(), response.message(), env.nowNs());
                 }
             }
-            case DatagramInput.Tick<Void>() -> questions.again(env);
+            case DatagramInput.Tick<Void>() -> transactions.again(env);
             case DatagramInput.Command<Void> none -> {}
         }
         if (opening == 0) {
-            all.stream().filter(silent -> silent.nextNs <= env.nowNs()).forEach(silent -> ask(silent, env));
-            if (questions.size() == 0 && waitNs() == Env.NEVER) {
-                over = true;
+            all.stream().filter(idle -> idle.nextNs <= env.nowNs()).forEach(idle -> sendRequest(idle, env));
+            if (transactions.size() == 0 && waitNs() == Env.NEVER) {
+                finished = true;
                 env.out(new DatagramOutput.Notify<>(lifetime()));
             }
         }
     }
 
-    private void ask(Silent silent, Env<? super DatagramOutput<Optional<Lifetime>>> env) {
-        silent.nextNs = Env.NEVER;
-        switch (silent.next) {
-            case GREET, TALK -> questions.ask(silent, Questions.Path.straight(silent.socket, silent.reflector), env);
+    private void sendRequest(IdleSocket idle, Env<? super DatagramOutput<Optional<Lifetime>>> env) {
+        idle.nextNs = Env.NEVER;
+        switch (idle.next) {
+            case GREET, TALK -> transactions.ask(idle, Questions.Path.straight(idle.socket, idle.reflector), env);
             case REACH -> {
-                Endpoint reflector = silent.reflector;
-                questions.ask(
-                        silent,
-                        new Questions.Path(0, reflector, silent.socket, reflector::equals),
+                Endpoint reflector = idle.reflector;
+                transactions.ask(
+                        idle,
+                        new Questions.Path(0, reflector, idle.socket, reflector::equals),
                         env,
-                        StunAttribute.port(StunAttribute.RESPONSE_PORT, silent.port));
+                        StunAttribute.port(StunAttribute.RESPONSE_PORT, idle.port));
             }
         }
     }
 
-    private static void answered(Silent silent, StunMessage answer, long nowNs) {
-        Optional<Endpoint> seen = answer.mapped();
-        if (answer.type() != StunMessage.Type.SUCCESS || seen.isEmpty()) {
+    private static void onResponse(IdleSocket idle, StunMessage response, long nowNs) {
+        Optional<Endpoint> seen = response.mapped();
+        if (response.type() != StunMessage.Type.SUCCESS || seen.isEmpty()) {
             return;
         }
-        switch (silent.next) {
+        switch (idle.next) {
             case GREET -> {
-                silent.next = Step.TALK;
-                silent.nextNs = nowNs + TALK_NS;
+                idle.next = Step.TALK;
+                idle.nextNs = nowNs + WARM_UP_NS;
             }
             case TALK -> {
-                silent.next = Step.REACH;
-                silent.port = seen.get().port();
-                silent.nextNs = nowNs + silent.seconds * SECOND;
+                idle.next = Step.REACH;
+                idle.port = seen.get().port();
+                idle.nextNs = nowNs + idle.seconds * SECOND;
             }
-            case REACH -> silent.reached = true;
+            case REACH -> idle.reached = true;
         }
     }
 
     private Optional<Lifetime> lifetime() {
         return all.stream()
-                .filter(silent -> silent.reached)
-                .map(silent -> silent.seconds)
+                .filter(idle -> idle.reached)
+                .map(idle -> idle.seconds)
                 .max(Comparator.naturalOrder())
-                .map(most -> new Lifetime(
-                        Duration.ofSeconds(most),
-                        SILENCES_S.stream()
-                                .filter(seconds -> seconds > most)
+                .map(longest -> new Lifetime(
+                        Duration.ofSeconds(longest),
+                        IDLE_TIMES_S.stream()
+                                .filter(seconds -> seconds > longest)
                                 .findFirst()
                                 .map(Duration::ofSeconds)));
     }
 
     private long waitNs() {
-        return all.stream().mapToLong(silent -> silent.nextNs).min().orElse(Env.NEVER);
+        return all.stream().mapToLong(idle -> idle.nextNs).min().orElse(Env.NEVER);
     }
 
     @Override
     public long deadlineNs() {
-        return over || opening > 0 ? Env.NEVER : Math.min(questions.nextNs(), waitNs());
+        return finished || opening > 0 ? Env.NEVER : Math.min(transactions.nextNs(), waitNs());
     }
 
     /** Returns the number of dropped datagrams, by reason. */
     public SortedMap<String, Long> counters() {
-        return questions.counters();
+        return transactions.counters();
     }
 }

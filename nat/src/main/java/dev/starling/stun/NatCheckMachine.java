@@ -40,8 +40,8 @@ public final class NatCheckMachine implements Machine<DatagramInput<Void>, Datag
     public static final int REFLECTORS_MAX = 16;
 
     private static final long MS = 1_000_000L;
-    private static final int JUDGES = 3;
-    private static final int HAIRPIN = 1 + 2 * JUDGES;
+    private static final int TESTERS = 3;
+    private static final int HAIRPIN = 1 + 2 * TESTERS;
     private static final int SAMPLES = HAIRPIN + 2;
     private static final int SAMPLES_COUNT = 16;
     private static final int SOCKETS = SAMPLES + SAMPLES_COUNT;
@@ -55,10 +55,10 @@ public final class NatCheckMachine implements Machine<DatagramInput<Void>, Datag
      */
     private static final long SETTLE_NS = 600 * MS;
 
-    private static final int GREETINGS = 3;
-    private static final long GREETING_NS = 150 * MS;
+    private static final int HAIRPIN_TRIES = 3;
+    private static final long HAIRPIN_INTERVAL_NS = 150 * MS;
 
-    private enum What {
+    private enum ProbeKind {
         MAPPING,
         OTHER_ADDRESS,
         OTHER_PORT,
@@ -72,23 +72,23 @@ public final class NatCheckMachine implements Machine<DatagramInput<Void>, Datag
      * @param to the destination of the request
      * @param order the socket's index among the sockets of its test
      */
-    private record Probe(What what, Reflector reflector, Endpoint to, int order) {}
+    private record Probe(ProbeKind kind, Reflector reflector, Endpoint to, int order) {}
 
-    private final List<Endpoint> asked;
+    private final List<Endpoint> servers;
     private final List<IpAddress> own;
     private final Map<IpAddress, Reflector> reflectors = new LinkedHashMap<>();
-    private final Questions<Probe> questions = new Questions<>(StunPatience.SHORT);
+    private final Questions<Probe> transactions = new Questions<>(StunPatience.SHORT);
     private final Map<Integer, Endpoint> sockets = new LinkedHashMap<>();
     private final Map<Integer, Integer> sampled = new LinkedHashMap<>();
-    private final List<List<Observation>> outside = List.of(new ArrayList<>(), new ArrayList<>());
+    private final List<List<Observation>> hairpinObservations = List.of(new ArrayList<>(), new ArrayList<>());
 
     private int opening;
     private boolean settled;
-    private boolean over;
+    private boolean finished;
     private long settleNs = Env.NEVER;
-    private byte @Nullable [] greeting;
-    private int greetings;
-    private long greetNs = Env.NEVER;
+    private byte @Nullable [] hairpinProbe;
+    private int hairpinTries;
+    private long nextHairpinNs = Env.NEVER;
     private Optional<Boolean> hairpin = Optional.empty();
 
     /**
@@ -102,16 +102,16 @@ public final class NatCheckMachine implements Machine<DatagramInput<Void>, Datag
         if (reflectors.isEmpty() || reflectors.size() > REFLECTORS_MAX) {
             throw new IllegalArgumentException("a NAT check needs 1 to 16 reflectors, not " + reflectors.size());
         }
-        asked = reflectors.stream().distinct().toList();
+        servers = reflectors.stream().distinct().toList();
         this.own = List.copyOf(own);
-        for (Endpoint endpoint : asked) {
+        for (Endpoint endpoint : servers) {
             this.reflectors.putIfAbsent(endpoint.ip(), new Reflector(endpoint));
         }
     }
 
     @Override
     public void handle(DatagramInput<Void> input, Env<? super DatagramOutput<NatReport>> env) {
-        if (over) {
+        if (finished) {
             return;
         }
         switch (input) {
@@ -121,11 +121,11 @@ public final class NatCheckMachine implements Machine<DatagramInput<Void>, Datag
             }
             case DatagramInput.SocketFailed<Void>(int socket, String reason) -> opened(socket, env);
             case DatagramInput.Received<Void>(int socket, Endpoint from, byte[] data) -> received(socket, from, data);
-            case DatagramInput.Tick<Void>() -> questions.again(env).forEach(NatCheckMachine::silent);
+            case DatagramInput.Tick<Void>() -> transactions.again(env).forEach(NatCheckMachine::onTimeout);
             case DatagramInput.Command<Void> none -> {}
         }
         if (sockets.containsKey(0) && opening == 0) {
-            goOn(env);
+            advance(env);
         }
     }
 
@@ -140,8 +140,8 @@ public final class NatCheckMachine implements Machine<DatagramInput<Void>, Datag
                 env.out(new DatagramOutput.OpenSocket<>(next));
             }
         } else if (opening > 0 && --opening == 0) {
-            for (Endpoint endpoint : asked) {
-                ask(What.MAPPING, reflector(endpoint), endpoint, 0, env);
+            for (Endpoint endpoint : servers) {
+                sendProbe(ProbeKind.MAPPING, reflector(endpoint), endpoint, 0, env);
             }
         }
     }
@@ -150,9 +150,9 @@ public final class NatCheckMachine implements Machine<DatagramInput<Void>, Datag
         return Objects.requireNonNull(reflectors.get(endpoint.ip()));
     }
 
-    private void ask(
-            What what, Reflector reflector, Endpoint to, int order, Env<? super DatagramOutput<NatReport>> env) {
-        int socket = switch (what) {
+    private void sendProbe(
+            ProbeKind kind, Reflector reflector, Endpoint to, int order, Env<? super DatagramOutput<NatReport>> env) {
+        int socket = switch (kind) {
             case MAPPING -> 0;
             case HAIRPIN -> HAIRPIN + order;
             case SAMPLE -> SAMPLES + order;
@@ -161,14 +161,14 @@ public final class NatCheckMachine implements Machine<DatagramInput<Void>, Datag
         if (!sockets.containsKey(socket)) {
             return;
         }
-        Probe probe = new Probe(what, reflector, to, order);
-        switch (what) {
-            case MAPPING, HAIRPIN, SAMPLE -> questions.ask(probe, Questions.Path.straight(socket, to), env);
+        Probe probe = new Probe(kind, reflector, to, order);
+        switch (kind) {
+            case MAPPING, HAIRPIN, SAMPLE -> transactions.ask(probe, Questions.Path.straight(socket, to), env);
             case OTHER_ADDRESS, OTHER_PORT -> {
                 // A server that does not support CHANGE-REQUEST sends its error from the original endpoint.
-                Predicate<Endpoint> from = source -> source.equals(to) || isWanted(probe, source);
-                int flags = what == What.OTHER_PORT ? CHANGE_PORT : CHANGE_BOTH;
-                questions.ask(
+                Predicate<Endpoint> from = source -> source.equals(to) || isExpectedSource(probe, source);
+                int flags = kind == ProbeKind.OTHER_PORT ? CHANGE_PORT : CHANGE_BOTH;
+                transactions.ask(
                         probe,
                         new Questions.Path(socket, to, socket, from),
                         env,
@@ -177,160 +177,160 @@ public final class NatCheckMachine implements Machine<DatagramInput<Void>, Datag
         }
     }
 
-    private static boolean isWanted(Probe probe, Endpoint source) {
-        Endpoint far = probe.reflector.other;
-        if (probe.what == What.OTHER_ADDRESS) {
-            return source.equals(far);
+    private static boolean isExpectedSource(Probe probe, Endpoint source) {
+        Endpoint alternate = probe.reflector.alternate;
+        if (probe.kind == ProbeKind.OTHER_ADDRESS) {
+            return source.equals(alternate);
         }
-        return far == null
+        return alternate == null
                 ? source.ip().equals(probe.to.ip()) && source.port() != probe.to.port()
-                : source.equals(probe.reflector.otherPort(far));
+                : source.equals(probe.reflector.otherPort(alternate));
     }
 
     private void received(int socket, Endpoint from, byte[] data) {
-        if (greeting != null && Arrays.equals(greeting, data)) {
+        if (hairpinProbe != null && Arrays.equals(hairpinProbe, data)) {
             hairpin = Optional.of(true);
-            greetNs = Env.NEVER;
+            nextHairpinNs = Env.NEVER;
             return;
         }
-        Questions.Answer<Probe> answer = questions.received(socket, from, data);
-        if (answer == null) {
+        Questions.Answer<Probe> response = transactions.received(socket, from, data);
+        if (response == null) {
             return;
         }
-        Probe probe = answer.name();
+        Probe probe = response.name();
         Reflector reflector = probe.reflector;
-        boolean success = answer.message().type() == StunMessage.Type.SUCCESS;
-        Endpoint seen = answer.message().mapped().orElse(null);
-        if (!success || seen == null || !Reflector.isHost(seen)) {
+        boolean success = response.message().type() == StunMessage.Type.SUCCESS;
+        Endpoint observed = response.message().mapped().orElse(null);
+        if (!success || observed == null || !Reflector.isUnicast(observed)) {
             return;
         }
-        switch (probe.what) {
+        switch (probe.kind) {
             case MAPPING -> {
-                reflector.seen.put(probe.to, seen);
-                if (probe.to.equals(reflector.at)) {
-                    reflector.other(answer.message().address(StunAttribute.OTHER_ADDRESS));
+                reflector.observed.put(probe.to, observed);
+                if (probe.to.equals(reflector.endpoint)) {
+                    reflector.setAlternate(response.message().address(StunAttribute.OTHER_ADDRESS));
                 }
             }
             case OTHER_ADDRESS -> {
-                if (isWanted(probe, from)) {
+                if (isExpectedSource(probe, from)) {
                     reflector.fromOtherAddress = Reflector.Outcome.CAME;
                 }
             }
             case OTHER_PORT -> {
-                if (isWanted(probe, from)) {
+                if (isExpectedSource(probe, from)) {
                     reflector.fromOtherPort = Reflector.Outcome.CAME;
                 }
             }
             case HAIRPIN -> {
-                if (reflector.isNear(seen)) {
-                    outside.get(probe.order).add(new Observation(probe.to, seen));
+                if (reflector.isInSameScope(observed)) {
+                    hairpinObservations.get(probe.order).add(new Observation(probe.to, observed));
                 }
             }
-            case SAMPLE -> reflector.ports.put(probe.order, seen.port());
+            case SAMPLE -> reflector.ports.put(probe.order, observed.port());
         }
     }
 
-    private static void silent(Probe probe) {
-        switch (probe.what) {
+    private static void onTimeout(Probe probe) {
+        switch (probe.kind) {
             case OTHER_ADDRESS -> probe.reflector.fromOtherAddress = Reflector.Outcome.FILTERED;
             case OTHER_PORT -> probe.reflector.fromOtherPort = Reflector.Outcome.FILTERED;
             case MAPPING, HAIRPIN, SAMPLE -> {}
         }
     }
 
-    private void goOn(Env<? super DatagramOutput<NatReport>> env) {
+    private void advance(Env<? super DatagramOutput<NatReport>> env) {
         long now = env.nowNs();
-        boolean any = reflectors.values().stream().anyMatch(Reflector::answers);
+        boolean any = reflectors.values().stream().anyMatch(Reflector::hasResponded);
         if (any && settleNs == Env.NEVER) {
             settleNs = now + SETTLE_NS;
         }
-        if (!settled && (now >= settleNs || questions.size() == 0)) {
+        if (!settled && (now >= settleNs || transactions.size() == 0)) {
             settled = true;
-            askOn(env);
+            runFurtherTests(env);
         }
         if (settled) {
-            greet(env);
+            testHairpin(env);
         }
-        if (settled && questions.size() == 0 && greetNs == Env.NEVER) {
-            over = true;
-            reflectors.values().forEach(Reflector::doubt);
-            env.out(new DatagramOutput.Notify<>(findings().report(hairpin)));
+        if (settled && transactions.size() == 0 && nextHairpinNs == Env.NEVER) {
+            finished = true;
+            reflectors.values().forEach(Reflector::discardInconclusive);
+            env.out(new DatagramOutput.Notify<>(classifier().report(hairpin)));
         }
     }
 
-    private Findings findings() {
-        return new Findings(List.copyOf(reflectors.values()), sampled, Objects.requireNonNull(sockets.get(0)), own);
+    private NatClassifier classifier() {
+        return new NatClassifier(List.copyOf(reflectors.values()), sampled, Objects.requireNonNull(sockets.get(0)), own);
     }
 
     /**
      * Runs the further tests against three reflectors that have responded, preferring those with an alternate address.
      */
-    private void askOn(Env<? super DatagramOutput<NatReport>> env) {
-        List<Reflector> judges = reflectors.values().stream()
-                .filter(Reflector::answers)
-                .sorted(Comparator.comparing(reflector -> reflector.other == null))
-                .limit(JUDGES)
+    private void runFurtherTests(Env<? super DatagramOutput<NatReport>> env) {
+        List<Reflector> testers = reflectors.values().stream()
+                .filter(Reflector::hasResponded)
+                .sorted(Comparator.comparing(reflector -> reflector.alternate == null))
+                .limit(TESTERS)
                 .toList();
-        for (int i = 0; i < judges.size(); i++) {
-            Reflector judge = judges.get(i);
-            for (Endpoint other : judge.others()) {
-                ask(What.MAPPING, judge, other, 0, env);
+        for (int i = 0; i < testers.size(); i++) {
+            Reflector tester = testers.get(i);
+            for (Endpoint other : tester.others()) {
+                sendProbe(ProbeKind.MAPPING, tester, other, 0, env);
             }
-            if (judge.other != null) {
-                ask(What.OTHER_ADDRESS, judge, judge.at, 2 * i, env);
+            if (tester.alternate != null) {
+                sendProbe(ProbeKind.OTHER_ADDRESS, tester, tester.endpoint, 2 * i, env);
             }
-            ask(What.OTHER_PORT, judge, judge.at, 2 * i + 1, env);
-            ask(What.HAIRPIN, judge, judge.at, 0, env);
-            ask(What.HAIRPIN, judge, judge.at, 1, env);
+            sendProbe(ProbeKind.OTHER_PORT, tester, tester.endpoint, 2 * i + 1, env);
+            sendProbe(ProbeKind.HAIRPIN, tester, tester.endpoint, 0, env);
+            sendProbe(ProbeKind.HAIRPIN, tester, tester.endpoint, 1, env);
         }
-        if (judges.isEmpty() || findings().keepsPort(judges)) {
+        if (testers.isEmpty() || classifier().preservesPort(testers)) {
             return;
         }
         for (int order = 0; order < SAMPLES_COUNT; order++) {
             Endpoint local = sockets.get(SAMPLES + order);
             if (local != null) {
                 sampled.put(order, local.port());
-                for (Reflector judge : judges) {
-                    ask(What.SAMPLE, judge, judge.at, order, env);
+                for (Reflector tester : testers) {
+                    sendProbe(ProbeKind.SAMPLE, tester, tester.endpoint, order, env);
                 }
             }
         }
     }
 
     /** Tests hairpinning. Two local sockets send to each other's external endpoints until one receives a datagram. */
-    private void greet(Env<? super DatagramOutput<NatReport>> env) {
-        if (greeting == null) {
-            boolean known = outside.stream().noneMatch(List::isEmpty);
-            if (!known || questions.any(probe -> probe.what == What.HAIRPIN)) {
+    private void testHairpin(Env<? super DatagramOutput<NatReport>> env) {
+        if (hairpinProbe == null) {
+            boolean known = hairpinObservations.stream().noneMatch(List::isEmpty);
+            if (!known || transactions.any(probe -> probe.kind == ProbeKind.HAIRPIN)) {
                 return;
             }
             StunMessage request = StunMessage.binding(env.random());
-            greeting = StunCodec.encode(request.answer(StunMessage.Type.INDICATION, List.of()));
-            greetNs = env.nowNs();
+            hairpinProbe = StunCodec.encode(request.answer(StunMessage.Type.INDICATION, List.of()));
+            nextHairpinNs = env.nowNs();
         }
-        if (env.nowNs() < greetNs) {
+        if (env.nowNs() < nextHairpinNs) {
             return;
         }
-        if (greetings == GREETINGS) {
-            greetNs = Env.NEVER;
+        if (hairpinTries == HAIRPIN_TRIES) {
+            nextHairpinNs = Env.NEVER;
             hairpin = Optional.of(false);
             return;
         }
-        greetings++;
-        greetNs = env.nowNs() + GREETING_NS;
+        hairpinTries++;
+        nextHairpinNs = env.nowNs() + HAIRPIN_INTERVAL_NS;
         for (int i = 0; i < 2; i++) {
-            Endpoint to = Observations.publicEndpoint(outside.get(1 - i));
-            env.out(new DatagramOutput.Send<>(HAIRPIN + i, to, greeting.clone()));
+            Endpoint to = Observations.publicEndpoint(hairpinObservations.get(1 - i));
+            env.out(new DatagramOutput.Send<>(HAIRPIN + i, to, hairpinProbe.clone()));
         }
     }
 
     @Override
     public long deadlineNs() {
-        return over ? Env.NEVER : Math.min(questions.nextNs(), Math.min(settled ? Env.NEVER : settleNs, greetNs));
+        return finished ? Env.NEVER : Math.min(transactions.nextNs(), Math.min(settled ? Env.NEVER : settleNs, nextHairpinNs));
     }
 
     /** Returns the number of dropped datagrams, by reason. */
     public SortedMap<String, Long> counters() {
-        return questions.counters();
+        return transactions.counters();
     }
 }

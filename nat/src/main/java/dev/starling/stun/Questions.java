@@ -41,7 +41,7 @@ public final class Questions<T> {
     /** A response of type SUCCESS or ERROR to the request {@code name}. */
     public record Answer<T>(T name, Endpoint from, StunMessage message) {}
 
-    private static final class Question<T> {
+    private static final class Transaction<T> {
         final T name;
         final Path path;
         final int method;
@@ -49,7 +49,7 @@ public final class Questions<T> {
         int sent;
         long nextNs;
 
-        Question(T name, Path path, int method, byte[] request) {
+        Transaction(T name, Path path, int method, byte[] request) {
             this.name = name;
             this.path = path;
             this.method = method;
@@ -61,13 +61,13 @@ public final class Questions<T> {
     private static final Set<Integer> KNOWN =
             IntStream.rangeClosed(1, StunAttribute.RESPONSE_PORT).boxed().collect(Collectors.toUnmodifiableSet());
 
-    private final StunPatience patience;
-    private final Map<Bytes, Question<T>> open = new LinkedHashMap<>();
+    private final StunPatience retransmission;
+    private final Map<Bytes, Transaction<T>> inFlight = new LinkedHashMap<>();
     private final EnumMap<StunRejection, Long> rejected = new EnumMap<>(StunRejection.class);
 
     /** Creates an empty transaction table. */
-    public Questions(StunPatience patience) {
-        this.patience = patience;
+    public Questions(StunPatience retransmission) {
+        this.retransmission = retransmission;
     }
 
     <E> void ask(T name, Path path, Env<? super DatagramOutput<E>> env, StunAttribute... attributes) {
@@ -77,15 +77,15 @@ public final class Questions<T> {
 
     /** Starts a transaction for any request. {@code encoded} is its wire format, including any integrity attribute. */
     public <E> void ask(T name, Path path, StunMessage request, byte[] encoded, Env<? super DatagramOutput<E>> env) {
-        Question<T> question = new Question<>(name, path, request.method(), encoded);
-        open.put(request.transaction(), question);
-        send(question, env);
+        Transaction<T> transaction = new Transaction<>(name, path, request.method(), encoded);
+        inFlight.put(request.transaction(), transaction);
+        send(transaction, env);
     }
 
-    private <E> void send(Question<T> question, Env<? super DatagramOutput<E>> env) {
-        question.sent++;
-        question.nextNs = env.nowNs() + patience.afterNs(question.sent);
-        env.out(new DatagramOutput.Send<>(question.path.socket(), question.path.to(), question.request.clone()));
+    private <E> void send(Transaction<T> transaction, Env<? super DatagramOutput<E>> env) {
+        transaction.sent++;
+        transaction.nextNs = env.nowNs() + retransmission.afterNs(transaction.sent);
+        env.out(new DatagramOutput.Send<>(transaction.path.socket(), transaction.path.to(), transaction.request.clone()));
     }
 
     /**
@@ -108,23 +108,23 @@ public final class Questions<T> {
             return null;
         }
         if (message.type() != StunMessage.Type.SUCCESS && message.type() != StunMessage.Type.ERROR) {
-            return refuse(StunRejection.UNEXPECTED);
+            return reject(StunRejection.UNEXPECTED);
         }
-        Question<T> question = open.get(message.transaction());
-        if (question == null || message.method() != question.method) {
-            return refuse(StunRejection.UNKNOWN_TRANSACTION);
+        Transaction<T> transaction = inFlight.get(message.transaction());
+        if (transaction == null || message.method() != transaction.method) {
+            return reject(StunRejection.UNKNOWN_TRANSACTION);
         }
-        if (question.path.answered() != socket || !question.path.from().test(from)) {
-            return refuse(StunRejection.WRONG_SOURCE);
+        if (transaction.path.answered() != socket || !transaction.path.from().test(from)) {
+            return reject(StunRejection.WRONG_SOURCE);
         }
         if (!signed.test(message)) {
-            return refuse(StunRejection.UNSIGNED);
+            return reject(StunRejection.UNSIGNED);
         }
         if (!message.unknown(KNOWN).isEmpty()) {
-            return refuse(StunRejection.UNKNOWN_ATTRIBUTE);
+            return reject(StunRejection.UNKNOWN_ATTRIBUTE);
         }
-        open.remove(message.transaction());
-        return new Answer<>(question.name, from, message);
+        inFlight.remove(message.transaction());
+        return new Answer<>(transaction.name, from, message);
     }
 
     private @Nullable StunMessage read(byte[] data) {
@@ -135,50 +135,50 @@ public final class Questions<T> {
                 // The datagram is counted below.
             }
         }
-        refuse(StunRejection.MALFORMED);
+        reject(StunRejection.MALFORMED);
         return null;
     }
 
-    private @Nullable Answer<T> refuse(StunRejection reason) {
+    private @Nullable Answer<T> reject(StunRejection reason) {
         rejected.merge(reason, 1L, Long::sum);
         return null;
     }
 
     /** Retransmits the requests that are due, and returns those that have timed out. */
     public <E> List<T> again(Env<? super DatagramOutput<E>> env) {
-        List<T> silent = new ArrayList<>(0);
-        for (Iterator<Question<T>> all = open.values().iterator(); all.hasNext(); ) {
-            Question<T> question = all.next();
-            if (question.nextNs <= env.nowNs()) {
-                if (question.sent < patience.sends()) {
-                    send(question, env);
+        List<T> timedOut = new ArrayList<>(0);
+        for (Iterator<Transaction<T>> all = inFlight.values().iterator(); all.hasNext(); ) {
+            Transaction<T> transaction = all.next();
+            if (transaction.nextNs <= env.nowNs()) {
+                if (transaction.sent < retransmission.sends()) {
+                    send(transaction, env);
                 } else {
                     all.remove();
-                    silent.add(question.name);
+                    timedOut.add(transaction.name);
                 }
             }
         }
-        return silent;
+        return timedOut;
     }
 
     /** Returns whether a request in flight matches the predicate. */
     boolean any(Predicate<? super T> which) {
-        return open.values().stream().anyMatch(question -> which.test(question.name));
+        return inFlight.values().stream().anyMatch(transaction -> which.test(transaction.name));
     }
 
     int size() {
-        return open.size();
+        return inFlight.size();
     }
 
     void clear() {
-        open.clear();
+        inFlight.clear();
     }
 
     /** Returns the time at which {@link #again} next has work to do. */
     public long nextNs() {
         long next = Env.NEVER;
-        for (Question<T> question : open.values()) {
-            next = Math.min(next, question.nextNs);
+        for (Transaction<T> transaction : inFlight.values()) {
+            next = Math.min(next, transaction.nextNs);
         }
         return next;
     }

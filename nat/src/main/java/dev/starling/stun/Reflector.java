@@ -23,35 +23,35 @@ final class Reflector {
         FILTERED
     }
 
-    final Endpoint at;
+    final Endpoint endpoint;
     /** The observed endpoints of the first socket, by the server endpoint that was queried. */
-    final Map<Endpoint, Endpoint> seen = new LinkedHashMap<>();
+    final Map<Endpoint, Endpoint> observed = new LinkedHashMap<>();
     /** The observed ports of the sample sockets, by order. */
     final Map<Integer, Integer> ports = new LinkedHashMap<>();
     /** The server's alternate address and port (RFC 5780 §7.4). */
     @Nullable
-    Endpoint other;
+    Endpoint alternate;
 
     Outcome fromOtherAddress = Outcome.UNKNOWN;
     Outcome fromOtherPort = Outcome.UNKNOWN;
 
-    Reflector(Endpoint at) {
-        this.at = at;
+    Reflector(Endpoint endpoint) {
+        this.endpoint = endpoint;
     }
 
-    boolean answers() {
-        return !seen.isEmpty();
+    boolean hasResponded() {
+        return !observed.isEmpty();
     }
 
     /** Returns the first endpoint that the server observed. */
-    Endpoint said() {
-        return Objects.requireNonNull(seen.values().iterator().next());
+    Endpoint firstObserved() {
+        return Objects.requireNonNull(observed.values().iterator().next());
     }
 
     /** Accepts an OTHER-ADDRESS only if it is plausible for this server. */
-    void other(Optional<Endpoint> named) {
-        other = named.filter(
-                        endpoint -> isNear(endpoint) && !endpoint.ip().equals(at.ip()) && endpoint.port() != at.port())
+    void setAlternate(Optional<Endpoint> named) {
+        alternate = named.filter(
+                        candidate -> isInSameScope(candidate) && !candidate.ip().equals(endpoint.ip()) && candidate.port() != endpoint.port())
                 .orElse(null);
     }
 
@@ -59,44 +59,44 @@ final class Reflector {
      * Returns whether we may send to an endpoint that this server has named. A public server must not direct us into a
      * private network, and no server may direct us to a multicast or broadcast address.
      */
-    boolean isNear(Endpoint named) {
+    boolean isInSameScope(Endpoint named) {
         IpAddress ip = named.ip().leadsTo();
-        return isHost(named)
-                && named.ip().v4() == at.ip().v4()
-                && ip.isLoopback() == at.ip().isLoopback()
-                && ip.isPrivate() == at.ip().isPrivate();
+        return isUnicast(named)
+                && named.ip().v4() == endpoint.ip().v4()
+                && ip.isLoopback() == endpoint.ip().isLoopback()
+                && ip.isPrivate() == endpoint.ip().isPrivate();
     }
 
     /** Returns whether the endpoint is a valid unicast endpoint. */
-    static boolean isHost(Endpoint named) {
+    static boolean isUnicast(Endpoint named) {
         return named.port() != 0 && !named.ip().isAny() && !named.ip().isMulticastOrReserved();
     }
 
     /** Discards a FILTERED result if the alternate endpoint did not respond to a direct request either. */
-    void doubt() {
-        Endpoint far = other;
-        if (far != null && fromOtherAddress == Outcome.FILTERED && !seen.containsKey(far)) {
+    void discardInconclusive() {
+        Endpoint remote = alternate;
+        if (remote != null && fromOtherAddress == Outcome.FILTERED && !observed.containsKey(remote)) {
             fromOtherAddress = Outcome.UNKNOWN;
         }
-        if (far != null && fromOtherPort == Outcome.FILTERED && !seen.containsKey(otherPort(far))) {
+        if (remote != null && fromOtherPort == Outcome.FILTERED && !observed.containsKey(otherPort(remote))) {
             fromOtherPort = Outcome.UNKNOWN;
         }
     }
 
     /** Returns the server's other three endpoints, or an empty list if it has no alternate address. */
     List<Endpoint> others() {
-        Endpoint far = other;
-        return far == null ? List.of() : List.of(otherPort(far), new Endpoint(far.ip(), at.port()), far);
+        Endpoint remote = alternate;
+        return remote == null ? List.of() : List.of(otherPort(remote), new Endpoint(remote.ip(), endpoint.port()), remote);
     }
 
-    Endpoint otherPort(Endpoint far) {
-        return new Endpoint(at.ip(), far.port());
+    Endpoint otherPort(Endpoint remote) {
+        return new Endpoint(endpoint.ip(), remote.port());
     }
 
     /** Returns whether all its observations are equal, or empty if they all come from one server address. */
     Optional<Boolean> sameEverywhere() {
-        boolean compared = seen.keySet().stream().map(Endpoint::ip).distinct().count() > 1;
-        return compared ? Optional.of(seen.values().stream().distinct().count() == 1) : Optional.empty();
+        boolean compared = observed.keySet().stream().map(Endpoint::ip).distinct().count() > 1;
+        return compared ? Optional.of(observed.values().stream().distinct().count() == 1) : Optional.empty();
     }
 
     /**
@@ -106,7 +106,7 @@ final class Reflector {
     Optional<Boolean> sameByAddress() {
         Map<IpAddress, Endpoint> first = new LinkedHashMap<>();
         boolean compared = false;
-        for (Map.Entry<Endpoint, Endpoint> entry : seen.entrySet()) {
+        for (Map.Entry<Endpoint, Endpoint> entry : observed.entrySet()) {
             Endpoint before = first.putIfAbsent(entry.getKey().ip(), entry.getValue());
             if (before != null && !before.equals(entry.getValue())) {
                 return Optional.of(false);

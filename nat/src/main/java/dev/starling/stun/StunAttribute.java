@@ -86,7 +86,7 @@ public record StunAttribute(int type, Bytes value) {
 
     /** Returns a 32-bit attribute, such as CHANGE-REQUEST, PRIORITY or LIFETIME. */
     public static StunAttribute number(int type, int value) {
-        return new StunAttribute(type, Wire.u32(value));
+        return new StunAttribute(type, StunFields.u32(value));
     }
 
     /** Returns an attribute with a 16-bit number and two reserved bytes: RESPONSE-PORT or CHANNEL-NUMBER. */
@@ -96,7 +96,7 @@ public record StunAttribute(int type, Bytes value) {
 
     /** Returns a plain address attribute: MAPPED-ADDRESS, RESPONSE-ORIGIN or OTHER-ADDRESS. */
     public static StunAttribute address(int type, Endpoint address) {
-        return new StunAttribute(type, Wire.address(address, Bytes.EMPTY));
+        return new StunAttribute(type, StunFields.address(address, Bytes.EMPTY));
     }
 
     /**
@@ -104,7 +104,7 @@ public record StunAttribute(int type, Bytes value) {
      * one of TURN's addresses (RFC 8489 §14.2).
      */
     public static StunAttribute xorAddress(int type, Endpoint address, Bytes transaction) {
-        return new StunAttribute(type, Wire.address(address, Wire.mask(transaction)));
+        return new StunAttribute(type, StunFields.address(address, StunFields.mask(transaction)));
     }
 
     /**
@@ -121,14 +121,14 @@ public record StunAttribute(int type, Bytes value) {
         if (text.length() > REASON_BYTES_MAX) {
             throw new IllegalArgumentException("the reason phrase must have at most 763 bytes, not " + text.length());
         }
-        return new StunAttribute(ERROR_CODE, Bytes.concat(Wire.u32((code / 100) << 8 | (code % 100)), text));
+        return new StunAttribute(ERROR_CODE, Bytes.concat(StunFields.u32((code / 100) << 8 | (code % 100)), text));
     }
 
     /** Returns an UNKNOWN-ATTRIBUTES attribute, which lists the causes of a 420 error. */
     public static StunAttribute unknown(List<Integer> types) {
         byte[] all = new byte[2 * types.size()];
         for (int i = 0; i < types.size(); i++) {
-            Wire.putU16(all, 2 * i, types.get(i));
+            StunFields.putU16(all, 2 * i, types.get(i));
         }
         return new StunAttribute(UNKNOWN_ATTRIBUTES, Bytes.wrap(all));
     }

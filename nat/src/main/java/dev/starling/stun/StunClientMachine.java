@@ -38,59 +38,59 @@ public final class StunClientMachine
     /** The maximum number of requests in flight. Further ones produce {@link Event.Silent} immediately. */
     public static final int QUESTIONS_MAX = 64;
 
-    private final Questions<Endpoint> questions;
+    private final Questions<Endpoint> transactions;
 
     /** Creates a client without requests. */
     public StunClientMachine() {
-        questions = new Questions<>(StunPatience.STANDARD);
+        transactions = new Questions<>(StunPatience.STANDARD);
     }
 
     @Override
     public void handle(DatagramInput<Endpoint> input, Env<? super DatagramOutput<Event>> env) {
         switch (input) {
             case DatagramInput.Command<Endpoint>(Endpoint server) -> {
-                if (questions.size() < QUESTIONS_MAX) {
-                    questions.ask(server, Questions.Path.straight(0, server), env);
+                if (transactions.size() < QUESTIONS_MAX) {
+                    transactions.ask(server, Questions.Path.straight(0, server), env);
                 } else {
-                    tell(new Event.Silent(server), env);
+                    emit(new Event.Silent(server), env);
                 }
             }
             case DatagramInput.Received<Endpoint>(int socket, Endpoint from, byte[] data) -> {
-                Questions.Answer<Endpoint> answer = questions.received(socket, from, data);
-                if (answer != null) {
-                    tell(event(answer.name(), answer.message()), env);
+                Questions.Answer<Endpoint> response = transactions.received(socket, from, data);
+                if (response != null) {
+                    emit(event(response.name(), response.message()), env);
                 }
             }
             case DatagramInput.Tick<Endpoint>() -> {
-                for (Endpoint silent : questions.again(env)) {
-                    tell(new Event.Silent(silent), env);
+                for (Endpoint silent : transactions.again(env)) {
+                    emit(new Event.Silent(silent), env);
                 }
             }
             case DatagramInput.SocketOpened<Endpoint> known -> {}
-            case DatagramInput.SocketFailed<Endpoint> neverAnswered -> {}
+            case DatagramInput.SocketFailed<Endpoint> ignored -> {}
         }
     }
 
-    private static Event event(Endpoint server, StunMessage answer) {
-        if (answer.type() == StunMessage.Type.SUCCESS && answer.mapped().isPresent()) {
-            return new Event.Seen(server, answer.mapped().get());
+    private static Event event(Endpoint server, StunMessage response) {
+        if (response.type() == StunMessage.Type.SUCCESS && response.mapped().isPresent()) {
+            return new Event.Seen(server, response.mapped().get());
         }
         StunMessage.Failure failure =
-                answer.failure().orElse(new StunMessage.Failure(0, "the response contains no address"));
+                response.failure().orElse(new StunMessage.Failure(0, "the response contains no address"));
         return new Event.Refused(server, failure.code(), failure.reason());
     }
 
-    private static void tell(Event event, Env<? super DatagramOutput<Event>> env) {
+    private static void emit(Event event, Env<? super DatagramOutput<Event>> env) {
         env.out(new DatagramOutput.Notify<>(event));
     }
 
     @Override
     public long deadlineNs() {
-        return questions.nextNs();
+        return transactions.nextNs();
     }
 
     /** Returns the number of dropped datagrams, by reason. */
     public SortedMap<String, Long> counters() {
-        return questions.counters();
+        return transactions.counters();
     }
 }

@@ -29,7 +29,7 @@ public final class StunCodec {
      * Returns whether a datagram has the form and the magic cookie of STUN. Use it when other protocols share the port.
      */
     public static boolean isStun(byte[] datagram) {
-        return isMessage(datagram) && Wire.u32(datagram, 4) == Wire.COOKIE;
+        return isMessage(datagram) && StunFields.u32(datagram, 4) == StunFields.COOKIE;
     }
 
     /**
@@ -39,7 +39,7 @@ public final class StunCodec {
         return datagram.length >= HEADER_BYTES
                 && (datagram[0] & 0xc0) == 0
                 && (datagram.length & 3) == 0
-                && Wire.u16(datagram, 2) == datagram.length - HEADER_BYTES;
+                && StunFields.u16(datagram, 2) == datagram.length - HEADER_BYTES;
     }
 
     /** Returns the size of a value including its padding. */
@@ -57,9 +57,9 @@ public final class StunCodec {
             throw new IllegalArgumentException("a STUN message must have at most 65535 bytes, not " + length);
         }
         byte[] out = new byte[length];
-        Wire.putU16(out, 0, typeOf(message));
-        Wire.putU16(out, 2, length - HEADER_BYTES);
-        Wire.putU32(out, 4, Wire.COOKIE);
+        StunFields.putU16(out, 0, typeOf(message));
+        StunFields.putU16(out, 2, length - HEADER_BYTES);
+        StunFields.putU32(out, 4, StunFields.COOKIE);
         Bytes transaction = message.transaction();
         System.arraycopy(transaction.shared(), 0, out, HEADER_BYTES - transaction.length(), transaction.length());
         int at = HEADER_BYTES;
@@ -71,8 +71,8 @@ public final class StunCodec {
 
     static int put(byte[] out, int at, StunAttribute attribute) {
         int length = attribute.value().length();
-        Wire.putU16(out, at, attribute.type());
-        Wire.putU16(out, at + 2, length);
+        StunFields.putU16(out, at, attribute.type());
+        StunFields.putU16(out, at + 2, length);
         System.arraycopy(attribute.value().shared(), 0, out, at + ATTRIBUTE_HEADER_BYTES, length);
         return at + ATTRIBUTE_HEADER_BYTES + padded(length);
     }
@@ -96,20 +96,20 @@ public final class StunCodec {
             throw new IllegalArgumentException("not a STUN message: its length or its first two bits are invalid");
         }
         List<StunAttribute> attributes = new ArrayList<>();
-        boolean sealed = false;
+        boolean afterIntegrity = false;
         int at = HEADER_BYTES;
         while (at < datagram.length) {
-            int type = Wire.u16(datagram, at);
-            int length = Wire.u16(datagram, at + 2);
+            int type = StunFields.u16(datagram, at);
+            int length = StunFields.u16(datagram, at + 2);
             int next = at + ATTRIBUTE_HEADER_BYTES + padded(length);
             if (next > datagram.length) {
                 throw new IllegalArgumentException("attribute " + type + " extends beyond the end of the message");
             }
             switch (type) {
-                case StunAttribute.MESSAGE_INTEGRITY, StunAttribute.MESSAGE_INTEGRITY_SHA256 -> sealed = true;
+                case StunAttribute.MESSAGE_INTEGRITY, StunAttribute.MESSAGE_INTEGRITY_SHA256 -> afterIntegrity = true;
                 case StunAttribute.FINGERPRINT -> StunSeal.requireFingerprint(datagram, at);
                 default -> {
-                    if (!sealed) {
+                    if (!afterIntegrity) {
                         attributes.add(
                                 new StunAttribute(type, Bytes.of(datagram, at + ATTRIBUTE_HEADER_BYTES, length)));
                     }
@@ -120,10 +120,10 @@ public final class StunCodec {
             }
             at = next;
         }
-        int type = Wire.u16(datagram, 0);
+        int type = StunFields.u16(datagram, 0);
         int kind = (type >> 7 & 2) | (type >> 4 & 1);
         int method = (type >> 2 & 0xf80) | (type >> 1 & 0x70) | (type & 0xf);
-        int transactionAt = Wire.u32(datagram, 4) == Wire.COOKIE ? TRANSACTION_AT : 4;
+        int transactionAt = StunFields.u32(datagram, 4) == StunFields.COOKIE ? TRANSACTION_AT : 4;
         return new StunMessage(
                 StunMessage.Type.values()[kind],
                 method,

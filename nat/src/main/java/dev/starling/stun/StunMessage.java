@@ -58,8 +58,8 @@ public record StunMessage(Type type, int method, Bytes transaction, List<StunAtt
     }
 
     /** Returns a response to this request. */
-    public StunMessage answer(Type answer, List<StunAttribute> with) {
-        return new StunMessage(answer, method, transaction, with);
+    public StunMessage answer(Type responseType, List<StunAttribute> responseAttributes) {
+        return new StunMessage(responseType, method, transaction, responseAttributes);
     }
 
     /** Returns whether this is an RFC 3489 message. That version has no XOR-encoded addresses. */
@@ -84,7 +84,7 @@ public record StunMessage(Type type, int method, Bytes transaction, List<StunAtt
 
     /** Returns a 32-bit attribute, or empty if it is absent or has a different length. */
     public Optional<Integer> number(int attribute) {
-        return value(attribute).filter(value -> value.length() == 4).map(value -> Wire.u32(value.shared(), 0));
+        return value(attribute).filter(value -> value.length() == 4).map(value -> StunFields.u32(value.shared(), 0));
     }
 
     /** Returns the number in RESPONSE-PORT or CHANNEL-NUMBER. */
@@ -94,19 +94,19 @@ public record StunMessage(Type type, int method, Bytes transaction, List<StunAtt
 
     /** Returns a plain address attribute, or empty if it is absent or malformed. */
     public Optional<Endpoint> address(int attribute) {
-        return value(attribute).flatMap(value -> Wire.address(value, Bytes.EMPTY));
+        return value(attribute).flatMap(value -> StunFields.address(value, Bytes.EMPTY));
     }
 
     /** Returns an XOR-encoded address attribute, or empty if it is absent or malformed. */
     public Optional<Endpoint> xorAddress(int attribute) {
-        return value(attribute).flatMap(value -> Wire.address(value, Wire.mask(transaction)));
+        return value(attribute).flatMap(value -> StunFields.address(value, StunFields.mask(transaction)));
     }
 
     /** Returns all XOR-encoded address attributes of one type, in order. A malformed one is an empty element. */
     public List<Optional<Endpoint>> xorAddresses(int attribute) {
         return attributes.stream()
                 .filter(each -> each.type() == attribute)
-                .map(each -> Wire.address(each.value(), Wire.mask(transaction)))
+                .map(each -> StunFields.address(each.value(), StunFields.mask(transaction)))
                 .toList();
     }
 

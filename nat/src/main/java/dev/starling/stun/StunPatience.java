@@ -29,10 +29,10 @@ public record StunPatience(long firstNs, int growth, int sends, long lastNs) {
         if (sent >= sends) {
             return lastNs;
         }
-        long pause = firstNs;
+        long intervalNs = firstNs;
         for (int i = 1; i < sent; i++) {
-            pause *= growth;
+            intervalNs *= growth;
         }
-        return pause;
+        return intervalNs;
     }
 }

@@ -63,7 +63,7 @@ public enum StunSeal {
 
     /** Returns the message with this integrity attribute appended. */
     public byte[] sign(byte[] message, Bytes key) {
-        byte[] out = longer(message, StunCodec.ATTRIBUTE_HEADER_BYTES + bytesMax);
+        byte[] out = extend(message, StunCodec.ATTRIBUTE_HEADER_BYTES + bytesMax);
         StunCodec.put(out, message.length, new StunAttribute(attribute, Bytes.wrap(hmac(out, message.length, key))));
         return out;
     }
@@ -79,13 +79,13 @@ public enum StunSeal {
         if (at < 0) {
             return false;
         }
-        int length = Wire.u16(message, at + 2);
+        int length = StunFields.u16(message, at + 2);
         int start = at + StunCodec.ATTRIBUTE_HEADER_BYTES;
         if (length < bytesMin || length > bytesMax || (length & 3) != 0 || start + length > message.length) {
             return false;
         }
         byte[] until = Arrays.copyOf(message, at);
-        Wire.putU16(until, 2, start + length - StunCodec.HEADER_BYTES);
+        StunFields.putU16(until, 2, start + length - StunCodec.HEADER_BYTES);
         byte[] expected = Arrays.copyOf(hmac(until, at, key), length);
         return MessageDigest.isEqual(expected, Arrays.copyOfRange(message, start, start + length));
     }
@@ -108,7 +108,7 @@ public enum StunSeal {
 
     /** Returns the message with FINGERPRINT appended. */
     public static byte[] fingerprint(byte[] message) {
-        byte[] out = longer(message, FINGERPRINT_BYTES);
+        byte[] out = extend(message, FINGERPRINT_BYTES);
         StunCodec.put(
                 out, message.length, StunAttribute.number(StunAttribute.FINGERPRINT, checksum(out, message.length)));
         return out;
@@ -120,14 +120,14 @@ public enum StunSeal {
      */
     public static boolean hasFingerprint(byte[] message) {
         return message.length >= StunCodec.HEADER_BYTES + FINGERPRINT_BYTES
-                && Wire.u16(message, message.length - FINGERPRINT_BYTES) == StunAttribute.FINGERPRINT;
+                && StunFields.u16(message, message.length - FINGERPRINT_BYTES) == StunAttribute.FINGERPRINT;
     }
 
     /** Rejects a FINGERPRINT that is wrong or is not the last attribute. */
     static void requireFingerprint(byte[] message, int at) {
         if (at + FINGERPRINT_BYTES != message.length
-                || Wire.u16(message, at + 2) != 4
-                || Wire.u32(message, at + StunCodec.ATTRIBUTE_HEADER_BYTES) != checksum(message, at)) {
+                || StunFields.u16(message, at + 2) != 4
+                || StunFields.u32(message, at + StunCodec.ATTRIBUTE_HEADER_BYTES) != checksum(message, at)) {
             throw new IllegalArgumentException("the FINGERPRINT is wrong or is not the last attribute");
         }
     }
@@ -138,19 +138,19 @@ public enum StunSeal {
         return (int) crc.getValue() ^ FINGERPRINT_MASK;
     }
 
-    private static byte[] longer(byte[] message, int bytes) {
+    private static byte[] extend(byte[] message, int bytes) {
         byte[] out = Arrays.copyOf(message, message.length + bytes);
-        Wire.putU16(out, 2, out.length - StunCodec.HEADER_BYTES);
+        StunFields.putU16(out, 2, out.length - StunCodec.HEADER_BYTES);
         return out;
     }
 
     private static int find(byte[] message, int attribute) {
         int at = StunCodec.HEADER_BYTES;
         while (at < message.length) {
-            if (Wire.u16(message, at) == attribute) {
+            if (StunFields.u16(message, at) == attribute) {
                 return at;
             }
-            at += StunCodec.ATTRIBUTE_HEADER_BYTES + StunCodec.padded(Wire.u16(message, at + 2));
+            at += StunCodec.ATTRIBUTE_HEADER_BYTES + StunCodec.padded(StunFields.u16(message, at + 2));
         }
         return -1;
     }

@@ -118,7 +118,7 @@ public final class StunServerMachine implements Machine<DatagramInput<Void>, Dat
             rejected.merge(StunRejection.UNEXPECTED, 1L, Long::sum);
             return;
         }
-        answer(socket, from, request, data, env);
+        respond(socket, from, request, data, env);
     }
 
     private @Nullable StunRejection refusal(Endpoint from, byte[] data, long nowNs) {
@@ -128,32 +128,32 @@ public final class StunServerMachine implements Machine<DatagramInput<Void>, Dat
         if (from.port() == 0 || from.ip().isAny() || from.ip().isMulticastOrReserved()) {
             return StunRejection.BAD_SOURCE;
         }
-        boolean inTime = networks.take(from.ip().prefix(), 1, nowNs) && all.take(1, nowNs);
-        return inTime ? null : StunRejection.RATE;
+        boolean withinRate = networks.take(from.ip().prefix(), 1, nowNs) && all.take(1, nowNs);
+        return withinRate ? null : StunRejection.RATE;
     }
 
-    private void answer(
+    private void respond(
             int socket, Endpoint from, StunMessage request, byte[] data, Env<? super DatagramOutput<Void>> env) {
         int change = request.number(StunAttribute.CHANGE_REQUEST).orElse(0) & CHANGE_FLAGS;
         // The flags 2 (change port) and 4 (change address), shifted right by one, are the bits in which the socket
         // numbers differ.
         int sender = socket ^ change >> 1;
         int port = request.port(StunAttribute.RESPONSE_PORT).orElse(from.port());
-        List<StunAttribute> problem = problem(request, sockets[sender] != null, port);
-        if (!problem.isEmpty()) {
+        List<StunAttribute> errors = errorAttributes(request, sockets[sender] != null, port);
+        if (!errors.isEmpty()) {
             refused++;
-            send(socket, from, request.answer(StunMessage.Type.ERROR, fitting(data, problem)), data, env);
+            send(socket, from, request.answer(StunMessage.Type.ERROR, fitting(data, errors)), data, env);
             return;
         }
         answered++;
         List<StunAttribute> wanted =
-                request.old() ? inOldWords(socket, sender, from) : inWords(socket, sender, from, request.transaction());
-        StunMessage answer = request.answer(StunMessage.Type.SUCCESS, fitting(data, wanted));
-        send(sender, new Endpoint(from.ip(), port), answer, data, env);
+                request.old() ? legacyResponseAttributes(socket, sender, from) : responseAttributes(socket, sender, from, request.transaction());
+        StunMessage response = request.answer(StunMessage.Type.SUCCESS, fitting(data, wanted));
+        send(sender, new Endpoint(from.ip(), port), response, data, env);
     }
 
     /** Returns the error attributes for a request that must be rejected, or an empty list. */
-    private static List<StunAttribute> problem(StunMessage request, boolean hasSender, int port) {
+    private static List<StunAttribute> errorAttributes(StunMessage request, boolean hasSender, int port) {
         List<Integer> unknown = new ArrayList<>(request.unknown(KNOWN));
         if (!hasSender) {
             unknown.add(StunAttribute.CHANGE_REQUEST);
@@ -170,18 +170,18 @@ public final class StunServerMachine implements Machine<DatagramInput<Void>, Dat
     }
 
     /** Returns the attributes of a success response, most important first. */
-    private List<StunAttribute> inWords(int socket, int sender, Endpoint seen, Bytes transaction) {
+    private List<StunAttribute> responseAttributes(int socket, int sender, Endpoint observed, Bytes transaction) {
         List<StunAttribute> all = new ArrayList<>(4);
-        all.add(StunAttribute.xorAddress(StunAttribute.XOR_MAPPED_ADDRESS, seen, transaction));
+        all.add(StunAttribute.xorAddress(StunAttribute.XOR_MAPPED_ADDRESS, observed, transaction));
         add(all, StunAttribute.OTHER_ADDRESS, sockets[socket ^ (OTHER_ADDRESS | OTHER_PORT)]);
         add(all, StunAttribute.RESPONSE_ORIGIN, sockets[sender]);
-        all.add(StunAttribute.address(StunAttribute.MAPPED_ADDRESS, seen));
+        all.add(StunAttribute.address(StunAttribute.MAPPED_ADDRESS, observed));
         return all;
     }
 
-    private List<StunAttribute> inOldWords(int socket, int sender, Endpoint seen) {
+    private List<StunAttribute> legacyResponseAttributes(int socket, int sender, Endpoint observed) {
         List<StunAttribute> all = new ArrayList<>(3);
-        all.add(StunAttribute.address(StunAttribute.MAPPED_ADDRESS, seen));
+        all.add(StunAttribute.address(StunAttribute.MAPPED_ADDRESS, observed));
         add(all, StunAttribute.SOURCE_ADDRESS, sockets[sender]);
         add(all, StunAttribute.CHANGED_ADDRESS, sockets[socket ^ (OTHER_ADDRESS | OTHER_PORT)]);
         return all;
@@ -215,8 +215,8 @@ public final class StunServerMachine implements Machine<DatagramInput<Void>, Dat
     }
 
     private static void send(
-            int socket, Endpoint to, StunMessage answer, byte[] request, Env<? super DatagramOutput<Void>> env) {
-        byte[] encoded = StunCodec.encode(answer);
+            int socket, Endpoint to, StunMessage response, byte[] request, Env<? super DatagramOutput<Void>> env) {
+        byte[] encoded = StunCodec.encode(response);
         env.out(new DatagramOutput.Send<>(
                 socket, to, StunSeal.hasFingerprint(request) ? StunSeal.fingerprint(encoded) : encoded));
     }

@@ -121,7 +121,7 @@ class StunCodecTest {
         StunMessage message = StunMessage.binding(new SplittableRandom(3));
         byte[] signed = StunSeal.SHA1.sign(StunCodec.encode(message), PASSWORD);
         byte[] longer = java.util.Arrays.copyOf(signed, signed.length + 8);
-        Wire.putU16(longer, 2, longer.length - StunCodec.HEADER_BYTES);
+        StunFields.putU16(longer, 2, longer.length - StunCodec.HEADER_BYTES);
         StunCodec.put(longer, signed.length, StunAttribute.port(StunAttribute.RESPONSE_PORT, 7));
         assertThat(StunCodec.decode(longer)).isEqualTo(message);
         assertThat(StunSeal.SHA1.isValid(longer, PASSWORD)).isTrue();

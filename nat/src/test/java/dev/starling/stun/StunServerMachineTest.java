@@ -156,7 +156,7 @@ class StunServerMachineTest {
     void a_request_with_a_fingerprint_gets_an_answer_with_one() {
         byte[] request = StunSeal.fingerprint(StunCodec.encode(StunMessage.binding(random)));
         byte[] answer = give(0, ASKER, request).getFirst().data();
-        assertThat(Wire.u16(answer, answer.length - 8)).isEqualTo(StunAttribute.FINGERPRINT);
+        assertThat(StunFields.u16(answer, answer.length - 8)).isEqualTo(StunAttribute.FINGERPRINT);
         assertThat(StunCodec.decode(answer).mapped()).contains(ASKER);
     }
 

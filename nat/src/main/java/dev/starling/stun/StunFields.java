@@ -6,14 +6,14 @@ import dev.starling.core.IpAddress;
 import java.util.Optional;
 
 /** Encodes and decodes the big-endian numbers and the addresses in STUN messages. */
-final class Wire {
+final class StunFields {
     static final int COOKIE = 0x2112a442;
 
     private static final int FAMILY_4 = 1;
     private static final int FAMILY_6 = 2;
     private static final int ADDRESS_AT = 4;
 
-    private Wire() {}
+    private StunFields() {}
 
     static int u16(byte[] in, int at) {
         return (in[at] & 0xff) << 8 | (in[at + 1] & 0xff);

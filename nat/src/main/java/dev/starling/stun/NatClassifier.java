@@ -24,15 +24,15 @@ import java.util.stream.Collectors;
  * datagram that passed the filter counts even if only one reflector sent it, because that cannot be faked.
  *
  * @param reflectors all reflectors that were queried
- * @param inner the local ports of the sample sockets, by order
+ * @param localPorts the local ports of the sample sockets, by order
  * @param local the local endpoint of the first socket
  * @param own this machine's addresses
  */
-record Findings(List<Reflector> reflectors, Map<Integer, Integer> inner, Endpoint local, List<IpAddress> own) {
+record NatClassifier(List<Reflector> reflectors, Map<Integer, Integer> localPorts, Endpoint local, List<IpAddress> own) {
     private static final int MAJORITY_OF = 3;
 
     NatReport report(Optional<Boolean> hairpin) {
-        List<Reflector> voters = reflectors.stream().filter(Reflector::answers).toList();
+        List<Reflector> voters = reflectors.stream().filter(Reflector::hasResponded).toList();
         if (voters.isEmpty()) {
             return new NatReport(
                     reflectors.size(),
@@ -52,13 +52,13 @@ record Findings(List<Reflector> reflectors, Map<Integer, Integer> inner, Endpoin
         boolean translates = !isOwn(addresses.getFirst());
         // A firewall that admits other ports but not other addresses has not been seen in practice.
         Filtering likely =
-                !translates && !triedStrangers(voters) && filtering.equals(Optional.of(Filtering.ADDRESS_DEPENDENT))
+                !translates && !testedOtherAddress(voters) && filtering.equals(Optional.of(Filtering.ADDRESS_DEPENDENT))
                         ? Filtering.ENDPOINT_INDEPENDENT
                         : filtering.orElse(Filtering.ADDRESS_AND_PORT_DEPENDENT);
         Kind kind = Kind.of(
                 new NatBehavior(mapping, likely),
                 translates,
-                allocation.orElse(keepsPort(voters) ? new Allocation.Preserved() : new Allocation.Random()),
+                allocation.orElse(preservesPort(voters) ? new Allocation.Preserved() : new Allocation.Random()),
                 hairpin.orElse(false));
         return new NatReport(
                 reflectors.size(),
@@ -72,12 +72,12 @@ record Findings(List<Reflector> reflectors, Map<Integer, Integer> inner, Endpoin
                 confidence(voters, mapping, filtering));
     }
 
-    private boolean isOwn(IpAddress seen) {
-        return seen.equals(local.ip()) || own.contains(seen);
+    private boolean isOwn(IpAddress observed) {
+        return observed.equals(local.ip()) || own.contains(observed);
     }
 
     /** Returns the most frequent vote, or the first in a tie. */
-    private static <T> T most(List<T> votes) {
+    private static <T> T majority(List<T> votes) {
         Map<T, Long> counts = votes.stream()
                 .collect(Collectors.groupingBy(Function.identity(), LinkedHashMap::new, Collectors.counting()));
         long top = counts.values().stream().mapToLong(Long::longValue).max().orElseThrow();
@@ -90,8 +90,8 @@ record Findings(List<Reflector> reflectors, Map<Integer, Integer> inner, Endpoin
 
     /** Returns the number of reflectors that observed the most frequently observed endpoint. */
     private static long agreeing(List<Reflector> voters) {
-        Endpoint most = most(voters.stream().map(Reflector::said).toList());
-        return voters.stream().filter(voter -> voter.said().equals(most)).count();
+        Endpoint winner = majority(voters.stream().map(Reflector::firstObserved).toList());
+        return voters.stream().filter(voter -> voter.firstObserved().equals(winner)).count();
     }
 
     private Mapping mapping(List<Reflector> voters) {
@@ -100,35 +100,35 @@ record Findings(List<Reflector> reflectors, Map<Integer, Integer> inner, Endpoin
             return Mapping.ENDPOINT_INDEPENDENT;
         }
         if (count < MAJORITY_OF) {
-            List<Boolean> alone = voters.stream()
+            List<Boolean> consistent = voters.stream()
                     .flatMap(voter -> voter.sameEverywhere().stream())
                     .toList();
             // If two reflectors disagree but each is consistent in itself, one of them is wrong about the endpoint, but
             // not about the mapping.
-            if (alone.size() == count && !alone.contains(false)) {
+            if (consistent.size() == count && !consistent.contains(false)) {
                 return Mapping.ENDPOINT_INDEPENDENT;
             }
-            if (count == 1 && alone.isEmpty()) {
-                return Observations.mapping(local.port(), voters.getFirst().said());
+            if (count == 1 && consistent.isEmpty()) {
+                return Observations.mapping(local.port(), voters.getFirst().firstObserved());
             }
         }
         List<Boolean> byAddress =
                 voters.stream().flatMap(voter -> voter.sameByAddress().stream()).toList();
-        return !byAddress.isEmpty() && most(byAddress) ? Mapping.ADDRESS_DEPENDENT : Mapping.ADDRESS_AND_PORT_DEPENDENT;
+        return !byAddress.isEmpty() && majority(byAddress) ? Mapping.ADDRESS_DEPENDENT : Mapping.ADDRESS_AND_PORT_DEPENDENT;
     }
 
     private static Optional<Filtering> filtering(List<Reflector> voters) {
-        boolean strangers = voters.stream().anyMatch(voter -> voter.fromOtherAddress == Reflector.Outcome.CAME);
+        boolean otherAddresses = voters.stream().anyMatch(voter -> voter.fromOtherAddress == Reflector.Outcome.CAME);
         boolean otherPorts = voters.stream().anyMatch(voter -> voter.fromOtherPort == Reflector.Outcome.CAME);
         boolean refused = voters.stream()
                 .anyMatch(voter -> voter.fromOtherPort == Reflector.Outcome.FILTERED
                         || voter.fromOtherAddress == Reflector.Outcome.FILTERED);
-        return strangers || otherPorts || refused ? Optional.of(Filtering.of(strangers, otherPorts)) : Optional.empty();
+        return otherAddresses || otherPorts || refused ? Optional.of(Filtering.of(otherAddresses, otherPorts)) : Optional.empty();
     }
 
     private Optional<Allocation> allocation(List<Reflector> voters, Mapping mapping) {
-        if (inner.isEmpty()) {
-            return keepsPort(voters) ? Optional.of(new Allocation.Preserved()) : Optional.empty();
+        if (localPorts.isEmpty()) {
+            return preservesPort(voters) ? Optional.of(new Allocation.Preserved()) : Optional.empty();
         }
         List<Reflector> samplers =
                 voters.stream().filter(voter -> !voter.ports.isEmpty()).toList();
@@ -139,22 +139,22 @@ record Findings(List<Reflector> reflectors, Map<Integer, Integer> inner, Endpoin
         if (votes.isEmpty()) {
             return Optional.empty();
         }
-        Class<?> most = most(votes.stream().<Class<?>>map(Allocation::getClass).toList());
-        return votes.stream().filter(most::isInstance).findFirst();
+        Class<?> winner = majority(votes.stream().<Class<?>>map(Allocation::getClass).toList());
+        return votes.stream().filter(winner::isInstance).findFirst();
     }
 
     private List<Allocation.Sample> samples(Reflector voter) {
         List<Allocation.Sample> samples = new ArrayList<>();
         voter.ports.forEach(
-                (order, outer) -> samples.add(new Allocation.Sample(order, inner.getOrDefault(order, 0), outer)));
+                (order, outer) -> samples.add(new Allocation.Sample(order, localPorts.getOrDefault(order, 0), outer)));
         samples.sort(Comparator.comparingInt(Allocation.Sample::order));
         return samples;
     }
 
     /** Returns whether most reflectors observed the first socket's local port. */
-    boolean keepsPort(List<Reflector> voters) {
-        return most(voters.stream()
-                .map(voter -> voter.said().port() == local.port())
+    boolean preservesPort(List<Reflector> voters) {
+        return majority(voters.stream()
+                .map(voter -> voter.firstObserved().port() == local.port())
                 .toList());
     }
 
@@ -164,7 +164,7 @@ record Findings(List<Reflector> reflectors, Map<Integer, Integer> inner, Endpoin
      */
     private static List<IpAddress> addresses(List<Reflector> voters) {
         Map<IpAddress, Long> votes = voters.stream()
-                .flatMap(voter -> voter.seen.values().stream().map(Endpoint::ip).distinct())
+                .flatMap(voter -> voter.observed.values().stream().map(Endpoint::ip).distinct())
                 .collect(Collectors.groupingBy(Function.identity(), LinkedHashMap::new, Collectors.counting()));
         boolean agreed = votes.values().stream().anyMatch(count -> count > 1);
         return votes.entrySet().stream()
@@ -174,7 +174,7 @@ record Findings(List<Reflector> reflectors, Map<Integer, Integer> inner, Endpoin
                 .toList();
     }
 
-    private static boolean triedStrangers(List<Reflector> voters) {
+    private static boolean testedOtherAddress(List<Reflector> voters) {
         return voters.stream().anyMatch(voter -> voter.fromOtherAddress != Reflector.Outcome.UNKNOWN);
     }
 
@@ -182,7 +182,7 @@ record Findings(List<Reflector> reflectors, Map<Integer, Integer> inner, Endpoin
         boolean agreed = mapping.isHard() || 2 * agreeing(voters) > voters.size();
         boolean compared =
                 voters.size() > 1 || voters.getFirst().sameEverywhere().isPresent();
-        if (!agreed || !compared || filtering.isEmpty() || !triedStrangers(voters)) {
+        if (!agreed || !compared || filtering.isEmpty() || !testedOtherAddress(voters)) {
             return Confidence.LOW;
         }
         return voters.size() < MAJORITY_OF ? Confidence.MEDIUM : Confidence.HIGH;
