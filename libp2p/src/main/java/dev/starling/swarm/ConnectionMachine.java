@@ -28,12 +28,12 @@ public final class ConnectionMachine implements ConnectionStack {
     /** The failure code of a secure channel that ended without its close notification. */
     private static final String TRUNCATED = "truncated";
 
-    private final LowerHalf upgrade;
-    private final NegotiatedStreams streams;
+    private final SecureLayer upgrade;
+    private final StreamNegotiator streams;
     private final ConnectionSetup setup;
     private final Supplier<? extends Multiplexer> muxers;
     /** The inputs that wait until the multiplexer has finished its current one, or null while the queue is empty. */
-    private @Nullable Deque<MuxInput> waiting;
+    private @Nullable Deque<MuxInput> deferred;
 
     private @Nullable Multiplexer mux;
     private int earlyRoom;
@@ -51,7 +51,7 @@ public final class ConnectionMachine implements ConnectionStack {
      * @param windows the driver's budget
      */
     public ConnectionMachine(ConnectionSetup setup, YamuxMachine.Growth windows) {
-        this(setup, above -> new Upgrade(setup, above), () -> new YamuxMachine(setup.dialer(), setup.yamux(), windows));
+        this(setup, above -> new ConnectionUpgrade(setup, above), () -> new YamuxMachine(setup.dialer(), setup.yamux(), windows));
     }
 
     /**
@@ -63,34 +63,34 @@ public final class ConnectionMachine implements ConnectionStack {
      * @param streams the transport's multiplexer, which receives the bytes from below unchanged
      */
     public ConnectionMachine(ConnectionSetup setup, Secured channel, String muxer, Multiplexer streams) {
-        this(setup, above -> new SecuredBelow(channel, muxer, above), () -> streams);
+        this(setup, above -> new PassThroughLayer(channel, muxer, above), () -> streams);
     }
 
     private ConnectionMachine(
-            ConnectionSetup setup, Function<LowerHalf.Above, LowerHalf> below, Supplier<? extends Multiplexer> muxers) {
+            ConnectionSetup setup, Function<SecureLayer.Listener, SecureLayer> below, Supplier<? extends Multiplexer> muxers) {
         this.setup = setup;
         this.muxers = muxers;
-        upgrade = below.apply(new UpperHalf());
-        streams = new NegotiatedStreams(setup.supported(), this::afterwards);
+        upgrade = below.apply(new UpgradeListener());
+        streams = new StreamNegotiator(setup.supported(), this::defer);
     }
 
-    private final class UpperHalf implements LowerHalf.Above {
+    private final class UpgradeListener implements SecureLayer.Listener {
         @Override
         public void ready(Secured channel, String muxer, Env<? super ConnectionOutput> env) {
             mux = muxers.get();
             env.out(new ConnectionOutput.Ready(channel, muxer));
-            give(new MuxInput.Begin(), env);
-            give(new MuxInput.Room(earlyRoom), env);
+            feedMuxer(new MuxInput.Begin(), env);
+            feedMuxer(new MuxInput.Room(earlyRoom), env);
         }
 
         @Override
         public void up(ByteBuffer data, Env<? super ConnectionOutput> env) {
-            give(new MuxInput.FromBelow(data), env);
+            feedMuxer(new MuxInput.FromBelow(data), env);
         }
 
         @Override
         public void end(Env<? super ConnectionOutput> env) {
-            give(new MuxInput.EndBelow(), env);
+            feedMuxer(new MuxInput.EndBelow(), env);
         }
 
         @Override
@@ -98,7 +98,7 @@ public final class ConnectionMachine implements ConnectionStack {
             Multiplexer machine = mux;
             if (machine != null && machine.goneAway() && code.equals(TRUNCATED)) {
                 // js-libp2p sends a yamux GoAway but no TLS close_notify, so no data was truncated.
-                give(new MuxInput.EndBelow(), env);
+                feedMuxer(new MuxInput.EndBelow(), env);
             } else {
                 close(code, reason, env);
             }
@@ -147,7 +147,7 @@ public final class ConnectionMachine implements ConnectionStack {
     @Override
     public void handle(ConnectionInput input, Env<? super ConnectionOutput> env) {
         if (closed) {
-            afterEnd(input, env);
+            handleAfterClose(input, env);
             return;
         }
         switch (input) {
@@ -157,22 +157,22 @@ public final class ConnectionMachine implements ConnectionStack {
             case ConnectionInput.Room(int bytes) -> room(bytes, env);
             case ConnectionInput.Open open -> open(open, env);
             case ConnectionInput.Write(long stream, ByteBuffer data, int headroom) ->
-                give(new MuxInput.Write(stream, data, headroom), env);
+                feedMuxer(new MuxInput.Write(stream, data, headroom), env);
             case ConnectionInput.Finish(long stream) -> {
-                if (!streams.holdsFinish(stream)) {
-                    give(new MuxInput.Finish(stream), env);
+                if (!streams.deferFinish(stream)) {
+                    feedMuxer(new MuxInput.Finish(stream), env);
                 }
             }
             case ConnectionInput.Reset(long stream) -> {
                 streams.forget(stream);
-                give(new MuxInput.Reset(stream), env);
+                feedMuxer(new MuxInput.Reset(stream), env);
             }
             case ConnectionInput.StopReading(long stream) -> {
-                if (!streams.holdsStopReading(stream)) {
-                    give(new MuxInput.StopReading(stream), env);
+                if (!streams.deferStopReading(stream)) {
+                    feedMuxer(new MuxInput.StopReading(stream), env);
                 }
             }
-            case ConnectionInput.Consumed(long stream, int bytes) -> give(new MuxInput.Consumed(stream, bytes), env);
+            case ConnectionInput.Consumed(long stream, int bytes) -> feedMuxer(new MuxInput.Consumed(stream, bytes), env);
             case ConnectionInput.Ping(long token) -> ping(token, env);
             case ConnectionInput.Close() -> goAway(MuxCode.NORMAL, env);
             case ConnectionInput.Abort() -> goAway(MuxCode.INTERNAL_ERROR, env);
@@ -181,7 +181,7 @@ public final class ConnectionMachine implements ConnectionStack {
     }
 
     /** Handles input after the connection has closed. Requests still get a refusal. */
-    private static void afterEnd(ConnectionInput input, Env<? super ConnectionOutput> env) {
+    private static void handleAfterClose(ConnectionInput input, Env<? super ConnectionOutput> env) {
         if (input instanceof ConnectionInput.Open open) {
             env.out(new ConnectionOutput.Refused(open.token(), "closed", "the connection is closed"));
         } else if (input instanceof ConnectionInput.Ping ping) {
@@ -193,7 +193,7 @@ public final class ConnectionMachine implements ConnectionStack {
         if (mux == null) {
             env.out(new ConnectionOutput.Refused(token, "not-ready", "the connection is not secure yet"));
         } else {
-            give(new MuxInput.Ping(token), env);
+            feedMuxer(new MuxInput.Ping(token), env);
         }
     }
 
@@ -201,21 +201,21 @@ public final class ConnectionMachine implements ConnectionStack {
         if (mux == null) {
             earlyRoom = (int) Math.min(Integer.MAX_VALUE, (long) earlyRoom + bytes);
         } else {
-            give(new MuxInput.Room(bytes), env);
+            feedMuxer(new MuxInput.Room(bytes), env);
         }
     }
 
     private void open(ConnectionInput.Open open, Env<? super ConnectionOutput> env) {
         if (mux == null) {
             env.out(new ConnectionOutput.Refused(open.token(), "not-ready", "the connection is not secure yet"));
-        } else if (!streams.wanted(open.token(), open.protocols())) {
+        } else if (!streams.request(open.token(), open.protocols())) {
             env.out(new ConnectionOutput.Refused(
                     open.token(),
                     "bad-open",
                     "cannot open a stream: the protocol list is empty or this token is already in use: "
                             + open.token()));
         } else {
-            give(new MuxInput.Open(open.token()), env);
+            feedMuxer(new MuxInput.Open(open.token()), env);
         }
     }
 
@@ -223,7 +223,7 @@ public final class ConnectionMachine implements ConnectionStack {
         if (mux == null) {
             close("closed-here", "closed before it was secure", env);
         } else {
-            give(new MuxInput.GoAway(code), env);
+            feedMuxer(new MuxInput.GoAway(code), env);
         }
     }
 
@@ -231,14 +231,14 @@ public final class ConnectionMachine implements ConnectionStack {
         upgrade.tick(env);
         streams.tick(env);
         if (mux != null && !closed) {
-            give(new MuxInput.Tick(), env);
+            feedMuxer(new MuxInput.Tick(), env);
         }
     }
 
     /**
      * Passes an input to the multiplexer, followed by any inputs that the stream negotiations have queued meanwhile.
      */
-    private void give(MuxInput input, Env<? super ConnectionOutput> env) {
+    private void feedMuxer(MuxInput input, Env<? super ConnectionOutput> env) {
         Multiplexer machine = mux;
         if (machine == null || closed) {
             return;
@@ -247,16 +247,16 @@ public final class ConnectionMachine implements ConnectionStack {
             throw new IllegalStateException("reentrant call of the multiplexer with " + input);
         }
         handle(machine, input, env);
-        while (waiting != null && !closed) {
-            handle(machine, next(waiting), env);
+        while (deferred != null && !closed) {
+            handle(machine, next(deferred), env);
         }
     }
 
-    private void afterwards(MuxInput input) {
-        Deque<MuxInput> queue = waiting;
+    private void defer(MuxInput input) {
+        Deque<MuxInput> queue = deferred;
         if (queue == null) {
             queue = new ArrayDeque<>(2);
-            waiting = queue;
+            deferred = queue;
         }
         queue.add(input);
     }
@@ -264,18 +264,18 @@ public final class ConnectionMachine implements ConnectionStack {
     private MuxInput next(Deque<MuxInput> queue) {
         MuxInput next = queue.remove();
         if (queue.isEmpty()) {
-            waiting = null;
+            deferred = null;
         }
         return next;
     }
 
     private void handle(Multiplexer machine, MuxInput input, Env<? super ConnectionOutput> env) {
         inMux = true;
-        machine.handle(input, env.as(output -> muxed(output, env)));
+        machine.handle(input, env.as(output -> onMuxOutput(output, env)));
         inMux = false;
     }
 
-    private void muxed(MuxOutput output, Env<? super ConnectionOutput> env) {
+    private void onMuxOutput(MuxOutput output, Env<? super ConnectionOutput> env) {
         if (closed) {
             // The secure channel failed while the multiplexer was handling an input.
             return;
@@ -283,7 +283,7 @@ public final class ConnectionMachine implements ConnectionStack {
         switch (output) {
             case MuxOutput.Down(ByteBuffer data) -> upgrade.down(data, env);
             case MuxOutput.Opened(long token, long stream) -> streams.opened(token, stream, env);
-            case MuxOutput.Refused refused -> refused(refused, env);
+            case MuxOutput.Refused refused -> onRefused(refused, env);
             case MuxOutput.Accepted(long stream) -> streams.accepted(stream, env);
             case MuxOutput.Data(long stream, ByteBuffer data) -> streams.data(stream, data, env);
             case MuxOutput.Finished(long stream) -> streams.finished(stream, env);
@@ -292,8 +292,8 @@ public final class ConnectionMachine implements ConnectionStack {
             case MuxOutput.Gone(long stream) -> streams.gone(stream, env);
             case MuxOutput.Pong(long token, long rttNs) -> env.out(new ConnectionOutput.Pong(token, rttNs));
             case MuxOutput.GoneAway() -> env.out(new ConnectionOutput.GoneAway());
-            case MuxOutput.Closed over ->
-                close(over.end().name().toLowerCase(Locale.ROOT).replace('_', '-'), over.reason(), env);
+            case MuxOutput.Closed ended ->
+                close(ended.end().name().toLowerCase(Locale.ROOT).replace('_', '-'), ended.reason(), env);
         }
     }
 
@@ -305,18 +305,18 @@ public final class ConnectionMachine implements ConnectionStack {
         return code == 0 ? "reset" : ConnectionOutput.WasReset.WITH_CODE + code;
     }
 
-    private void refused(MuxOutput.Refused refused, Env<? super ConnectionOutput> env) {
+    private void onRefused(MuxOutput.Refused refused, Env<? super ConnectionOutput> env) {
         String code = refused.reason().name().toLowerCase(Locale.ROOT).replace('_', '-');
         if (refused.reason() == MuxOutput.Refusal.TOO_MANY_PINGS) {
             // A ping may have the same token as a stream that is being opened, so that stream's state is left alone.
             env.out(new ConnectionOutput.Refused(refused.token(), code, "the multiplexer refused the ping: " + code));
         } else {
             streams.refused(refused.token());
-            env.out(new ConnectionOutput.Refused(refused.token(), code, why(refused.reason())));
+            env.out(new ConnectionOutput.Refused(refused.token(), code, describe(refused.reason())));
         }
     }
 
-    private String why(MuxOutput.Refusal reason) {
+    private String describe(MuxOutput.Refusal reason) {
         YamuxConfig.Streams limits = setup.yamux().streams();
         return switch (reason) {
             case TOO_MANY_WAITING ->
@@ -333,7 +333,7 @@ public final class ConnectionMachine implements ConnectionStack {
     private void close(String code, String reason, Env<? super ConnectionOutput> env) {
         if (!closed) {
             closed = true;
-            waiting = null;
+            deferred = null;
             streams.closed(env);
             upgrade.close(env, () -> env.out(new ConnectionOutput.Closed(code, reason)));
         }

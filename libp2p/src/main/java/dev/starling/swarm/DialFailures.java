@@ -31,34 +31,34 @@ final class DialFailures<K> {
     }
 
     /** Returns the end of the key's backoff, capped at {@code maxNs} after its last failure. */
-    long untilNs(K key, long nowNs, long mostNs) {
+    long untilNs(K key, long nowNs, long maxNs) {
         Entry entry = entries.get(key);
-        return entry == null ? nowNs : Math.min(entry.untilNs(), entry.sinceNs() + mostNs);
+        return entry == null ? nowNs : Math.min(entry.untilNs(), entry.sinceNs() + maxNs);
     }
 
     void failed(K key, long nowNs, RandomGenerator random) {
         Entry before = entries.remove(key);
-        int failures = before == null || forgotten(before, nowNs) ? 1 : Math.min(60, before.failures() + 1);
+        int failures = before == null || isExpired(before, nowNs) ? 1 : Math.min(60, before.failures() + 1);
         long jitteredNs = backoff.jitteredDelayNs(failures, random);
         entries.put(key, new Entry(failures, nowNs, nowNs + jitteredNs));
         sweep(nowNs);
     }
 
-    private boolean forgotten(Entry entry, long nowNs) {
+    private boolean isExpired(Entry entry, long nowNs) {
         return nowNs - entry.untilNs() > config.maxNs();
     }
 
     private void sweep(long nowNs) {
         var eldest = entries.entrySet().iterator();
         while (eldest.hasNext()) {
-            if (!forgotten(eldest.next().getValue(), nowNs) && entries.size() <= config.entriesMax()) {
+            if (!isExpired(eldest.next().getValue(), nowNs) && entries.size() <= config.entriesMax()) {
                 return;
             }
             eldest.remove();
         }
     }
 
-    void worked(K key) {
+    void succeeded(K key) {
         entries.remove(key);
     }
 

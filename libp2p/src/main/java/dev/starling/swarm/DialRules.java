@@ -23,16 +23,16 @@ final class DialRules {
     record Refusal(String code, String reason) {}
 
     private final Predicate<Multiaddr> dialable;
-    private final Bans bans;
+    private final BanList bans;
     private Set<Multiaddr> own = Set.of();
     private Set<Endpoint> ownEndpoints = Set.of();
 
-    DialRules(Predicate<Multiaddr> dialable, Bans bans) {
+    DialRules(Predicate<Multiaddr> dialable, BanList bans) {
         this.dialable = dialable;
         this.bans = bans;
     }
 
-    void listens(List<Multiaddr> addresses) {
+    void setListenAddresses(List<Multiaddr> addresses) {
         Set<Multiaddr> all = new LinkedHashSet<>();
         Set<Endpoint> endpoints = new LinkedHashSet<>();
         // A relay's endpoint is not ours, and other peers are reached through it too.
@@ -64,7 +64,7 @@ final class DialRules {
             if (endpoint.get().port() == 0) {
                 return refused("bad-address", "port 0 cannot be dialed");
             }
-            if (bans.banned(ip, nowNs)) {
+            if (bans.isBanned(ip, nowNs)) {
                 return refused("banned", ip + " is banned");
             }
         }

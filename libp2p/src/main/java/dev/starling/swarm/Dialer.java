@@ -5,7 +5,7 @@ import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.MultiaddrProtocol;
 import dev.starling.encoding.PeerId;
 import dev.starling.peerstore.PeerBook;
-import dev.starling.swarm.Ranking.Candidate;
+import dev.starling.swarm.DialRanker.Candidate;
 import dev.starling.swarm.SwarmOutput.Unreachable.Attempt;
 import dev.starling.tables.RateTable;
 import java.util.ArrayList;
@@ -27,23 +27,23 @@ final class Dialer {
      * The maximum backoff for addresses that the application has given or that have led to the peer before, so that a
      * restarting peer is missed only for seconds. Addresses from other peers get the full backoff.
      */
-    private static final long OWN_NS = 10_000_000_000L;
+    private static final long TRUSTED_BACKOFF_MAX_NS = 10_000_000_000L;
 
     private final SwarmConfig.Dialing config;
-    private final PeerBook book;
-    private final Function<PeerId, Optional<Kept>> connection;
+    private final PeerBook peerStore;
+    private final Function<PeerId, Optional<ConnectionEntry>> connection;
     private final DialRules rules;
-    private final Alarms alarms;
-    private final Tally tally;
+    private final TimerQueue timers;
+    private final SwarmCounters counters;
 
-    private final Map<Long, Race> byToken = new LinkedHashMap<>();
+    private final Map<Long, DialRace> byToken = new LinkedHashMap<>();
     /** The race that concurrent requests for the same peer share, by peer. */
-    private final Map<PeerId, Race> shared = new LinkedHashMap<>();
+    private final Map<PeerId, DialRace> shared = new LinkedHashMap<>();
 
-    private final Map<Long, Race.Runner> byLink = new LinkedHashMap<>();
+    private final Map<Long, DialRace.Dial> byLink = new LinkedHashMap<>();
     private final Map<PeerId, Integer> dialsOf = new LinkedHashMap<>();
     /** The races that are waiting for a dial slot, longest waiting first. */
-    private final Set<Race> starving = new LinkedHashSet<>();
+    private final Set<DialRace> waitingForSlot = new LinkedHashSet<>();
 
     /**
      * The backoff per address. A key without a peer id means that nothing responded there. A key with one means that a
@@ -53,7 +53,7 @@ final class Dialer {
 
     private final DialFailures<PeerId> peers;
     private final RateTable<Multiaddr> probes;
-    private final BlackHole blackHole;
+    private final BlackHoleDetector blackHole;
     private long nextLink = 1;
 
     /**
@@ -63,22 +63,22 @@ final class Dialer {
      */
     Dialer(
             SwarmConfig.Dialing config,
-            PeerBook book,
-            Function<PeerId, Optional<Kept>> connection,
+            PeerBook peerStore,
+            Function<PeerId, Optional<ConnectionEntry>> connection,
             DialRules rules,
-            Alarms alarms,
-            Tally tally) {
+            TimerQueue timers,
+            SwarmCounters counters) {
         this.connection = connection;
         this.config = config;
-        this.book = book;
+        this.peerStore = peerStore;
         this.rules = rules;
-        this.alarms = alarms;
-        this.tally = tally;
+        this.timers = timers;
+        this.counters = counters;
         SwarmConfig.BackOff backOff = config.backOff();
         addresses = new DialFailures<>(backOff);
         peers = new DialFailures<>(backOff);
         probes = new RateTable<>(1, backOff.probePeriodNs(), backOff.probeBurst(), backOff.entriesMax());
-        blackHole = new BlackHole(backOff.blackHoleAfter());
+        blackHole = new BlackHoleDetector(backOff.blackHoleAfter());
     }
 
     SwarmConfig.Dialing config() {
@@ -89,34 +89,34 @@ final class Dialer {
         return rules;
     }
 
-    Alarms alarms() {
-        return alarms;
+    TimerQueue timers() {
+        return timers;
     }
 
-    BlackHole blackHole() {
+    BlackHoleDetector blackHole() {
         return blackHole;
     }
 
     Optional<Long> best(PeerId peer) {
-        return connection.apply(peer).map(kept -> kept.link);
+        return connection.apply(peer).map(entry -> entry.link);
     }
 
     // ---- requests and results
 
-    boolean waits(long token) {
+    boolean isPending(long token) {
         return byToken.containsKey(token);
     }
 
-    boolean full() {
+    boolean isFull() {
         return byToken.size() >= config.limits().connectsMax();
     }
 
     /** Starts or joins a race for a request that no existing connection satisfies. */
     void connect(SwarmInput.Connect connect, Optional<PeerId> peer, Env<? super SwarmOutput> env) {
         long nowNs = env.nowNs();
-        Race race = peer.isPresent() && !connect.anew() ? shared.get(peer.get()) : null;
+        DialRace race = peer.isPresent() && !connect.anew() ? shared.get(peer.get()) : null;
         if (race == null) {
-            race = new Race(this, alarms, peer, connect.anew(), nowNs);
+            race = new DialRace(this, timers, peer, connect.anew(), nowNs);
             if (peer.isPresent() && !connect.anew()) {
                 shared.put(peer.get(), race);
             }
@@ -129,7 +129,7 @@ final class Dialer {
             addKnown(race, peer.get(), connect.anew() && best(peer.get()).isPresent(), nowNs);
         }
         race.rank();
-        race.pump(env);
+        race.advance(env);
     }
 
     private static long saturated(long nowNs, long durationNs) {
@@ -137,7 +137,7 @@ final class Dialer {
         return waitNs >= Env.NEVER - Math.max(0, nowNs) ? Env.NEVER - 1 : nowNs + waitNs;
     }
 
-    private static void addGiven(Race race, Optional<PeerId> peer, List<Multiaddr> given, long nowNs) {
+    private static void addGiven(DialRace race, Optional<PeerId> peer, List<Multiaddr> given, long nowNs) {
         for (Multiaddr address : given) {
             Optional<PeerId> named = address.peerId();
             Optional<Multiaddr> bare = address.withoutPeerId();
@@ -151,21 +151,21 @@ final class Dialer {
         }
     }
 
-    private void addKnown(Race race, PeerId peer, boolean directOnly, long nowNs) {
-        for (Multiaddr address : book.addresses(peer, nowNs)) {
+    private void addKnown(DialRace race, PeerId peer, boolean directOnly, long nowNs) {
+        for (Multiaddr address : peerStore.addresses(peer, nowNs)) {
             if (directOnly && address.has(MultiaddrProtocol.P2P_CIRCUIT)) {
                 continue;
             }
-            boolean told = !book.confirmed(peer, address);
-            address.withoutPeerId().ifPresent(bare -> race.add(new Candidate(bare, Optional.of(peer), told), nowNs));
+            boolean unverified = !peerStore.confirmed(peer, address);
+            address.withoutPeerId().ifPresent(bare -> race.add(new Candidate(bare, Optional.of(peer), unverified), nowNs));
         }
     }
 
-    void giveUp(long token, Env<? super SwarmOutput> env) {
-        Race race = byToken.remove(token);
+    void cancel(long token, Env<? super SwarmOutput> env) {
+        DialRace race = byToken.remove(token);
         if (race != null) {
-            tally.add("connects.given-up");
-            race.giveUp(token, env);
+            counters.add("connects.given-up");
+            race.cancel(token, env);
         }
     }
 
@@ -175,16 +175,16 @@ final class Dialer {
      * @param ourDialsWin whether both sides prefer a connection that we have dialed
      */
     void connected(PeerId peer, long link, boolean ourDialsWin, Env<? super SwarmOutput> env) {
-        peers.worked(peer);
-        Race race = shared.get(peer);
+        peers.succeeded(peer);
+        DialRace race = shared.get(peer);
         if (race != null) {
-            race.overtaken(link, ourDialsWin, env);
+            race.onInboundConnection(link, ourDialsWin, env);
         }
     }
 
     /** Fails all races for a peer that has been banned. */
     void banned(PeerId peer, Env<? super SwarmOutput> env) {
-        for (Race race : new LinkedHashSet<>(byToken.values())) {
+        for (DialRace race : new LinkedHashSet<>(byToken.values())) {
             if (race.peer.equals(Optional.of(peer))) {
                 race.fail("banned", peer + " is banned", env);
             }
@@ -193,170 +193,170 @@ final class Dialer {
 
     void reached(long token, long link, Env<? super SwarmOutput> env) {
         byToken.remove(token);
-        tally.add("connects.reached");
+        counters.add("connects.reached");
         env.out(new SwarmOutput.Reached(token, link));
     }
 
     void unreachable(long token, String code, String reason, List<Attempt> attempts, Env<? super SwarmOutput> env) {
         byToken.remove(token);
-        tally.add("connects", code);
+        counters.add("connects", code);
         env.out(new SwarmOutput.Unreachable(token, code, reason, attempts));
     }
 
-    void ended(Race race) {
-        alarms.at(race, Env.NEVER);
-        starving.remove(race);
+    void ended(DialRace race) {
+        timers.schedule(race, Env.NEVER);
+        waitingForSlot.remove(race);
         race.peer.ifPresent(peer -> shared.remove(peer, race));
     }
 
     // ---- dials
 
-    boolean hasSlot(Race race) {
+    boolean hasSlot(DialRace race) {
         return byLink.size() < config.limits().dialsMax()
                 && race.peer.map(peer -> dialsOf.getOrDefault(peer, 0)).orElse(race.running())
                         < config.limits().dialsOfPeerMax();
     }
 
     /** Returns whether a race is waiting for a dial slot. */
-    boolean isStarved() {
-        return !starving.isEmpty();
+    boolean hasWaitingRaces() {
+        return !waitingForSlot.isEmpty();
     }
 
-    void starving(Race race, boolean starved) {
-        if (starved) {
-            starving.add(race);
+    void setWaitingForSlot(DialRace race, boolean waits) {
+        if (waits) {
+            waitingForSlot.add(race);
         } else {
-            starving.remove(race);
+            waitingForSlot.remove(race);
         }
     }
 
     /** Returns the earliest time at which the candidate may be dialed. */
     long notBeforeNs(Candidate candidate, long nowNs) {
-        long mostNs = candidate.told() ? Env.NEVER / 4 : OWN_NS;
-        long notBeforeNs = addresses.untilNs(candidate.address(), nowNs, mostNs);
+        long backoffMaxNs = candidate.unverified() ? Env.NEVER / 4 : TRUSTED_BACKOFF_MAX_NS;
+        long notBeforeNs = addresses.untilNs(candidate.address(), nowNs, backoffMaxNs);
         if (candidate.expected().isPresent()) {
             PeerId peer = candidate.expected().get();
-            notBeforeNs = Math.max(notBeforeNs, addresses.untilNs(pair(candidate.address(), peer), nowNs, mostNs));
-            if (candidate.told()) {
+            notBeforeNs = Math.max(notBeforeNs, addresses.untilNs(pair(candidate.address(), peer), nowNs, backoffMaxNs));
+            if (candidate.unverified()) {
                 notBeforeNs = Math.max(notBeforeNs, peers.untilNs(peer, nowNs));
             }
         }
-        return candidate.told() ? Math.max(notBeforeNs, probes.nextNs(candidate.address(), 1)) : notBeforeNs;
+        return candidate.unverified() ? Math.max(notBeforeNs, probes.nextNs(candidate.address(), 1)) : notBeforeNs;
     }
 
     private static Multiaddr pair(Multiaddr address, PeerId peer) {
         return address.withPeerId(peer);
     }
 
-    Race.Runner dial(Race race, Candidate candidate, Env<? super SwarmOutput> env) {
+    DialRace.Dial dial(DialRace race, Candidate candidate, Env<? super SwarmOutput> env) {
         long link = nextLink;
         nextLink += 2;
-        if (candidate.told()) {
+        if (candidate.unverified()) {
             probes.take(candidate.address(), 1, env.nowNs());
         }
-        Race.Runner runner = race.new Runner(link, candidate, env.nowNs());
-        byLink.put(link, runner);
+        DialRace.Dial dial = race.new Dial(link, candidate, env.nowNs());
+        byLink.put(link, dial);
         race.peer.ifPresent(peer -> dialsOf.merge(peer, 1, Integer::sum));
-        tally.add("dials");
+        counters.add("dials");
         env.out(new SwarmOutput.Dial(link, candidate.address(), candidate.expected()));
-        return runner;
+        return dial;
     }
 
-    Race.@Nullable Runner runner(long link) {
+    DialRace.@Nullable Dial dialOf(long link) {
         return byLink.get(link);
     }
 
-    void arrived(Race.Runner runner) {
-        runner.arrived = true;
-        if (runner.candidate.publicIpv6()) {
-            blackHole.alive();
+    void onTransportConnected(DialRace.Dial dial) {
+        dial.transportConnected = true;
+        if (dial.candidate.publicIpv6()) {
+            blackHole.onResponse();
         }
     }
 
-    private void release(Race.Runner runner) {
-        byLink.remove(runner.link);
-        runner.race().peer.ifPresent(peer -> dialsOf.computeIfPresent(peer, (p, n) -> n > 1 ? n - 1 : null));
+    private void release(DialRace.Dial dial) {
+        byLink.remove(dial.link);
+        dial.race().peer.ifPresent(peer -> dialsOf.computeIfPresent(peer, (p, n) -> n > 1 ? n - 1 : null));
     }
 
     /** Handles a failed dial. The caller must then advance the race. */
-    void over(Race.Runner runner, String code, String reason, Env<? super SwarmOutput> env) {
-        release(runner);
-        tally.add("dials", code);
-        blame(runner, code, env);
-        runner.race().failed(runner, code, reason, env.nowNs());
+    void onDialFailed(DialRace.Dial dial, String code, String reason, Env<? super SwarmOutput> env) {
+        release(dial);
+        counters.add("dials", code);
+        penalize(dial, code, env);
+        dial.race().failed(dial, code, reason, env.nowNs());
     }
 
     /** Handles a dial that reached the peer but that we rejected locally. The address is not penalized. */
-    void unwanted(Race.Runner runner, String code, String reason, Env<? super SwarmOutput> env) {
-        release(runner);
-        tally.add("dials", code);
-        runner.race().failed(runner, code, reason, env.nowNs());
+    void onDialRejected(DialRace.Dial dial, String code, String reason, Env<? super SwarmOutput> env) {
+        release(dial);
+        counters.add("dials", code);
+        dial.race().failed(dial, code, reason, env.nowNs());
     }
 
-    private void blame(Race.Runner runner, String code, Env<? super SwarmOutput> env) {
-        Candidate candidate = runner.candidate;
-        if (candidate.publicIpv6() && !runner.arrived) {
+    private void penalize(DialRace.Dial dial, String code, Env<? super SwarmOutput> env) {
+        Candidate candidate = dial.candidate;
+        if (candidate.publicIpv6() && !dial.transportConnected) {
             if (code.equals("refused")) {
-                blackHole.alive();
+                blackHole.onResponse();
             } else {
-                blackHole.lifeless();
+                blackHole.onNoResponse();
             }
         }
         Optional<PeerId> expected = candidate.expected();
         if (expected.isPresent()) {
             if (code.endsWith("wrong-peer")) {
-                book.forget(expected.get(), candidate.address());
+                peerStore.forget(expected.get(), candidate.address());
             } else {
-                book.failed(expected.get(), candidate.address(), env.nowNs());
+                peerStore.failed(expected.get(), candidate.address(), env.nowNs());
             }
         }
         // A host that authenticates as another peer may be valid for that peer, so only this address and peer pair
         // backs off.
-        Multiaddr key = runner.arrived && expected.isPresent()
+        Multiaddr key = dial.transportConnected && expected.isPresent()
                 ? pair(candidate.address(), expected.get())
                 : candidate.address();
         addresses.failed(key, env.nowNs(), env.random());
     }
 
     /** Handles a dial that lost the race or is no longer needed. The address is not penalized. */
-    void cancelled(Race.Runner runner, long nowNs) {
-        release(runner);
-        tally.add("dials.cancelled");
+    void onDialCancelled(DialRace.Dial dial, long nowNs) {
+        release(dial);
+        counters.add("dials.cancelled");
         // The dial had a head start and got no response, which counts as evidence of an IPv6 black hole.
-        if (runner.candidate.publicIpv6()
-                && !runner.arrived
-                && nowNs - runner.startedNs >= config.pace().nextNs()) {
-            blackHole.lifeless();
+        if (dial.candidate.publicIpv6()
+                && !dial.transportConnected
+                && nowNs - dial.startedNs >= config.pace().nextNs()) {
+            blackHole.onNoResponse();
         }
     }
 
     /** Handles a dial whose link has become a connection. */
-    void won(Race.Runner runner, PeerId peer, Env<? super SwarmOutput> env) {
-        release(runner);
-        addresses.worked(runner.candidate.address());
-        addresses.worked(pair(runner.candidate.address(), peer));
-        book.reached(peer, runner.candidate.address(), env.nowNs());
-        runner.race().won(runner.link, env);
-        connected(peer, runner.link, false, env);
+    void onDialSucceeded(DialRace.Dial dial, PeerId peer, Env<? super SwarmOutput> env) {
+        release(dial);
+        addresses.succeeded(dial.candidate.address());
+        addresses.succeeded(pair(dial.candidate.address(), peer));
+        peerStore.reached(peer, dial.candidate.address(), env.nowNs());
+        dial.race().won(dial.link, env);
+        connected(peer, dial.link, false, env);
     }
 
     /** Starts the peer's backoff after all its addresses have failed. */
-    void peerFailed(Race race, Env<? super SwarmOutput> env) {
+    void peerFailed(DialRace race, Env<? super SwarmOutput> env) {
         race.peer.ifPresent(peer -> peers.failed(peer, env.nowNs(), env.random()));
     }
 
     /** Gives free dial slots to the waiting races. It is called at the end of each input. */
-    void feed(Env<? super SwarmOutput> env) {
-        if (starving.isEmpty() || byLink.size() >= config.limits().dialsMax()) {
+    void grantSlots(Env<? super SwarmOutput> env) {
+        if (waitingForSlot.isEmpty() || byLink.size() >= config.limits().dialsMax()) {
             return;
         }
-        for (Race race : new ArrayList<>(starving)) {
+        for (DialRace race : new ArrayList<>(waitingForSlot)) {
             if (byLink.size() >= config.limits().dialsMax()) {
                 return;
             }
-            if (starving.contains(race) && hasSlot(race)) {
-                starving.remove(race);
-                race.pump(env);
+            if (waitingForSlot.contains(race) && hasSlot(race)) {
+                waitingForSlot.remove(race);
+                race.advance(env);
             }
         }
     }
@@ -371,10 +371,10 @@ final class Dialer {
 
     /** Returns the total number of entries in all tables, for statistics. */
     int size() {
-        return byToken.size() + shared.size() + byLink.size() + dialsOf.size() + starving.size();
+        return byToken.size() + shared.size() + byLink.size() + dialsOf.size() + waitingForSlot.size();
     }
 
-    int remembered() {
+    int backoffEntries() {
         return addresses.size() + peers.size() + probes.size();
     }
 }

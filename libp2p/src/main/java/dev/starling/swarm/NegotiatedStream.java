@@ -9,10 +9,10 @@ final class NegotiatedStream {
     /** The request token of an outbound stream. */
     final long token;
 
-    final boolean ours;
+    final boolean outbound;
     /** The negotiation, or null once it is complete and bytes bypass it. */
     @Nullable
-    MultistreamMachine choice;
+    MultistreamMachine negotiation;
     /** Whether the stream has been reported to the application. */
     boolean announced;
     /**
@@ -26,10 +26,10 @@ final class NegotiatedStream {
     /** The write credit from the multiplexer that has not been passed to the application yet. */
     int writable;
 
-    NegotiatedStream(long number, long token, boolean ours, MultistreamMachine choice) {
+    NegotiatedStream(long number, long token, boolean outbound, MultistreamMachine negotiation) {
         this.number = number;
         this.token = token;
-        this.ours = ours;
-        this.choice = choice;
+        this.outbound = outbound;
+        this.negotiation = negotiation;
     }
 }

@@ -25,7 +25,7 @@ public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connecti
     public static SwarmConfig ofMany(int peers) {
         Check.require(peers >= 64, "the number of peers must be at least 64, not " + peers);
         Inbound in = Inbound.DEFAULT;
-        Inbound crowd = new Inbound(
+        Inbound inboundLimits = new Inbound(
                 Math.max(in.pendingMax, peers / 8),
                 in.pendingNs,
                 in.youngNs,
@@ -40,7 +40,7 @@ public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connecti
         Connections all = Connections.DEFAULT;
         return new SwarmConfig(
                 Dialing.DEFAULT,
-                crowd,
+                inboundLimits,
                 new Connections(
                         peers + all.outMax,
                         peers,
@@ -72,9 +72,9 @@ public record SwarmConfig(Dialing dialing, Inbound inbound, Connections connecti
      * whose defaults need that nested record.
      */
     private static final class Check {
-        static void require(boolean holds, String what) {
-            if (!holds) {
-                throw new IllegalArgumentException(what);
+        static void require(boolean condition, String message) {
+            if (!condition) {
+                throw new IllegalArgumentException(message);
             }
         }
     }

@@ -23,59 +23,59 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
     private static final long SWEEP_NS = 600_000_000_000L;
 
     private final PeerId self;
-    private final PeerBook book;
-    private final Alarms alarms = new Alarms();
-    private final Tally tally = new Tally();
-    private final Bans bans;
-    private final Regard regard;
+    private final PeerBook peerStore;
+    private final TimerQueue timers = new TimerQueue();
+    private final SwarmCounters events = new SwarmCounters();
+    private final BanList bans;
+    private final PeerTags tags;
     private final DialRules rules;
     private final Dialer dialer;
-    private final Gate gate;
-    private final Connections connections;
+    private final InboundGate gate;
+    private final ConnectionTable connections;
     private long sweptNs = Long.MIN_VALUE / 2;
 
     /**
      * Creates a swarm without connections.
      *
      * @param self our own peer id
-     * @param book the peer store, which provides addresses and records dial results; it must be used only by the
+     * @param peerStore the peer store, which provides addresses and records dial results; it must be used only by the
      *     machine's thread
      * @param dialable tests whether the driver has a transport for an address
      */
-    public SwarmMachine(PeerId self, SwarmConfig config, PeerBook book, Predicate<Multiaddr> dialable) {
+    public SwarmMachine(PeerId self, SwarmConfig config, PeerBook peerStore, Predicate<Multiaddr> dialable) {
         this.self = self;
-        this.book = book;
-        bans = new Bans(config.inbound().prefixesMax());
-        regard = new Regard(config.connections().taggedMax());
+        this.peerStore = peerStore;
+        bans = new BanList(config.inbound().prefixesMax());
+        tags = new PeerTags(config.connections().taggedMax());
         rules = new DialRules(dialable, bans);
-        IpCounts ips = new IpCounts(config.inbound());
-        gate = new Gate(config.inbound(), bans, ips, alarms, tally);
-        connections = new Connections(self, config.connections(), book, regard, ips, alarms, tally);
-        dialer = new Dialer(config.dialing(), book, connections::best, rules, alarms, tally);
+        InboundIpLimiter ips = new InboundIpLimiter(config.inbound());
+        gate = new InboundGate(config.inbound(), bans, ips, timers, events);
+        connections = new ConnectionTable(self, config.connections(), peerStore, tags, ips, timers, events);
+        dialer = new Dialer(config.dialing(), peerStore, connections::best, rules, timers, events);
     }
 
     @Override
     public long deadlineNs() {
-        return alarms.nextNs();
+        return timers.nextNs();
     }
 
     @Override
     public void handle(SwarmInput input, Env<? super SwarmOutput> env) {
         switch (input) {
-            case SwarmInput.Listens(List<Multiaddr> addresses) -> rules.listens(addresses);
+            case SwarmInput.Listens(List<Multiaddr> addresses) -> rules.setListenAddresses(addresses);
             case SwarmInput.Connect connect -> connect(connect, env);
-            case SwarmInput.GiveUp(long token) -> dialer.giveUp(token, env);
+            case SwarmInput.GiveUp(long token) -> dialer.cancel(token, env);
             case SwarmInput.Incoming(long link, Multiaddr remote) -> incoming(link, remote, env);
-            case SwarmInput.Arrived(long link) -> arrived(link);
-            case SwarmInput.Secured(long link, PeerId peer) -> secured(link, peer, env);
-            case SwarmInput.Streams(long link, int count) -> connections.streams(link, count, env);
-            case SwarmInput.Leaving(long link) -> connections.leaving(link);
-            case SwarmInput.Gone(long link, String code, String reason) -> gone(link, code, reason, env);
+            case SwarmInput.Arrived(long link) -> onTransportConnected(link);
+            case SwarmInput.Secured(long link, PeerId peer) -> onSecured(link, peer, env);
+            case SwarmInput.Streams(long link, int count) -> connections.setStreamCount(link, count, env);
+            case SwarmInput.Leaving(long link) -> connections.markLeaving(link);
+            case SwarmInput.Gone(long link, String code, String reason) -> onLinkEnded(link, code, reason, env);
             case SwarmInput.Disconnect(PeerId peer) ->
                 connections.dropAll(k -> k.peer.equals(peer), "disconnected", "closed by the application", env);
             case SwarmInput.Tag(PeerId peer, String name, int value, boolean protect) -> {
-                if (!regard.tag(peer, name, value, protect)) {
-                    tally.add("tags.refused");
+                if (!tags.tag(peer, name, value, protect)) {
+                    events.add("tags.refused");
                 }
             }
             case SwarmInput.Ban(PeerId peer, long durationNs) -> ban(peer, durationNs, env);
@@ -83,14 +83,14 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
             case SwarmInput.Tick() -> {}
         }
         long nowNs = env.nowNs();
-        for (Alarms.Alarm due = alarms.poll(nowNs); due != null; due = alarms.poll(nowNs)) {
-            due.due(env);
+        for (TimerQueue.Timer due = timers.poll(nowNs); due != null; due = timers.poll(nowNs)) {
+            due.onDeadline(env);
         }
         connections.trim(env);
-        dialer.feed(env);
+        dialer.grantSlots(env);
         if (nowNs - sweptNs >= SWEEP_NS) {
             sweptNs = nowNs;
-            book.sweep(nowNs);
+            peerStore.sweep(nowNs);
         }
     }
 
@@ -98,30 +98,30 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
 
     private void connect(SwarmInput.Connect connect, Env<? super SwarmOutput> env) {
         long token = connect.token();
-        if (dialer.waits(token)) {
-            tally.add("connects.token-in-use");
+        if (dialer.isPending(token)) {
+            events.add("connects.token-in-use");
             return;
         }
-        tally.add("connects");
-        Optional<PeerId> peer = connect.peer().or(() -> theOnePeer(connect.addresses()));
+        events.add("connects");
+        Optional<PeerId> peer = connect.peer().or(() -> commonPeerId(connect.addresses()));
         if (peer.isPresent()) {
             if (peer.get().equals(self)) {
                 dialer.unreachable(token, "self", "that is this peer itself", List.of(), env);
                 return;
             }
-            if (bans.banned(peer.get(), env.nowNs())) {
+            if (bans.isBanned(peer.get(), env.nowNs())) {
                 dialer.unreachable(token, "banned", peer.get() + " is banned", List.of(), env);
                 return;
             }
-            Optional<Kept> best = connect.anew() ? Optional.empty() : connections.best(peer.get());
+            Optional<ConnectionEntry> best = connect.anew() ? Optional.empty() : connections.best(peer.get());
             if (best.isPresent()) {
                 dialer.reached(token, best.get().link, env);
                 return;
             }
         }
-        if (dialer.full()) {
+        if (dialer.isFull()) {
             dialer.unreachable(token, "too-many-connects", "too many connect requests are pending", List.of(), env);
-        } else if (!connections.roomOutbound(env)) {
+        } else if (!connections.hasRoomOutbound(env)) {
             dialer.unreachable(token, "too-many", "there is no room for another connection", List.of(), env);
         } else {
             dialer.connect(connect, peer, env);
@@ -129,86 +129,86 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
     }
 
     /** Returns the peer id in which all the addresses end, if they agree on one. */
-    private static Optional<PeerId> theOnePeer(List<Multiaddr> addresses) {
+    private static Optional<PeerId> commonPeerId(List<Multiaddr> addresses) {
         Set<Optional<PeerId>> named = new HashSet<>();
         addresses.forEach(address -> named.add(address.peerId()));
         return named.size() == 1 ? named.iterator().next() : Optional.empty();
     }
 
-    private void arrived(long link) {
-        Race.Runner runner = dialer.runner(link);
-        if (runner != null) {
-            dialer.arrived(runner);
+    private void onTransportConnected(long link) {
+        DialRace.Dial dial = dialer.dialOf(link);
+        if (dial != null) {
+            dialer.onTransportConnected(dial);
         }
     }
 
-    private void secured(Race.Runner runner, PeerId peer, Env<? super SwarmOutput> env) {
-        dialer.arrived(runner);
-        Optional<PeerId> expected = runner.candidate.expected();
+    private void onSecured(DialRace.Dial dial, PeerId peer, Env<? super SwarmOutput> env) {
+        dialer.onTransportConnected(dial);
+        Optional<PeerId> expected = dial.candidate.expected();
         Optional<String> refusal;
         if (expected.isPresent() && !expected.get().equals(peer)) {
             refusal = Optional.of("wrong-peer");
         } else if (peer.equals(self)) {
             refusal = Optional.of("self");
-        } else if (bans.banned(peer, env.nowNs())) {
+        } else if (bans.isBanned(peer, env.nowNs())) {
             refusal = Optional.of("banned");
         } else {
-            Multiaddr address = runner.candidate.address();
-            refusal = connections.keep(
-                    new Kept.Origin(
-                            runner.link,
+            Multiaddr address = dial.candidate.address();
+            refusal = connections.admit(
+                    new ConnectionEntry.Origin(
+                            dial.link,
                             peer,
                             true,
-                            Gate.address(address),
+                            InboundGate.address(address),
                             address.has(MultiaddrProtocol.P2P_CIRCUIT),
-                            runner.race().anew),
+                            dial.race().additional),
                     env);
         }
         if (refusal.isEmpty()) {
-            dialer.won(runner, peer, env);
+            dialer.onDialSucceeded(dial, peer, env);
         } else {
             String reason = "rejected the connection to " + peer + ": " + refusal.get();
-            tally.add("dropped", refusal.get());
-            env.out(new SwarmOutput.Drop(runner.link, refusal.get(), reason));
-            boolean theirFault =
+            events.add("dropped", refusal.get());
+            env.out(new SwarmOutput.Drop(dial.link, refusal.get(), reason));
+            boolean badAddress =
                     refusal.get().equals("wrong-peer") || refusal.get().equals("self");
-            if (theirFault) {
-                dialer.over(runner, refusal.get(), reason, env);
+            if (badAddress) {
+                dialer.onDialFailed(dial, refusal.get(), reason, env);
             } else {
-                dialer.unwanted(runner, refusal.get(), reason, env);
+                dialer.onDialRejected(dial, refusal.get(), reason, env);
             }
-            runner.race().pump(env);
+            dial.race().advance(env);
         }
     }
 
     // ---- inbound
 
     private void incoming(long link, Multiaddr remote, Env<? super SwarmOutput> env) {
-        if (gate.get(link) != null || connections.get(link) != null || dialer.runner(link) != null) {
-            tally.add("in.link-in-use");
+        if (gate.get(link) != null || connections.get(link) != null || dialer.dialOf(link) != null) {
+            events.add("in.link-in-use");
             return;
         }
         gate.incoming(link, remote, env);
     }
 
-    private void secured(long link, PeerId peer, Env<? super SwarmOutput> env) {
-        Race.Runner runner = dialer.runner(link);
-        if (runner != null) {
-            secured(runner, peer, env);
+    private void onSecured(long link, PeerId peer, Env<? super SwarmOutput> env) {
+        DialRace.Dial dial = dialer.dialOf(link);
+        if (dial != null) {
+            onSecured(dial, peer, env);
             return;
         }
-        Gate.Pending pending = gate.get(link);
+        InboundGate.Pending pending = gate.get(link);
         if (pending == null) {
             return;
         }
         Optional<String> refusal;
         if (peer.equals(self)) {
             refusal = Optional.of("self");
-        } else if (bans.banned(peer, env.nowNs())) {
+        } else if (bans.isBanned(peer, env.nowNs())) {
             refusal = Optional.of("banned");
         } else {
             boolean relayed = pending.remote.has(MultiaddrProtocol.P2P_CIRCUIT);
-            refusal = connections.keep(new Kept.Origin(link, peer, false, pending.ip, relayed, false), env);
+            refusal = connections.admit(new ConnectionEntry.Origin(link, peer, false, pending.ip, relayed, false), env);
         }
         if (refusal.isPresent()) {
             gate.drop(pending, refusal.get(), "rejected the connection from " + peer + ": " + refusal.get(), env);
@@ -220,26 +220,26 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
 
     // ---- closing and bans
 
-    private void gone(long link, String code, String reason, Env<? super SwarmOutput> env) {
-        Race.Runner runner = dialer.runner(link);
-        Gate.Pending pending = gate.get(link);
-        if (runner != null) {
+    private void onLinkEnded(long link, String code, String reason, Env<? super SwarmOutput> env) {
+        DialRace.Dial dial = dialer.dialOf(link);
+        InboundGate.Pending pending = gate.get(link);
+        if (dial != null) {
             if (code.equals(SwarmInput.RESOURCE_LIMIT) || code.equals(SwarmInput.GATED)) {
-                dialer.unwanted(runner, code, reason, env);
+                dialer.onDialRejected(dial, code, reason, env);
             } else {
-                dialer.over(runner, code, reason, env);
+                dialer.onDialFailed(dial, code, reason, env);
             }
-            runner.race().pump(env);
+            dial.race().advance(env);
         } else if (pending != null) {
-            tally.add("in.failed", code);
+            events.add("in.failed", code);
             gate.remove(pending, false);
-        } else if (connections.gone(link, env)) {
-            tally.add("gone", code);
+        } else if (connections.onClosed(link, env)) {
+            events.add("gone", code);
         }
     }
 
     private void ban(PeerId peer, long durationNs, Env<? super SwarmOutput> env) {
-        bans.peer(peer, durationNs, env.nowNs());
+        bans.banPeer(peer, durationNs, env.nowNs());
         if (durationNs > 0) {
             connections.dropAll(k -> k.peer.equals(peer), "banned", peer + " is banned", env);
             dialer.banned(peer, env);
@@ -247,11 +247,11 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
     }
 
     private void ban(SwarmInput.BanPrefix ban, Env<? super SwarmOutput> env) {
-        bans.prefix(Prefix.of(ban.address(), ban.bits()), ban.durationNs(), env.nowNs());
+        bans.banPrefix(IpPrefix.of(ban.address(), ban.bits()), ban.durationNs(), env.nowNs());
         if (ban.durationNs() > 0) {
             gate.dropBanned(env);
             connections.dropAll(
-                    k -> k.ip.isPresent() && bans.banned(k.ip.get(), env.nowNs()),
+                    k -> k.ip.isPresent() && bans.isBanned(k.ip.get(), env.nowNs()),
                     "banned",
                     "its address is banned",
                     env);
@@ -262,7 +262,7 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
 
     /** Returns the link of the preferred connection with a peer, which {@link SwarmInput.Connect} would return. */
     public Optional<Long> connection(PeerId peer) {
-        return connections.best(peer).map(kept -> kept.link);
+        return connections.best(peer).map(entry -> entry.link);
     }
 
     /** Returns the number of connections. */
@@ -274,7 +274,7 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
      * Returns the number of timers and of entries in the tables that are empty when there are no connections or dials.
      */
     int entries() {
-        return dialer.size() + gate.size() + connections.size() + alarms.size();
+        return dialer.size() + gate.size() + connections.size() + timers.size();
     }
 
     /**
@@ -282,7 +282,7 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
      * {@code dropped.trimmed}. Names that begin with {@code now.}, such as {@code now.connections.in}, are gauges.
      */
     public SortedMap<String, Long> counters() {
-        SortedMap<String, Long> all = tally.snapshot();
+        SortedMap<String, Long> all = events.snapshot();
         all.put("now.connections.in", (long) connections.inbound());
         all.put("now.connections.out", (long) connections.count() - connections.inbound());
         all.put("now.peers", (long) connections.peers());
@@ -290,8 +290,8 @@ public final class SwarmMachine implements Machine<SwarmInput, SwarmOutput> {
         all.put("now.dials", (long) dialer.dials());
         all.put("now.connects", (long) dialer.waiting());
         all.put("now.bans", (long) bans.size());
-        all.put("now.tagged", (long) regard.size());
-        all.put("now.failures", (long) dialer.remembered());
+        all.put("now.tagged", (long) tags.size());
+        all.put("now.failures", (long) dialer.backoffEntries());
         return all;
     }
 }

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.starling.core.IpAddress;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
-import dev.starling.swarm.Ranking.Candidate;
+import dev.starling.swarm.DialRanker.Candidate;
 import dev.starling.swarm.SwarmNet.Place;
 import dev.starling.swarm.SwarmNet.Swarm;
 import dev.starling.swarm.SwarmOutput.Unreachable.Attempt;
@@ -25,7 +25,7 @@ final class AddressChoiceTest {
     private final Swarm swarm = net.swarm(1, SwarmConfig.DEFAULT);
 
     private static List<String> ranked(String... addresses) {
-        return Ranking.order(Stream.of(addresses)
+        return DialRanker.order(Stream.of(addresses)
                         .map(a -> new Candidate(Multiaddr.parse(a), Optional.empty(), false))
                         .toList())
                 .stream()

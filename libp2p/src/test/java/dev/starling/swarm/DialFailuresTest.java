@@ -44,7 +44,7 @@ final class DialFailuresTest {
         assertThat(waits)
                 .as("jitter")
                 .isNotEqualTo(waits.stream().sorted().distinct().toList());
-        backOff.worked("a");
+        backOff.succeeded("a");
         assertThat(backOff.untilNs("a", now)).isEqualTo(now);
         assertThat(backOff.size()).isZero();
     }

@@ -112,12 +112,12 @@ final class InboundFloodTest {
 
     @Test
     void the_tables_of_rates_and_counts_stay_within_their_limits() {
-        IpCounts ips = new IpCounts(SwarmConfig.DEFAULT.inbound());
+        InboundIpLimiter ips = new InboundIpLimiter(SwarmConfig.DEFAULT.inbound());
         for (int i = 0; i < 100_000; i++) {
             dev.starling.core.IpAddress ip = dev.starling.core.IpAddress.ofIpv4(0x01000000 + i);
             assertThat(ips.refusal(ip, i)).isEmpty();
-            ips.enter(ip);
-            ips.leave(ip);
+            ips.onOpened(ip);
+            ips.onClosed(ip);
         }
         assertThat(ips.size()).isZero();
         assertThat(ips.rates()).isLessThanOrEqualTo(2 * 8192);

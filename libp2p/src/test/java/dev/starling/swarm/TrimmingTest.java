@@ -140,7 +140,7 @@ final class TrimmingTest {
 
     @Test
     void the_tables_of_regard_have_limits() {
-        Regard regard = new Regard(3);
+        PeerTags regard = new PeerTags(3);
         for (int i = 0; i < 10; i++) {
             regard.tag(SwarmNet.peer(i), "a", 1, false);
             regard.tag(SwarmNet.peer(0), "tag " + i, 1, false);

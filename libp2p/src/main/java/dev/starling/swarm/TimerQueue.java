@@ -9,49 +9,49 @@ import org.jspecify.annotations.Nullable;
  * The timers of the swarm. Each timer is scheduled at most once, so the queue cannot grow without bound. Timers with
  * equal deadlines fire in creation order.
  */
-final class Alarms {
+final class TimerQueue {
     /** An object with a deadline. */
-    abstract static class Alarm {
+    abstract static class Timer {
         private final long order;
         private long atNs = Env.NEVER;
 
-        Alarm(Alarms alarms) {
-            order = alarms.created++;
+        Timer(TimerQueue timers) {
+            order = timers.created++;
         }
 
         /** Handles the deadline. The timer is no longer scheduled at this point. */
-        abstract void due(Env<? super SwarmOutput> env);
+        abstract void onDeadline(Env<? super SwarmOutput> env);
 
         long atNs() {
             return atNs;
         }
     }
 
-    private final TreeSet<Alarm> set =
-            new TreeSet<>(Comparator.comparingLong((Alarm a) -> a.atNs).thenComparingLong(a -> a.order));
+    private final TreeSet<Timer> set =
+            new TreeSet<>(Comparator.comparingLong((Timer a) -> a.atNs).thenComparingLong(a -> a.order));
     private long created;
 
     /** Replaces a timer's deadline. {@link Env#NEVER} cancels the timer. */
-    void at(Alarm alarm, long deadlineNs) {
-        if (alarm.atNs == deadlineNs) {
+    void schedule(Timer timer, long deadlineNs) {
+        if (timer.atNs == deadlineNs) {
             return;
         }
-        if (alarm.atNs != Env.NEVER) {
-            set.remove(alarm);
+        if (timer.atNs != Env.NEVER) {
+            set.remove(timer);
         }
-        alarm.atNs = deadlineNs;
+        timer.atNs = deadlineNs;
         if (deadlineNs != Env.NEVER) {
-            set.add(alarm);
+            set.add(timer);
         }
     }
 
     /** Removes and returns the first timer that is due, or null. */
     @Nullable
-    Alarm poll(long nowNs) {
+    Timer poll(long nowNs) {
         if (nextNs() > nowNs) {
             return null;
         }
-        Alarm first = set.removeFirst();
+        Timer first = set.removeFirst();
         first.atNs = Env.NEVER;
         return first;
     }

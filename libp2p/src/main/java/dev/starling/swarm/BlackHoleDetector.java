@@ -5,18 +5,18 @@ package dev.starling.swarm;
  * would begin with an attempt that hangs. After n consecutive attempts without a response, only every n-th attempt is
  * made, as a probe.
  */
-final class BlackHole {
+final class BlackHoleDetector {
     private final int attempts;
-    private int lifeless;
+    private int unanswered;
     private int skipped;
 
-    BlackHole(int attempts) {
+    BlackHoleDetector(int attempts) {
         this.attempts = attempts;
     }
 
     /** Returns whether the next public IPv6 attempt should be skipped. */
     boolean skip() {
-        if (lifeless < attempts) {
+        if (unanswered < attempts) {
             return false;
         }
         skipped++;
@@ -24,12 +24,12 @@ final class BlackHole {
     }
 
     /** Records a response. A refused connection also counts, because it proves connectivity. */
-    void alive() {
-        lifeless = 0;
+    void onResponse() {
+        unanswered = 0;
         skipped = 0;
     }
 
-    void lifeless() {
-        lifeless = Math.min(attempts, lifeless + 1);
+    void onNoResponse() {
+        unanswered = Math.min(attempts, unanswered + 1);
     }
 }

@@ -3,8 +3,8 @@ package dev.starling.swarm;
 import dev.starling.core.Env;
 import dev.starling.encoding.Multiaddr;
 import dev.starling.encoding.PeerId;
-import dev.starling.swarm.Ranking.Candidate;
-import dev.starling.swarm.Ranking.Lane;
+import dev.starling.swarm.DialRanker.Candidate;
+import dev.starling.swarm.DialRanker.Lane;
 import dev.starling.swarm.SwarmOutput.Unreachable.Attempt;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -21,73 +21,73 @@ import org.jspecify.annotations.Nullable;
  * and dials the next one after a delay, or immediately after a failure. The first link that authenticates ends the
  * race.
  */
-final class Race extends Alarms.Alarm {
+final class DialRace extends TimerQueue.Timer {
     /**
      * When the last request times out, dials that have run for this long count as failed, and younger ones as
      * cancelled.
      */
-    private static final long LIFELESS_NS = 1_000_000_000L;
+    private static final long UNRESPONSIVE_NS = 1_000_000_000L;
 
     /** One dial in flight. */
-    final class Runner {
+    final class Dial {
         final long link;
         final Candidate candidate;
         final long startedNs;
-        final long turnNs;
+        final long slotNs;
         /**
          * The time after which the dial may lose its slot to another address. If no address is waiting, it continues as
          * long as a request is pending.
          */
         long deadlineNs;
 
-        boolean arrived;
+        boolean transportConnected;
 
-        Runner(long link, Candidate candidate, long startedNs) {
+        Dial(long link, Candidate candidate, long startedNs) {
             this.link = link;
             this.candidate = candidate;
             this.startedNs = startedNs;
             SwarmConfig.Pace pace = dialer.config().pace();
-            turnNs = candidate.lane() == Lane.LOCAL ? pace.attemptLocalNs() : pace.attemptNs();
-            deadlineNs = startedNs + turnNs;
+            slotNs = candidate.lane() == Lane.LOCAL ? pace.attemptLocalNs() : pace.attemptNs();
+            deadlineNs = startedNs + slotNs;
         }
 
-        Race race() {
-            return Race.this;
+        DialRace race() {
+            return DialRace.this;
         }
     }
 
     /** The candidates of one lane that have not been dialed yet. */
-    private static final class Waiting {
+    private static final class LaneQueue {
         List<Candidate> candidates = new ArrayList<>();
         long nextNs;
     }
 
     final Optional<PeerId> peer;
-    final boolean anew;
+    final boolean additional;
     private final Dialer dialer;
     private final long startedNs;
     /** The deadline of each pending request, by token. */
     private final Map<Long, Long> waiters = new LinkedHashMap<>();
 
-    private final Map<Lane, Waiting> lanes = new EnumMap<>(Lane.class);
-    private final Map<Long, Runner> running = new LinkedHashMap<>();
+    private final Map<Lane, LaneQueue> lanes = new EnumMap<>(Lane.class);
+    private final Map<Long, Dial> running = new LinkedHashMap<>();
     private final Set<Candidate> seen = new LinkedHashSet<>();
     private final List<Attempt> attempts = new ArrayList<>();
     private int refused;
     /** The number of candidates that passed the dial rules. */
-    private int taken;
+    private int accepted;
 
     /** Whether this race skips public IPv6 addresses, or null until that has been decided. */
-    private @Nullable Boolean judged;
+    private @Nullable Boolean skipIpv6;
 
-    Race(Dialer dialer, Alarms alarms, Optional<PeerId> peer, boolean anew, long nowNs) {
-        super(alarms);
+    DialRace(Dialer dialer, TimerQueue timers, Optional<PeerId> peer, boolean additional, long nowNs) {
+        super(timers);
         this.dialer = dialer;
         this.peer = peer;
-        this.anew = anew;
+        this.additional = additional;
         startedNs = nowNs;
         for (Lane lane : Lane.values()) {
-            lanes.put(lane, new Waiting());
+            lanes.put(lane, new LaneQueue());
         }
     }
 
@@ -116,12 +116,12 @@ final class Race extends Alarms.Alarm {
             }
             return;
         }
-        boolean full = taken >= dialer.config().limits().addressesMax();
-        if (full && (candidate.told() || !dropHearsay())) {
+        boolean full = accepted >= dialer.config().limits().addressesMax();
+        if (full && (candidate.unverified() || !dropUnverified())) {
             return;
         }
         seen.add(key);
-        taken++;
+        accepted++;
         lane(candidate).candidates.add(candidate);
     }
 
@@ -131,8 +131,8 @@ final class Race extends Alarms.Alarm {
 
     /** Marks an unverified candidate as trusted when the application also names it. */
     private void promote(Candidate candidate) {
-        if (!candidate.told()) {
-            lane(candidate).candidates.replaceAll(waiting -> key(waiting).equals(candidate) ? candidate : waiting);
+        if (!candidate.unverified()) {
+            lane(candidate).candidates.replaceAll(queue -> key(queue).equals(candidate) ? candidate : queue);
         }
     }
 
@@ -141,13 +141,13 @@ final class Race extends Alarms.Alarm {
      *
      * @return false if there is no such candidate
      */
-    private boolean dropHearsay() {
-        for (Waiting lane : lanes.values()) {
+    private boolean dropUnverified() {
+        for (LaneQueue lane : lanes.values()) {
             for (Candidate candidate : lane.candidates.reversed()) {
-                if (candidate.told()) {
+                if (candidate.unverified()) {
                     lane.candidates.remove(candidate);
                     seen.remove(key(candidate));
-                    taken--;
+                    accepted--;
                     return true;
                 }
             }
@@ -156,7 +156,7 @@ final class Race extends Alarms.Alarm {
     }
 
     void rank() {
-        lanes.values().forEach(lane -> lane.candidates = Ranking.order(lane.candidates));
+        lanes.values().forEach(lane -> lane.candidates = DialRanker.order(lane.candidates));
     }
 
     /** Records an address that is rejected before it becomes a candidate. */
@@ -167,8 +167,8 @@ final class Race extends Alarms.Alarm {
         }
     }
 
-    private Waiting lane(Candidate candidate) {
-        Waiting lane = lanes.get(candidate.lane());
+    private LaneQueue lane(Candidate candidate) {
+        LaneQueue lane = lanes.get(candidate.lane());
         if (lane == null) {
             throw new IllegalStateException("no lane for " + candidate);
         }
@@ -182,26 +182,26 @@ final class Race extends Alarms.Alarm {
     // ---- progress
 
     /** Starts the dials that are due, ends the race if nothing is left, and schedules the timer. */
-    void pump(Env<? super SwarmOutput> env) {
+    void advance(Env<? super SwarmOutput> env) {
         long nowNs = env.nowNs();
         dropBlackHoles();
         boolean starved = false;
         for (Lane lane : Lane.values()) {
-            Waiting waiting = lanes.get(lane);
-            if (waiting != null && !starved && !held(lane, nowNs)) {
-                starved = !pump(waiting, lane, env);
+            LaneQueue queue = lanes.get(lane);
+            if (queue != null && !starved && !isHeldBack(lane, nowNs)) {
+                starved = !advance(queue, lane, env);
             }
         }
         if (running.isEmpty() && !starved && firstStartNs(nowNs) > lastDeadlineNs()) {
             exhausted(env);
             return;
         }
-        dialer.starving(this, starved);
-        dialer.alarms().at(this, nextNs(nowNs, starved));
+        dialer.setWaitingForSlot(this, starved);
+        dialer.timers().schedule(this, nextNs(nowNs, starved));
     }
 
     /** Returns whether the lane is held back. Relayed addresses wait while a direct one may still succeed. */
-    private boolean held(Lane lane, long nowNs) {
+    private boolean isHeldBack(Lane lane, long nowNs) {
         return lane == Lane.RELAY && nowNs < relaysFromNs();
     }
 
@@ -209,7 +209,7 @@ final class Race extends Alarms.Alarm {
         boolean direct = lanes.entrySet().stream()
                         .anyMatch(lane -> lane.getKey() != Lane.RELAY
                                 && !lane.getValue().candidates.isEmpty())
-                || running.values().stream().anyMatch(runner -> runner.candidate.lane() != Lane.RELAY);
+                || running.values().stream().anyMatch(dial -> dial.candidate.lane() != Lane.RELAY);
         return direct ? startedNs + dialer.config().pace().relayAfterNs() : startedNs;
     }
 
@@ -218,27 +218,27 @@ final class Race extends Alarms.Alarm {
      *
      * @return false if there is no slot for another dial
      */
-    private boolean pump(Waiting waiting, Lane lane, Env<? super SwarmOutput> env) {
+    private boolean advance(LaneQueue queue, Lane lane, Env<? super SwarmOutput> env) {
         long nowNs = env.nowNs();
-        while (waiting.nextNs <= nowNs) {
-            Candidate next = ready(waiting, nowNs);
+        while (queue.nextNs <= nowNs) {
+            Candidate next = ready(queue, nowNs);
             if (next == null) {
                 return true;
             }
             if (!dialer.hasSlot(this)) {
                 return false;
             }
-            waiting.candidates.remove(next);
-            Runner runner = dialer.dial(this, next, env);
-            running.put(runner.link, runner);
+            queue.candidates.remove(next);
+            Dial dial = dialer.dial(this, next, env);
+            running.put(dial.link, dial);
             SwarmConfig.Pace pace = dialer.config().pace();
-            waiting.nextNs = nowNs + (lane == Lane.LOCAL ? pace.nextLocalNs() : pace.nextNs());
+            queue.nextNs = nowNs + (lane == Lane.LOCAL ? pace.nextLocalNs() : pace.nextNs());
         }
         return true;
     }
 
-    private @Nullable Candidate ready(Waiting waiting, long nowNs) {
-        for (Candidate candidate : waiting.candidates) {
+    private @Nullable Candidate ready(LaneQueue queue, long nowNs) {
+        for (Candidate candidate : queue.candidates) {
             if (dialer.notBeforeNs(candidate, nowNs) <= nowNs) {
                 return candidate;
             }
@@ -251,16 +251,16 @@ final class Race extends Alarms.Alarm {
      * race.
      */
     private void dropBlackHoles() {
-        Waiting open = lanes.get(Lane.PUBLIC);
+        LaneQueue open = lanes.get(Lane.PUBLIC);
         if (open == null || open.candidates.stream().noneMatch(Candidate::publicIpv6)) {
             return;
         }
-        if (judged == null) {
-            judged = dialer.blackHole().skip();
+        if (skipIpv6 == null) {
+            skipIpv6 = dialer.blackHole().skip();
         }
         boolean others = open.candidates.stream().anyMatch(candidate -> !candidate.publicIpv6())
-                || running.values().stream().anyMatch(runner -> !runner.candidate.publicIpv6());
-        if (judged && others) {
+                || running.values().stream().anyMatch(dial -> !dial.candidate.publicIpv6());
+        if (skipIpv6 && others) {
             for (Candidate candidate : List.copyOf(open.candidates)) {
                 if (candidate.publicIpv6()) {
                     open.candidates.remove(candidate);
@@ -275,9 +275,9 @@ final class Race extends Alarms.Alarm {
 
     private long firstStartNs(long nowNs) {
         long first = Env.NEVER;
-        for (Waiting waiting : lanes.values()) {
-            for (Candidate candidate : waiting.candidates) {
-                first = Math.min(first, Math.max(waiting.nextNs, dialer.notBeforeNs(candidate, nowNs)));
+        for (LaneQueue queue : lanes.values()) {
+            for (Candidate candidate : queue.candidates) {
+                first = Math.min(first, Math.max(queue.nextNs, dialer.notBeforeNs(candidate, nowNs)));
             }
         }
         return first;
@@ -289,13 +289,13 @@ final class Race extends Alarms.Alarm {
 
     private long nextNs(long nowNs, boolean starved) {
         long next = waiters.values().stream().mapToLong(Long::longValue).min().orElse(Env.NEVER);
-        for (Runner runner : running.values()) {
-            next = Math.min(next, runner.deadlineNs);
+        for (Dial dial : running.values()) {
+            next = Math.min(next, dial.deadlineNs);
         }
         if (starved) {
             return next;
         }
-        for (Map.Entry<Lane, Waiting> lane : lanes.entrySet()) {
+        for (Map.Entry<Lane, LaneQueue> lane : lanes.entrySet()) {
             long fromNs = lane.getKey() == Lane.RELAY ? relaysFromNs() : startedNs;
             for (Candidate candidate : lane.getValue().candidates) {
                 long startNs = Math.max(lane.getValue().nextNs, dialer.notBeforeNs(candidate, nowNs));
@@ -308,7 +308,7 @@ final class Race extends Alarms.Alarm {
     // ---- events
 
     @Override
-    void due(Env<? super SwarmOutput> env) {
+    void onDeadline(Env<? super SwarmOutput> env) {
         long nowNs = env.nowNs();
         for (Map.Entry<Long, Long> waiter : List.copyOf(waiters.entrySet())) {
             if (waiter.getValue() <= nowNs) {
@@ -318,42 +318,42 @@ final class Race extends Alarms.Alarm {
                     dialer.reached(waiter.getKey(), fallback.get(), env);
                     continue;
                 }
-                String reason = "no connection with " + whom() + " in time; " + running.size() + " of " + seen.size()
+                String reason = "no connection with " + targetName() + " in time; " + running.size() + " of " + seen.size()
                         + " addresses were still being dialed";
                 dialer.unreachable(waiter.getKey(), "timeout", reason, report(nowNs), env);
             }
         }
-        for (Runner runner : List.copyOf(running.values())) {
-            boolean lifeless = waiters.isEmpty() && nowNs - runner.startedNs >= LIFELESS_NS;
-            boolean late = runner.deadlineNs <= nowNs;
-            if (late && !waiters.isEmpty() && !dialer.isStarved()) {
-                runner.deadlineNs = nowNs + runner.turnNs;
-            } else if (late || lifeless) {
-                env.out(new SwarmOutput.Drop(runner.link, "timeout", "no connection in time"));
-                dialer.over(runner, "timeout", "no connection in time", env);
+        for (Dial dial : List.copyOf(running.values())) {
+            boolean unresponsive = waiters.isEmpty() && nowNs - dial.startedNs >= UNRESPONSIVE_NS;
+            boolean late = dial.deadlineNs <= nowNs;
+            if (late && !waiters.isEmpty() && !dialer.hasWaitingRaces()) {
+                dial.deadlineNs = nowNs + dial.slotNs;
+            } else if (late || unresponsive) {
+                env.out(new SwarmOutput.Drop(dial.link, "timeout", "no connection in time"));
+                dialer.onDialFailed(dial, "timeout", "no connection in time", env);
             }
         }
         if (waiters.isEmpty()) {
             end("given-up", "the connection is no longer needed", env);
         } else {
-            pump(env);
+            advance(env);
         }
     }
 
     /** Handles a failed dial. Its lane continues immediately. */
-    void failed(Runner runner, String code, String reason, long nowNs) {
-        running.remove(runner.link);
-        report(runner.candidate, code, reason);
-        lane(runner.candidate).nextNs = nowNs;
+    void failed(Dial dial, String code, String reason, long nowNs) {
+        running.remove(dial.link);
+        report(dial.candidate, code, reason);
+        lane(dial.candidate).nextNs = nowNs;
     }
 
     /** Cancels the request with this token. */
-    void giveUp(long token, Env<? super SwarmOutput> env) {
+    void cancel(long token, Env<? super SwarmOutput> env) {
         waiters.remove(token);
         if (waiters.isEmpty()) {
             end("given-up", "the connection is no longer needed", env);
         } else {
-            pump(env);
+            advance(env);
         }
     }
 
@@ -371,8 +371,8 @@ final class Race extends Alarms.Alarm {
      * Handles an inbound connection from the peer. If both sides dialed simultaneously and each dropped its own dial,
      * no connection would remain. The side whose dials are preferred therefore finishes a handshake that has begun.
      */
-    void overtaken(long link, boolean ourDialsWin, Env<? super SwarmOutput> env) {
-        if (ourDialsWin && running.values().stream().anyMatch(runner -> runner.arrived)) {
+    void onInboundConnection(long link, boolean ourDialsWin, Env<? super SwarmOutput> env) {
+        if (ourDialsWin && running.values().stream().anyMatch(dial -> dial.transportConnected)) {
             lanes.values().forEach(lane -> lane.candidates.clear());
         } else {
             won(link, env);
@@ -381,7 +381,7 @@ final class Race extends Alarms.Alarm {
 
     /** Returns a connection that the peer has made in the meantime, which is the result if our dials fail. */
     private Optional<Long> fallback() {
-        return anew ? Optional.empty() : peer.flatMap(dialer::best);
+        return additional ? Optional.empty() : peer.flatMap(dialer::best);
     }
 
     /** Fails all pending requests. */
@@ -402,21 +402,21 @@ final class Race extends Alarms.Alarm {
         }
         boolean backingOff = lanes.values().stream().anyMatch(lane -> !lane.candidates.isEmpty());
         if (backingOff) {
-            fail("backing-off", whom() + " failed recently, and its dial backoff lasts longer than the timeout", env);
+            fail("backing-off", targetName() + " failed recently, and its dial backoff lasts longer than the timeout", env);
         } else if (seen.isEmpty() && attempts.isEmpty()) {
-            fail("no-address", "no address of " + whom() + " is known", env);
+            fail("no-address", "no address of " + targetName() + " is known", env);
         } else if (refused == attempts.size()) {
-            fail("no-usable-address", "none of " + attempts.size() + " addresses of " + whom() + " can be dialed", env);
+            fail("no-usable-address", "none of " + attempts.size() + " addresses of " + targetName() + " can be dialed", env);
         } else {
             dialer.peerFailed(this, env);
-            fail("failed", "none of " + attempts.size() + " addresses led to " + whom(), env);
+            fail("failed", "none of " + attempts.size() + " addresses led to " + targetName(), env);
         }
     }
 
     private void end(String code, String reason, Env<? super SwarmOutput> env) {
-        for (Runner runner : List.copyOf(running.values())) {
-            env.out(new SwarmOutput.Drop(runner.link, code, reason));
-            dialer.cancelled(runner, env.nowNs());
+        for (Dial dial : List.copyOf(running.values())) {
+            env.out(new SwarmOutput.Drop(dial.link, code, reason));
+            dialer.onDialCancelled(dial, env.nowNs());
         }
         running.clear();
         lanes.values().forEach(lane -> lane.candidates.clear());
@@ -426,11 +426,11 @@ final class Race extends Alarms.Alarm {
     private List<Attempt> report(long nowNs) {
         List<Attempt> all = new ArrayList<>(attempts);
         running.values()
-                .forEach(runner -> all.add(new Attempt(
-                        runner.candidate.address(),
+                .forEach(dial -> all.add(new Attempt(
+                        dial.candidate.address(),
                         "unfinished",
-                        runner.arrived ? "connected, but not secured yet" : "no answer yet")));
-        for (Waiting lane : lanes.values()) {
+                        dial.transportConnected ? "connected, but not secured yet" : "no answer yet")));
+        for (LaneQueue lane : lanes.values()) {
             for (Candidate candidate : lane.candidates) {
                 long waitMs = (dialer.notBeforeNs(candidate, nowNs) - nowNs) / 1_000_000;
                 all.add(
@@ -445,7 +445,7 @@ final class Race extends Alarms.Alarm {
         return List.copyOf(all);
     }
 
-    private String whom() {
+    private String targetName() {
         return peer.map(PeerId::toString).orElse("any peer");
     }
 

@@ -20,21 +20,21 @@ import org.jspecify.annotations.Nullable;
  * Negotiates the protocol of each stream of a connection before the stream is reported to the application. Inputs for
  * the multiplexer are queued, because these methods run inside the multiplexer's own call.
  */
-final class NegotiatedStreams {
-    private static final SequencedMap<Long, NegotiatedStream> NOBODY =
+final class StreamNegotiator {
+    private static final SequencedMap<Long, NegotiatedStream> NO_STREAMS =
             Collections.unmodifiableSequencedMap(new LinkedHashMap<>(1));
 
     private final Predicate<String> supported;
-    private final Consumer<MuxInput> later;
-    private Map<Long, List<String>> wanted = Map.of();
+    private final Consumer<MuxInput> muxerQueue;
+    private Map<Long, List<String>> requested = Map.of();
 
     private Map<Long, NegotiatedStream> all = Map.of();
     /** The streams that are still negotiating. All have the same timeout, so the first one expires first. */
-    private SequencedMap<Long, NegotiatedStream> negotiating = NOBODY;
+    private SequencedMap<Long, NegotiatedStream> negotiating = NO_STREAMS;
 
-    NegotiatedStreams(Predicate<String> supported, Consumer<MuxInput> later) {
+    StreamNegotiator(Predicate<String> supported, Consumer<MuxInput> muxerQueue) {
         this.supported = supported;
-        this.later = later;
+        this.muxerQueue = muxerQueue;
     }
 
     int count() {
@@ -45,55 +45,55 @@ final class NegotiatedStreams {
         if (negotiating.isEmpty()) {
             return Env.NEVER;
         }
-        MultistreamMachine choice = negotiating.firstEntry().getValue().choice;
-        return choice == null ? Env.NEVER : choice.deadlineNs();
+        MultistreamMachine negotiation = negotiating.firstEntry().getValue().negotiation;
+        return negotiation == null ? Env.NEVER : negotiation.deadlineNs();
     }
 
     /**
      * Records the protocols for a stream that is being opened. Returns false if the token is in use or the list is
      * empty.
      */
-    boolean wanted(long token, List<String> protocols) {
-        if (protocols.isEmpty() || wanted.containsKey(token)) {
+    boolean request(long token, List<String> protocols) {
+        if (protocols.isEmpty() || requested.containsKey(token)) {
             return false;
         }
-        wanted = Sparse.with(wanted, token, protocols);
+        requested = Sparse.with(requested, token, protocols);
         return true;
     }
 
     void refused(long token) {
-        takeWanted(token);
+        takeRequest(token);
     }
 
-    private @Nullable List<String> takeWanted(long token) {
-        if (wanted.isEmpty()) {
+    private @Nullable List<String> takeRequest(long token) {
+        if (requested.isEmpty()) {
             return null;
         }
-        List<String> protocols = wanted.remove(token);
-        if (wanted.isEmpty()) {
-            wanted = Map.of();
+        List<String> protocols = requested.remove(token);
+        if (requested.isEmpty()) {
+            requested = Map.of();
         }
         return protocols;
     }
 
-    private void settled(long number) {
+    private void endNegotiation(long number) {
         if (!negotiating.isEmpty()) {
             negotiating.remove(number);
             if (negotiating.isEmpty()) {
-                negotiating = NOBODY;
+                negotiating = NO_STREAMS;
             }
         }
     }
 
     void opened(long token, long number, Env<? super ConnectionOutput> env) {
-        List<String> protocols = takeWanted(token);
+        List<String> protocols = takeRequest(token);
         if (protocols == null) {
             throw new IllegalStateException("the multiplexer opened a stream for the unknown token " + token);
         }
-        MultistreamMachine choice = protocols.size() == 1
+        MultistreamMachine negotiation = protocols.size() == 1
                 ? MultistreamMachine.lazy(protocols.getFirst())
                 : MultistreamMachine.initiator(protocols);
-        begin(new NegotiatedStream(number, token, true, choice), env);
+        begin(new NegotiatedStream(number, token, true, negotiation), env);
     }
 
     void accepted(long number, Env<? super ConnectionOutput> env) {
@@ -112,19 +112,19 @@ final class NegotiatedStreams {
     void data(long number, ByteBuffer data, Env<? super ConnectionOutput> env) {
         NegotiatedStream stream = all.get(number);
         if (stream == null) {
-            later.accept(new MuxInput.Consumed(number, data.remaining()));
+            muxerQueue.accept(new MuxInput.Consumed(number, data.remaining()));
             return;
         }
-        if (stream.choice == null) {
+        if (stream.negotiation == null) {
             env.out(new ConnectionOutput.Data(number, data));
             return;
         }
         int before = data.remaining();
-        int[] handedOn = new int[1];
-        negotiate(stream, new LayerInput.FromBelow(data), env, up -> handedOn[0] += up);
-        int own = before - handedOn[0];
+        int[] passedUp = new int[1];
+        negotiate(stream, new LayerInput.FromBelow(data), env, up -> passedUp[0] += up);
+        int own = before - passedUp[0];
         if (own > 0 && all.containsKey(number)) {
-            later.accept(new MuxInput.Consumed(number, own));
+            muxerQueue.accept(new MuxInput.Consumed(number, own));
         }
     }
 
@@ -133,16 +133,16 @@ final class NegotiatedStreams {
     }
 
     private void negotiate(
-            NegotiatedStream stream, LayerInput input, Env<? super ConnectionOutput> env, Consumer<Integer> handedOn) {
-        MultistreamMachine choice = stream.choice;
-        if (choice == null) {
+            NegotiatedStream stream, LayerInput input, Env<? super ConnectionOutput> env, Consumer<Integer> passedUp) {
+        MultistreamMachine negotiation = stream.negotiation;
+        if (negotiation == null) {
             return;
         }
-        choice.handle(input, env.as(output -> {
+        negotiation.handle(input, env.as(output -> {
             switch (output) {
-                case LayerOutput.Down<String>(ByteBuffer data) -> say(stream, data);
+                case LayerOutput.Down<String>(ByteBuffer data) -> send(stream, data);
                 case LayerOutput.Up<String>(ByteBuffer data) -> {
-                    handedOn.accept(data.remaining());
+                    passedUp.accept(data.remaining());
                     env.out(new ConnectionOutput.Data(stream.number, data));
                 }
                 case LayerOutput.Ready<String>(String protocol) -> announce(stream, protocol, env);
@@ -150,36 +150,36 @@ final class NegotiatedStreams {
                 case LayerOutput.Fail<String>(String code, String reason) -> fail(stream, code, reason, env);
             }
         }));
-        if (choice.transparent()) {
-            stream.choice = null;
-            settled(stream.number);
+        if (negotiation.transparent()) {
+            stream.negotiation = null;
+            endNegotiation(stream.number);
             if (stream.finishHeld) {
-                later.accept(new MuxInput.Finish(stream.number));
+                muxerQueue.accept(new MuxInput.Finish(stream.number));
             }
             if (stream.stopReadingHeld) {
-                later.accept(new MuxInput.StopReading(stream.number));
+                muxerQueue.accept(new MuxInput.StopReading(stream.number));
             }
         }
     }
 
     /** Sends negotiation bytes. They total at most 17 KiB, which is less than a stream's initial write credit. */
-    private void say(NegotiatedStream stream, ByteBuffer data) {
+    private void send(NegotiatedStream stream, ByteBuffer data) {
         byte[] copy = new byte[data.remaining()];
         data.get(copy);
         stream.writable -= copy.length;
-        later.accept(new MuxInput.Write(stream.number, ByteBuffer.wrap(copy)));
+        muxerQueue.accept(new MuxInput.Write(stream.number, ByteBuffer.wrap(copy)));
     }
 
     private void announce(NegotiatedStream stream, String protocol, Env<? super ConnectionOutput> env) {
         stream.announced = true;
         env.out(
-                stream.ours
+                stream.outbound
                         ? new ConnectionOutput.Opened(stream.token, stream.number, protocol)
                         : new ConnectionOutput.Accepted(stream.number, protocol));
-        allow(stream, env);
+        grantWriteCredit(stream, env);
     }
 
-    private static void allow(NegotiatedStream stream, Env<? super ConnectionOutput> env) {
+    private static void grantWriteCredit(NegotiatedStream stream, Env<? super ConnectionOutput> env) {
         if (stream.announced && stream.writable > 0) {
             int bytes = stream.writable;
             stream.writable = 0;
@@ -189,11 +189,11 @@ final class NegotiatedStreams {
 
     private void fail(NegotiatedStream stream, String code, String reason, Env<? super ConnectionOutput> env) {
         forget(stream.number);
-        later.accept(new MuxInput.Reset(stream.number));
+        muxerQueue.accept(new MuxInput.Reset(stream.number));
         if (stream.announced) {
             env.out(new ConnectionOutput.WasReset(stream.number, code));
             env.out(new ConnectionOutput.Gone(stream.number));
-        } else if (stream.ours) {
+        } else if (stream.outbound) {
             env.out(new ConnectionOutput.Refused(stream.token, code, reason));
         }
     }
@@ -202,9 +202,9 @@ final class NegotiatedStreams {
      * Defers our FIN if the stream is still negotiating, and returns whether it did. js-libp2p resets a stream that
      * ends while it is still reading the proposal. The written data has already been sent, so this costs no round trip.
      */
-    boolean holdsFinish(long number) {
+    boolean deferFinish(long number) {
         NegotiatedStream stream = all.get(number);
-        if (stream == null || stream.choice == null) {
+        if (stream == null || stream.negotiation == null) {
             return false;
         }
         stream.finishHeld = true;
@@ -215,9 +215,9 @@ final class NegotiatedStreams {
      * Defers StopReading if the stream is still negotiating, because the response must still be read. Returns whether
      * it did.
      */
-    boolean holdsStopReading(long number) {
+    boolean deferStopReading(long number) {
         NegotiatedStream stream = all.get(number);
-        if (stream == null || stream.choice == null) {
+        if (stream == null || stream.negotiation == null) {
             return false;
         }
         stream.stopReadingHeld = true;
@@ -229,7 +229,7 @@ final class NegotiatedStreams {
         if (stream == null) {
             return;
         }
-        if (stream.choice != null) {
+        if (stream.negotiation != null) {
             negotiate(stream, new LayerInput.EndBelow(), env);
         } else {
             env.out(new ConnectionOutput.Finished(number));
@@ -245,7 +245,7 @@ final class NegotiatedStreams {
         NegotiatedStream stream = all.get(number);
         if (stream != null && stream.announced) {
             env.out(new ConnectionOutput.WasReset(number, code));
-        } else if (stream != null && stream.ours) {
+        } else if (stream != null && stream.outbound) {
             forget(number);
             env.out(new ConnectionOutput.Refused(stream.token, "reset", "the remote peer reset the new stream"));
         }
@@ -255,7 +255,7 @@ final class NegotiatedStreams {
         NegotiatedStream stream = all.get(number);
         if (stream != null) {
             stream.writable += bytes;
-            allow(stream, env);
+            grantWriteCredit(stream, env);
         }
     }
 
@@ -270,7 +270,7 @@ final class NegotiatedStreams {
     /** Discards the state of a stream. */
     void forget(long number) {
         all = Sparse.without(all, number);
-        settled(number);
+        endNegotiation(number);
     }
 
     void tick(Env<? super ConnectionOutput> env) {
@@ -281,15 +281,15 @@ final class NegotiatedStreams {
 
     /** Handles the end of the connection by refusing all pending open requests. */
     void closed(Env<? super ConnectionOutput> env) {
-        wanted.keySet()
+        requested.keySet()
                 .forEach(token -> env.out(new ConnectionOutput.Refused(
                         token, "closed", "the connection ended before the stream was open")));
         all.values().stream()
-                .filter(stream -> stream.ours && !stream.announced)
+                .filter(stream -> stream.outbound && !stream.announced)
                 .forEach(stream -> env.out(new ConnectionOutput.Refused(
                         stream.token, "closed", "the connection ended before the stream was open")));
-        wanted = Map.of();
+        requested = Map.of();
         all = Map.of();
-        negotiating = NOBODY;
+        negotiating = NO_STREAMS;
     }
 }

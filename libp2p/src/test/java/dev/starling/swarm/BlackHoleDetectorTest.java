@@ -10,7 +10,7 @@ import dev.starling.swarm.SwarmNet.Swarm;
 import org.junit.jupiter.api.Test;
 
 /** A machine with an IPv6 address and no way out. */
-final class BlackHoleTest {
+final class BlackHoleDetectorTest {
     private final SwarmNet net = new SwarmNet(1);
     private final Swarm swarm = net.swarm(1, SwarmConfig.DEFAULT);
     private int next;

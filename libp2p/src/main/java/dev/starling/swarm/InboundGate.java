@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
  * Admission control for inbound connections before their handshake, including the handshake timeout. The cheapest
  * checks run first.
  */
-final class Gate {
+final class InboundGate {
     /** An admitted inbound connection that is not authenticated yet. */
-    final class Pending extends Alarms.Alarm {
+    final class Pending extends TimerQueue.Timer {
         final long link;
         final Multiaddr remote;
         final Optional<IpAddress> ip;
         final long sinceNs;
 
         Pending(long link, Multiaddr remote, long nowNs) {
-            super(alarms);
+            super(timers);
             this.link = link;
             this.remote = remote;
             ip = address(remote);
@@ -32,30 +32,30 @@ final class Gate {
         }
 
         /** Returns the network that a single attacker is likely to control: a /24 for IPv4 or a /48 for IPv6. */
-        Optional<Prefix> neighbourhood() {
-            return ip.map(address -> Prefix.of(address, address.v4() ? 24 : 48));
+        Optional<IpPrefix> network() {
+            return ip.map(address -> IpPrefix.of(address, address.v4() ? 24 : 48));
         }
 
         @Override
-        void due(Env<? super SwarmOutput> env) {
+        void onDeadline(Env<? super SwarmOutput> env) {
             drop(this, "timeout", "the remote peer did not authenticate in time", env);
         }
     }
 
     private final SwarmConfig.Inbound config;
-    private final Bans bans;
-    private final IpCounts ips;
-    private final Alarms alarms;
-    private final Tally tally;
+    private final BanList bans;
+    private final InboundIpLimiter ips;
+    private final TimerQueue timers;
+    private final SwarmCounters counters;
     /** The pending connections, oldest first. */
     private final Map<Long, Pending> pending = new LinkedHashMap<>();
 
-    Gate(SwarmConfig.Inbound config, Bans bans, IpCounts ips, Alarms alarms, Tally tally) {
+    InboundGate(SwarmConfig.Inbound config, BanList bans, InboundIpLimiter ips, TimerQueue timers, SwarmCounters counters) {
         this.config = config;
         this.bans = bans;
         this.ips = ips;
-        this.alarms = alarms;
-        this.tally = tally;
+        this.timers = timers;
+        this.counters = counters;
     }
 
     /** Returns the remote IP address, or empty for a relayed connection, where the address is only the relay's. */
@@ -69,15 +69,15 @@ final class Gate {
         Pending newcomer = new Pending(link, remote, env.nowNs());
         Optional<String> refusal = refusal(newcomer, env);
         if (refusal.isPresent()) {
-            tally.add("in.refused", refusal.get());
+            counters.add("in.refused", refusal.get());
             env.out(new SwarmOutput.Drop(
                     link, refusal.get(), "inbound connection refused: " + refusal.get() + ", from " + remote));
             return;
         }
         pending.put(link, newcomer);
-        newcomer.ip.ifPresent(ips::enter);
-        alarms.at(newcomer, env.nowNs() + config.pendingNs());
-        tally.add("in.admitted");
+        newcomer.ip.ifPresent(ips::onOpened);
+        timers.schedule(newcomer, env.nowNs() + config.pendingNs());
+        counters.add("in.admitted");
         env.out(new SwarmOutput.Admit(link));
     }
 
@@ -85,7 +85,7 @@ final class Gate {
         long nowNs = env.nowNs();
         if (newcomer.ip.isPresent()) {
             IpAddress ip = newcomer.ip.get();
-            if (bans.banned(ip, nowNs)) {
+            if (bans.isBanned(ip, nowNs)) {
                 return Optional.of("banned");
             }
             Optional<String> refusal = ips.refusal(ip, nowNs);
@@ -93,7 +93,7 @@ final class Gate {
                 return refusal;
             }
         }
-        return pending.size() < config.pendingMax() || pushOut(newcomer, env)
+        return pending.size() < config.pendingMax() || evictPending(newcomer, env)
                 ? Optional.empty()
                 : Optional.of("too-many-pending");
     }
@@ -102,11 +102,11 @@ final class Gate {
      * Evicts the oldest pending connection of the network that has the most. It returns false instead if that
      * connection is young and the new one's network has about as many.
      */
-    private boolean pushOut(Pending newcomer, Env<? super SwarmOutput> env) {
-        Map<Optional<Prefix>, Integer> crowds = new LinkedHashMap<>();
-        pending.values().forEach(p -> crowds.merge(p.neighbourhood(), 1, Integer::sum));
+    private boolean evictPending(Pending newcomer, Env<? super SwarmOutput> env) {
+        Map<Optional<IpPrefix>, Integer> countByNetwork = new LinkedHashMap<>();
+        pending.values().forEach(p -> countByNetwork.merge(p.network(), 1, Integer::sum));
         Optional<Pending> oldest = pending.values().stream()
-                .max(Comparator.comparingInt((Pending p) -> crowds.getOrDefault(p.neighbourhood(), 0))
+                .max(Comparator.comparingInt((Pending p) -> countByNetwork.getOrDefault(p.network(), 0))
                         .thenComparing(Comparator.comparingLong((Pending p) -> p.sinceNs)
                                 .reversed())
                         .thenComparing(
@@ -114,9 +114,9 @@ final class Gate {
         if (oldest.isEmpty()) {
             return false;
         }
-        int crowd = crowds.getOrDefault(oldest.get().neighbourhood(), 0);
-        boolean lonelier = crowds.getOrDefault(newcomer.neighbourhood(), 0) + 1 < crowd;
-        if (!lonelier && newcomer.sinceNs - oldest.get().sinceNs < config.youngNs()) {
+        int largest = countByNetwork.getOrDefault(oldest.get().network(), 0);
+        boolean lessCrowded = countByNetwork.getOrDefault(newcomer.network(), 0) + 1 < largest;
+        if (!lessCrowded && newcomer.sinceNs - oldest.get().sinceNs < config.youngNs()) {
             return false;
         }
         drop(oldest.get(), "pushed-out", "evicted because too many inbound connections are pending", env);
@@ -129,25 +129,25 @@ final class Gate {
     }
 
     /** Removes a pending connection. If it becomes established, it continues to count for its IP address. */
-    void remove(Pending gone, boolean kept) {
-        pending.remove(gone.link);
-        alarms.at(gone, Env.NEVER);
-        if (!kept) {
-            gone.ip.ifPresent(ips::leave);
+    void remove(Pending removed, boolean established) {
+        pending.remove(removed.link);
+        timers.schedule(removed, Env.NEVER);
+        if (!established) {
+            removed.ip.ifPresent(ips::onClosed);
         }
     }
 
-    void drop(Pending who, String code, String reason, Env<? super SwarmOutput> env) {
-        remove(who, false);
-        tally.add("in.dropped", code);
-        env.out(new SwarmOutput.Drop(who.link, code, reason));
+    void drop(Pending connection, String code, String reason, Env<? super SwarmOutput> env) {
+        remove(connection, false);
+        counters.add("in.dropped", code);
+        env.out(new SwarmOutput.Drop(connection.link, code, reason));
     }
 
     /** Drops the pending connections whose addresses have been banned. */
     void dropBanned(Env<? super SwarmOutput> env) {
-        for (Pending who : java.util.List.copyOf(pending.values())) {
-            if (who.ip.isPresent() && bans.banned(who.ip.get(), env.nowNs())) {
-                drop(who, "banned", who.remote + " is banned", env);
+        for (Pending connection : java.util.List.copyOf(pending.values())) {
+            if (connection.ip.isPresent() && bans.isBanned(connection.ip.get(), env.nowNs())) {
+                drop(connection, "banned", connection.remote + " is banned", env);
             }
         }
     }

@@ -6,9 +6,9 @@ import dev.starling.secure.Secured;
 import java.nio.ByteBuffer;
 
 /** The layers below a connection's multiplexer. They become ready once, and then carry the multiplexer's bytes. */
-interface LowerHalf {
+interface SecureLayer {
     /** The callbacks to the layers above. Buffers are borrowed. */
-    interface Above {
+    interface Listener {
         void ready(Secured channel, String muxer, Env<? super ConnectionOutput> env);
 
         void up(ByteBuffer data, Env<? super ConnectionOutput> env);

@@ -6,19 +6,19 @@ import dev.starling.encoding.PeerId;
 import java.util.Optional;
 
 /**
- * The swarm's record of an established connection. Its timer closes it once it is redundant; see {@link Connections}.
+ * The swarm's record of an established connection. Its timer closes it once it is redundant; see {@link ConnectionTable}.
  */
-final class Kept extends Alarms.Alarm {
+final class ConnectionEntry extends TimerQueue.Timer {
     final long link;
     final PeerId peer;
     final boolean outbound;
     final Optional<IpAddress> ip;
     final boolean relayed;
     /** Whether it was requested as an additional connection, in which case it is never closed as a duplicate. */
-    final boolean anew;
+    final boolean additional;
 
     final long sinceNs;
-    private final Connections connections;
+    private final ConnectionTable connections;
     /** Whether it is shutting down: it accepts no new streams and ends after the existing ones. */
     boolean leaving;
 
@@ -26,29 +26,29 @@ final class Kept extends Alarms.Alarm {
     private long idleSinceNs;
 
     /** The properties of a connection at the time that it is established. */
-    record Origin(long link, PeerId peer, boolean outbound, Optional<IpAddress> ip, boolean relayed, boolean anew) {}
+    record Origin(long link, PeerId peer, boolean outbound, Optional<IpAddress> ip, boolean relayed, boolean additional) {}
 
-    Kept(Origin origin, Connections connections, Alarms alarms, long nowNs) {
-        super(alarms);
+    ConnectionEntry(Origin origin, ConnectionTable connections, TimerQueue timers, long nowNs) {
+        super(timers);
         link = origin.link();
         peer = origin.peer();
         outbound = origin.outbound();
         ip = origin.ip();
         relayed = origin.relayed();
-        anew = origin.anew();
+        additional = origin.additional();
         this.connections = connections;
         sinceNs = nowNs;
         idleSinceNs = nowNs;
     }
 
-    void streams(int count, long nowNs) {
+    void setStreamCount(int count, long nowNs) {
         if (count <= 0 && streams > 0) {
             idleSinceNs = nowNs;
         }
         streams = Math.max(0, count);
     }
 
-    boolean idle() {
+    boolean isIdle() {
         return streams == 0;
     }
 
@@ -57,12 +57,12 @@ final class Kept extends Alarms.Alarm {
     }
 
     /** Returns the connection's network group. All connections without an IP address form one group. */
-    Optional<Prefix> group() {
-        return ip.map(Prefix::group);
+    Optional<IpPrefix> group() {
+        return ip.map(IpPrefix::group);
     }
 
     @Override
-    void due(Env<? super SwarmOutput> env) {
-        connections.superfluous(this, env);
+    void onDeadline(Env<? super SwarmOutput> env) {
+        connections.closeRedundant(this, env);
     }
 }

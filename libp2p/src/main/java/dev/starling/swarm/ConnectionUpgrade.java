@@ -19,33 +19,33 @@ import org.jspecify.annotations.Nullable;
  * <p>Data that the upper layers send while the secure channel is inside {@code handle} is buffered until that call
  * returns, so that no machine is reentered.
  */
-final class Upgrade implements LowerHalf {
+final class ConnectionUpgrade implements SecureLayer {
     private final ConnectionSetup setup;
-    private final Above above;
+    private final Listener above;
     /** The negotiation of the security protocol, or null once it is complete. */
-    private @Nullable MultistreamMachine securityChoice;
+    private @Nullable MultistreamMachine securityNegotiation;
 
-    private final FirstBytes first = new FirstBytes();
+    private final ProtocolSniffer sniffer = new ProtocolSniffer();
 
     private @Nullable Machine<LayerInput, LayerOutput<Secured>> channel;
-    private @Nullable MultistreamMachine muxerChoice;
+    private @Nullable MultistreamMachine muxerNegotiation;
     private @Nullable Secured secured;
     private boolean inChannel;
     private boolean muxerReady;
     private boolean failed;
     private @Nullable Runnable closing;
-    private @Nullable ByteArrayOutputStream kept;
+    private @Nullable ByteArrayOutputStream deferred;
     private long deadlineNs = Env.NEVER;
 
-    Upgrade(ConnectionSetup setup, Above above) {
+    ConnectionUpgrade(ConnectionSetup setup, Listener above) {
         this.setup = setup;
         this.above = above;
         List<String> ids =
                 setup.security().stream().map(ConnectionSetup.Security::id).toList();
-        securityChoice = choice(ids);
+        securityNegotiation = newNegotiation(ids);
     }
 
-    private MultistreamMachine choice(List<String> ids) {
+    private MultistreamMachine newNegotiation(List<String> ids) {
         if (!setup.dialer()) {
             return MultistreamMachine.responder(ids::contains);
         }
@@ -62,9 +62,9 @@ final class Upgrade implements LowerHalf {
     @Override
     public void begin(Env<? super ConnectionOutput> env) {
         deadlineNs = env.nowNs() + setup.upgradeNs();
-        MultistreamMachine choice = securityChoice;
-        if (choice != null) {
-            choose(choice, new LayerInput.Begin(), env);
+        MultistreamMachine negotiation = securityNegotiation;
+        if (negotiation != null) {
+            negotiateSecurity(negotiation, new LayerInput.Begin(), env);
         }
     }
 
@@ -73,7 +73,7 @@ final class Upgrade implements LowerHalf {
         if (env.nowNs() >= deadlineNs) {
             fail("timeout", "no secure channel within " + setup.upgradeNs() / 1_000_000 + " ms", env);
         } else if (channel != null && env.nowNs() >= channel.deadlineNs()) {
-            channel(new LayerInput.Tick(), env);
+            feedChannel(new LayerInput.Tick(), env);
         }
     }
 
@@ -82,31 +82,31 @@ final class Upgrade implements LowerHalf {
         if (failed) {
             return;
         }
-        MultistreamMachine choice = securityChoice;
+        MultistreamMachine negotiation = securityNegotiation;
         // A completed negotiation only passes bytes through, so it is removed.
-        if (choice != null && choice.transparent() && channel != null) {
-            choice = null;
-            securityChoice = null;
+        if (negotiation != null && negotiation.transparent() && channel != null) {
+            negotiation = null;
+            securityNegotiation = null;
         }
-        if (choice == null) {
-            channel(input, env);
+        if (negotiation == null) {
+            feedChannel(input, env);
         } else {
             if (input instanceof LayerInput.FromBelow(ByteBuffer data)) {
-                first.note(data);
+                sniffer.observe(data);
             }
-            choose(choice, input, env);
+            negotiateSecurity(negotiation, input, env);
         }
     }
 
-    private void choose(MultistreamMachine choice, LayerInput input, Env<? super ConnectionOutput> env) {
-        choice.handle(input, env.as(output -> {
+    private void negotiateSecurity(MultistreamMachine negotiation, LayerInput input, Env<? super ConnectionOutput> env) {
+        negotiation.handle(input, env.as(output -> {
             switch (output) {
                 case LayerOutput.Down<String>(ByteBuffer data) -> env.out(new ConnectionOutput.Down(data));
-                case LayerOutput.Up<String>(ByteBuffer data) -> channel(new LayerInput.FromBelow(data), env);
+                case LayerOutput.Up<String>(ByteBuffer data) -> feedChannel(new LayerInput.FromBelow(data), env);
                 case LayerOutput.Ready<String>(String id) -> secureWith(id, env);
-                case LayerOutput.End<String>() -> channel(new LayerInput.EndBelow(), env);
+                case LayerOutput.End<String>() -> feedChannel(new LayerInput.EndBelow(), env);
                 case LayerOutput.Fail<String>(String code, String reason) ->
-                    fail("security-" + code, first.explain(reason, setup.dialer()), env);
+                    fail("security-" + code, sniffer.explain(reason, setup.dialer()), env);
             }
         }));
     }
@@ -115,14 +115,14 @@ final class Upgrade implements LowerHalf {
         for (ConnectionSetup.Security security : setup.security()) {
             if (security.id().equals(id)) {
                 channel = security.handshake().get();
-                channel(new LayerInput.Begin(), env);
+                feedChannel(new LayerInput.Begin(), env);
                 return;
             }
         }
         throw new IllegalStateException("negotiated " + id + ", which was never offered");
     }
 
-    private void channel(LayerInput input, Env<? super ConnectionOutput> env) {
+    private void feedChannel(LayerInput input, Env<? super ConnectionOutput> env) {
         Machine<LayerInput, LayerOutput<Secured>> machine = channel;
         if (failed || machine == null) {
             return;
@@ -138,16 +138,16 @@ final class Upgrade implements LowerHalf {
             }
         }));
         inChannel = false;
-        release(env);
+        flushDeferred(env);
         finish(env);
     }
 
-    private void release(Env<? super ConnectionOutput> env) {
-        ByteArrayOutputStream said = kept;
-        while (said != null && !failed) {
-            kept = null;
-            channel(new LayerInput.FromAbove(ByteBuffer.wrap(said.toByteArray())), env);
-            said = kept;
+    private void flushDeferred(Env<? super ConnectionOutput> env) {
+        ByteArrayOutputStream buffered = deferred;
+        while (buffered != null && !failed) {
+            deferred = null;
+            feedChannel(new LayerInput.FromAbove(ByteBuffer.wrap(buffered.toByteArray())), env);
+            buffered = deferred;
         }
     }
 
@@ -158,7 +158,7 @@ final class Upgrade implements LowerHalf {
         }
         closing = null;
         if (secured != null && !failed) {
-            channel(new LayerInput.EndAbove(), env);
+            feedChannel(new LayerInput.EndAbove(), env);
         }
         failed = true;
         deadlineNs = Env.NEVER;
@@ -170,14 +170,14 @@ final class Upgrade implements LowerHalf {
         if (inChannel) {
             byte[] copy = new byte[data.remaining()];
             data.get(copy);
-            ByteArrayOutputStream said = kept;
-            if (said == null) {
-                said = new ByteArrayOutputStream();
-                kept = said;
+            ByteArrayOutputStream buffered = deferred;
+            if (buffered == null) {
+                buffered = new ByteArrayOutputStream();
+                deferred = buffered;
             }
-            said.writeBytes(copy);
+            buffered.writeBytes(copy);
         } else {
-            channel(new LayerInput.FromAbove(data), env);
+            feedChannel(new LayerInput.FromAbove(data), env);
         }
     }
 
@@ -185,30 +185,30 @@ final class Upgrade implements LowerHalf {
         secured = result;
         Optional<String> agreed = result.muxer();
         if (agreed.isPresent()) {
-            muxed(agreed.get(), env);
+            onMuxerSelected(agreed.get(), env);
             return;
         }
-        muxerChoice = choice(List.of(ConnectionSetup.YAMUX));
-        chooseMuxer(new LayerInput.Begin(), env);
+        muxerNegotiation = newNegotiation(List.of(ConnectionSetup.YAMUX));
+        negotiateMuxer(new LayerInput.Begin(), env);
     }
 
-    private void chooseMuxer(LayerInput input, Env<? super ConnectionOutput> env) {
-        MultistreamMachine choice = muxerChoice;
-        if (choice == null) {
+    private void negotiateMuxer(LayerInput input, Env<? super ConnectionOutput> env) {
+        MultistreamMachine negotiation = muxerNegotiation;
+        if (negotiation == null) {
             return;
         }
-        choice.handle(input, env.as(output -> {
+        negotiation.handle(input, env.as(output -> {
             switch (output) {
                 case LayerOutput.Down<String>(ByteBuffer data) -> down(data, env);
                 case LayerOutput.Up<String>(ByteBuffer data) -> above.up(data, env);
-                case LayerOutput.Ready<String>(String id) -> muxed(id, env);
+                case LayerOutput.Ready<String>(String id) -> onMuxerSelected(id, env);
                 case LayerOutput.End<String>() -> above.end(env);
                 case LayerOutput.Fail<String>(String code, String reason) -> fail("muxer-" + code, reason, env);
             }
         }));
     }
 
-    private void muxed(String id, Env<? super ConnectionOutput> env) {
+    private void onMuxerSelected(String id, Env<? super ConnectionOutput> env) {
         Secured result = secured;
         if (result == null) {
             throw new IllegalStateException("a multiplexer was selected before the handshake was complete");
@@ -219,11 +219,11 @@ final class Upgrade implements LowerHalf {
     }
 
     private void up(ByteBuffer data, Env<? super ConnectionOutput> env) {
-        if (muxerChoice != null && muxerChoice.transparent()) {
-            muxerChoice = null;
+        if (muxerNegotiation != null && muxerNegotiation.transparent()) {
+            muxerNegotiation = null;
         }
-        if (muxerChoice != null) {
-            chooseMuxer(new LayerInput.FromBelow(data), env);
+        if (muxerNegotiation != null) {
+            negotiateMuxer(new LayerInput.FromBelow(data), env);
         } else {
             above.up(data, env);
         }

@@ -10,15 +10,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** The temporary bans of peer ids and IP prefixes. If a table is full, the ban that expires first is evicted. */
-final class Bans {
+final class BanList {
     private final int capacity;
     private final Map<PeerId, Long> peers = new LinkedHashMap<>();
     /** The banned prefixes by length. A lookup probes once for each length in use. */
-    private final TreeMap<Integer, Map<Prefix, Long>> prefixes = new TreeMap<>();
+    private final TreeMap<Integer, Map<IpPrefix, Long>> prefixes = new TreeMap<>();
 
     private int prefixCount;
 
-    Bans(int capacity) {
+    BanList(int capacity) {
         this.capacity = capacity;
     }
 
@@ -27,7 +27,7 @@ final class Bans {
      *
      * @param durationNs the duration of the ban; 0 lifts it
      */
-    void peer(PeerId peer, long durationNs, long nowNs) {
+    void banPeer(PeerId peer, long durationNs, long nowNs) {
         peers.remove(peer);
         if (durationNs > 0) {
             peers.values().removeIf(until -> until <= nowNs);
@@ -43,7 +43,7 @@ final class Bans {
      *
      * @param durationNs the duration of the ban; 0 lifts it
      */
-    void prefix(Prefix prefix, long durationNs, long nowNs) {
+    void banPrefix(IpPrefix prefix, long durationNs, long nowNs) {
         remove(prefix);
         if (durationNs > 0) {
             sweep(nowNs);
@@ -60,8 +60,8 @@ final class Bans {
         }
     }
 
-    private void remove(Prefix prefix) {
-        Map<Prefix, Long> sameLength = prefixes.get(length(prefix));
+    private void remove(IpPrefix prefix) {
+        Map<IpPrefix, Long> sameLength = prefixes.get(length(prefix));
         if (sameLength != null && sameLength.remove(prefix) != null) {
             prefixCount--;
             if (sameLength.isEmpty()) {
@@ -71,9 +71,9 @@ final class Bans {
     }
 
     private void sweep(long nowNs) {
-        Iterator<Map<Prefix, Long>> lengths = prefixes.values().iterator();
+        Iterator<Map<IpPrefix, Long>> lengths = prefixes.values().iterator();
         while (lengths.hasNext()) {
-            Map<Prefix, Long> sameLength = lengths.next();
+            Map<IpPrefix, Long> sameLength = lengths.next();
             int before = sameLength.size();
             sameLength.values().removeIf(until -> until <= nowNs);
             prefixCount -= before - sameLength.size();
@@ -84,7 +84,7 @@ final class Bans {
     }
 
     /** Returns the table key of a prefix length. IPv4 and IPv6 use separate ranges. */
-    private static int length(Prefix prefix) {
+    private static int length(IpPrefix prefix) {
         return prefix.address().v4() ? prefix.bits() : 1000 + prefix.bits();
     }
 
@@ -96,17 +96,17 @@ final class Bans {
         return durationNs > Env.NEVER - Math.max(0, nowNs) ? Env.NEVER : nowNs + durationNs;
     }
 
-    boolean banned(PeerId peer, long nowNs) {
+    boolean isBanned(PeerId peer, long nowNs) {
         Long until = peers.get(peer);
         return until != null && until > nowNs;
     }
 
-    boolean banned(IpAddress ip, long nowNs) {
-        for (Map.Entry<Integer, Map<Prefix, Long>> sameLength : prefixes.entrySet()) {
+    boolean isBanned(IpAddress ip, long nowNs) {
+        for (Map.Entry<Integer, Map<IpPrefix, Long>> sameLength : prefixes.entrySet()) {
             int length = sameLength.getKey();
             boolean v4 = length < 1000;
             if (v4 == ip.v4()) {
-                Long until = sameLength.getValue().get(Prefix.of(ip, v4 ? length : length - 1000));
+                Long until = sameLength.getValue().get(IpPrefix.of(ip, v4 ? length : length - 1000));
                 if (until != null && until > nowNs) {
                     return true;
                 }

@@ -6,7 +6,7 @@ import dev.starling.secure.Secured;
 import java.nio.ByteBuffer;
 
 /** The lower layers of a connection whose transport is already secure and multiplexed. Bytes pass through unchanged. */
-record SecuredBelow(Secured channel, String muxer, Above above) implements LowerHalf {
+record PassThroughLayer(Secured channel, String muxer, Listener above) implements SecureLayer {
     @Override
     public void begin(Env<? super ConnectionOutput> env) {
         above.ready(channel, muxer, env);

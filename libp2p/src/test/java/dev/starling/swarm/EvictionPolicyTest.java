@@ -16,7 +16,7 @@ import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
 /** Which marks keep an inbound connection when there is no room, each alone. */
-final class EvictionTest {
+final class EvictionPolicyTest {
     private static final int HONEST = 8;
 
     /** As a test of one mark needs it: whoever has none is pushed out. */
@@ -92,18 +92,18 @@ final class EvictionTest {
 
     @Test
     void nobody_can_predict_which_neighbourhoods_are_shielded() {
-        Connections none = null;
-        List<Kept> twelve = new ArrayList<>();
+        ConnectionTable none = null;
+        List<ConnectionEntry> twelve = new ArrayList<>();
         for (int i = 0; i < 12; i++) {
-            Kept.Origin origin = new Kept.Origin(
+            ConnectionEntry.Origin origin = new ConnectionEntry.Origin(
                     2L * i, SwarmNet.peer(i), false, Optional.of(IpAddress.ofIpv4(i << 16)), false, false);
-            twelve.add(new Kept(origin, none, new Alarms(), i));
+            twelve.add(new ConnectionEntry(origin, none, new TimerQueue(), i));
         }
         Set<Long> victims = new HashSet<>();
         for (long secret = 0; secret < 50; secret++) {
-            Eviction eviction = new Eviction(new Regard(1), peer -> Long.MAX_VALUE, secret * 0x9e3779b97f4a7c15L);
-            victims.add(eviction.forInbound(twelve).orElseThrow().link);
-            assertThat(eviction.forInbound(twelve)).isEqualTo(eviction.forInbound(twelve));
+            EvictionPolicy eviction = new EvictionPolicy(new PeerTags(1), peer -> Long.MAX_VALUE, secret * 0x9e3779b97f4a7c15L);
+            victims.add(eviction.victimForInbound(twelve).orElseThrow().link);
+            assertThat(eviction.victimForInbound(twelve)).isEqualTo(eviction.victimForInbound(twelve));
         }
         assertThat(victims).hasSizeBetween(2, 6);
     }

@@ -6,10 +6,10 @@ import java.nio.ByteBuffer;
  * Records the first bytes that the remote peer sends on a new connection. If they are not multistream-select, they
  * often reveal the actual protocol, and thus what is wrong with the address.
  */
-final class FirstBytes {
+final class ProtocolSniffer {
     private static final int COUNT = 5;
     /** The "HTTP/" that begins a response. */
-    private static final long HTTP_ANSWER = 0x48_54_54_50_2FL;
+    private static final long HTTP_RESPONSE = 0x48_54_54_50_2FL;
     /** The "GET /" that begins a request. */
     private static final long HTTP_REQUEST = 0x47_45_54_20_2FL;
     /** A TLS record's type and the first byte of its version (RFC 8446 §5.1). */
@@ -20,7 +20,7 @@ final class FirstBytes {
     private long bytes;
     private int count;
 
-    void note(ByteBuffer data) {
+    void observe(ByteBuffer data) {
         for (int i = data.position(); i < data.limit() && count < COUNT; i++) {
             bytes = (bytes << 8) | (data.get(i) & 0xff);
             count++;
@@ -47,7 +47,7 @@ final class FirstBytes {
                     : "the remote peer speaks TLS, as if it had dialed a /tls/ws"
                             + " address, but this listener is not /tls/ws";
         }
-        if (bytes == HTTP_ANSWER) {
+        if (bytes == HTTP_RESPONSE) {
             return "the remote port speaks HTTP; try appending /ws to the address";
         }
         if (bytes == HTTP_REQUEST) {

@@ -8,13 +8,13 @@ import java.util.Map;
  * The application's tags for peers, connected or not. Tags determine a connection's priority and protect it from
  * eviction. If the table is full, new tags are rejected.
  */
-final class Regard {
+final class PeerTags {
     private record Tag(int value, boolean protect) {}
 
     private final int max;
     private final Map<PeerId, Map<String, Tag>> tags = new LinkedHashMap<>();
 
-    Regard(int max) {
+    PeerTags(int max) {
         this.max = max;
     }
 

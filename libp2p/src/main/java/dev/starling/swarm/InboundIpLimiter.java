@@ -9,15 +9,15 @@ import java.util.Optional;
 /**
  * Limits the inbound connections per IP address and prefix, both their number (pending or established) and their rate.
  */
-final class IpCounts {
+final class InboundIpLimiter {
     private static final int SITE_BITS = 48;
 
     private final SwarmConfig.Inbound config;
-    private final Map<Prefix, Integer> counts = new LinkedHashMap<>();
-    private final RateTable<Prefix> subscribers;
-    private final RateTable<Prefix> sites;
+    private final Map<IpPrefix, Integer> counts = new LinkedHashMap<>();
+    private final RateTable<IpPrefix> subscribers;
+    private final RateTable<IpPrefix> sites;
 
-    IpCounts(SwarmConfig.Inbound config) {
+    InboundIpLimiter(SwarmConfig.Inbound config) {
         this.config = config;
         subscribers = new RateTable<>(1, config.addressPeriodNs(), config.addressBurst(), config.prefixesMax());
         sites = new RateTable<>(1, config.sitePeriodNs(), config.siteBurst(), config.prefixesMax());
@@ -28,19 +28,19 @@ final class IpCounts {
         if (exempt(ip)) {
             return Optional.empty();
         }
-        Prefix subscriber = Prefix.subscriber(ip);
+        IpPrefix subscriber = IpPrefix.subscriber(ip);
         if (count(subscriber) >= config.perAddressMax()
-                || (!ip.v4() && count(Prefix.of(ip, SITE_BITS)) >= config.perSiteMax())) {
+                || (!ip.v4() && count(IpPrefix.of(ip, SITE_BITS)) >= config.perSiteMax())) {
             return Optional.of("too-many-of-address");
         }
-        if (!ip.v4() && sites.nextNs(Prefix.of(ip, SITE_BITS), 1) > nowNs) {
+        if (!ip.v4() && sites.nextNs(IpPrefix.of(ip, SITE_BITS), 1) > nowNs) {
             return Optional.of("too-fast");
         }
         if (!subscribers.take(subscriber, 1, nowNs)) {
             return Optional.of("too-fast");
         }
         if (!ip.v4()) {
-            sites.take(Prefix.of(ip, SITE_BITS), 1, nowNs);
+            sites.take(IpPrefix.of(ip, SITE_BITS), 1, nowNs);
         }
         return Optional.empty();
     }
@@ -49,28 +49,28 @@ final class IpCounts {
         return ip.isLoopback() && !config.treatLoopbackAsPublic();
     }
 
-    private int count(Prefix prefix) {
+    private int count(IpPrefix prefix) {
         return counts.getOrDefault(prefix, 0);
     }
 
-    void enter(IpAddress ip) {
+    void onOpened(IpAddress ip) {
         add(ip, 1);
     }
 
-    void leave(IpAddress ip) {
+    void onClosed(IpAddress ip) {
         add(ip, -1);
     }
 
     private void add(IpAddress ip, int change) {
         if (!exempt(ip)) {
-            add(Prefix.subscriber(ip), change);
+            add(IpPrefix.subscriber(ip), change);
             if (!ip.v4()) {
-                add(Prefix.of(ip, SITE_BITS), change);
+                add(IpPrefix.of(ip, SITE_BITS), change);
             }
         }
     }
 
-    private void add(Prefix prefix, int change) {
+    private void add(IpPrefix prefix, int change) {
         counts.merge(prefix, change, (a, b) -> a + b == 0 ? null : Integer.valueOf(a + b));
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * addresses, public ones and, after a delay, relayed ones. Within a lane, trusted addresses come before unverified
  * ones, and cheaper transports before costlier ones. Among equal addresses the families alternate, starting with IPv6.
  */
-final class Ranking {
+final class DialRanker {
     /** A class of addresses. The lanes are dialed in parallel. */
     enum Lane {
         LOCAL,
@@ -37,9 +37,9 @@ final class Ranking {
      *
      * @param address the address, without a trailing peer id
      * @param expected the peer that it must lead to
-     * @param told whether the address was only reported by other peers and has never led to this one
+     * @param unverified whether the address was only reported by other peers and has never led to this one
      */
-    record Candidate(Multiaddr address, Optional<PeerId> expected, boolean told) {
+    record Candidate(Multiaddr address, Optional<PeerId> expected, boolean unverified) {
         Lane lane() {
             if (address.has(MultiaddrProtocol.P2P_CIRCUIT)) {
                 return Lane.RELAY;
@@ -55,7 +55,7 @@ final class Ranking {
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Candidate that
-                    && told == that.told
+                    && unverified == that.unverified
                     && address.equals(that.address)
                     && expected.equals(that.expected);
         }
@@ -71,7 +71,7 @@ final class Ranking {
         }
     }
 
-    private Ranking() {}
+    private DialRanker() {}
 
     /** Returns the candidates, best first. The sort is stable, and the order between lanes has no meaning. */
     static List<Candidate> order(List<Candidate> candidates) {
@@ -105,7 +105,7 @@ final class Ranking {
 
     /** Returns the sort key. Confirmed addresses and those from the application come before those from other peers. */
     private static int rank(Candidate candidate) {
-        return (candidate.told() ? 10 : 0) + transport(candidate.address());
+        return (candidate.unverified() ? 10 : 0) + transport(candidate.address());
     }
 
     /**
@@ -140,7 +140,7 @@ final class Ranking {
         // The endpoint treats IPv4-mapped addresses as IPv4.
         return address.endpoint()
                 .map(Endpoint::ip)
-                .map(Ranking::family)
+                .map(DialRanker::family)
                 .orElse(host == MultiaddrProtocol.IP6 ? Family.IPV6 : Family.NAME);
     }
 

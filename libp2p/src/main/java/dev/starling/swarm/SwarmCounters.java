@@ -4,7 +4,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The swarm's event counters, by name. The number of names is limited, because drivers supply some of the codes. */
-final class Tally {
+final class SwarmCounters {
     private static final int NAMES_MAX = 256;
 
     private final TreeMap<String, Long> counts = new TreeMap<>();

@@ -1,0 +1,361 @@
+package dev.starling.swarm;
+
+import dev.starling.core.Env;
+import dev.starling.encoding.PeerId;
+import dev.starling.peerstore.PeerBook;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The table of established connections. It enforces the connection limits and closes duplicates.
+ *
+ * <p>A peer may have several connections. The best one is chosen by criteria that both ends know: direct before
+ * relayed, then those dialed by the peer with the smaller id, then the youngest. After a simultaneous dial, both ends
+ * therefore use the same connection. Only the dialer of the other connection closes it once it is idle, so the two are
+ * never both closed.
+ */
+final class ConnectionTable {
+    private final PeerId self;
+    private final SwarmConfig.Connections config;
+    private final PeerBook peerStore;
+    private final PeerTags tags;
+    private final InboundIpLimiter ips;
+    private final TimerQueue timers;
+    private final SwarmCounters counters;
+    private final Map<Long, ConnectionEntry> byLink = new LinkedHashMap<>();
+    private final Map<PeerId, List<ConnectionEntry>> byPeer = new LinkedHashMap<>();
+    private final TrimTimer trimInbound;
+    private final TrimTimer trimOutbound;
+    private @Nullable EvictionPolicy eviction;
+    private int inbound;
+
+    ConnectionTable(
+            PeerId self,
+            SwarmConfig.Connections config,
+            PeerBook peerStore,
+            PeerTags tags,
+            InboundIpLimiter ips,
+            TimerQueue timers,
+            SwarmCounters counters) {
+        this.self = self;
+        this.config = config;
+        this.peerStore = peerStore;
+        this.tags = tags;
+        this.ips = ips;
+        this.timers = timers;
+        this.counters = counters;
+        trimInbound = new TrimTimer(false);
+        trimOutbound = new TrimTimer(true);
+    }
+
+    /** The trimming timer of one direction. It is scheduled while that direction is above its high watermark. */
+    private final class TrimTimer extends TimerQueue.Timer {
+        private final boolean outbound;
+        private final SwarmConfig.Marks marks;
+        private long lastNs = Long.MIN_VALUE / 2;
+
+        TrimTimer(boolean outbound) {
+            super(timers);
+            this.outbound = outbound;
+            marks = outbound ? config.trimming().outbound() : config.trimming().inbound();
+        }
+
+        private int total() {
+            return outbound ? count() - inbound : inbound;
+        }
+
+        /** Checks the watermark. This runs after each input, so it must be cheap when there is nothing to trim. */
+        void watch(Env<? super SwarmOutput> env) {
+            if (total() <= marks.high()) {
+                timers.schedule(this, Env.NEVER);
+            } else if (atNs() == Env.NEVER) {
+                onDeadline(env);
+            }
+        }
+
+        @Override
+        void onDeadline(Env<? super SwarmOutput> env) {
+            long nowNs = env.nowNs();
+            if (total() <= marks.high()) {
+                return;
+            }
+            List<ConnectionEntry> oldestFirst = byLink.values().stream()
+                    .filter(entry -> entry.outbound == outbound)
+                    .sorted(Comparator.comparingLong(entry -> entry.sinceNs))
+                    .toList();
+            SwarmConfig.Trimming trimming = config.trimming();
+            long graceEndNs = oldestFirst.get(marks.high()).sinceNs + trimming.graceNs();
+            long dueNs = Math.max(graceEndNs, lastNs + trimming.silenceNs());
+            if (dueNs > nowNs) {
+                timers.schedule(this, dueNs);
+                return;
+            }
+            lastNs = nowNs;
+            List<ConnectionEntry> settled = oldestFirst.stream()
+                    .filter(entry -> entry.sinceNs + trimming.graceNs() <= nowNs)
+                    .toList();
+            List<ConnectionEntry> order = eviction(env).order(settled, marks.low());
+            for (ConnectionEntry entry : order.subList(0, Math.min(settled.size() - marks.low(), order.size()))) {
+                drop(
+                        entry,
+                        "trimmed",
+                        "the number of connections exceeded the high watermark, and this one had a low priority",
+                        env);
+            }
+            // Connections that are protected or shielded now may become eligible later.
+            timers.schedule(this, total() > marks.high() ? nowNs + trimming.silenceNs() : Env.NEVER);
+        }
+    }
+
+    // ---- lookup
+
+    @Nullable
+    ConnectionEntry get(long link) {
+        return byLink.get(link);
+    }
+
+    int count() {
+        return byLink.size();
+    }
+
+    int inbound() {
+        return inbound;
+    }
+
+    int peers() {
+        return byPeer.size();
+    }
+
+    /** Returns the total number of entries in all tables. */
+    int size() {
+        return byLink.size() + byPeer.size() + ips.size();
+    }
+
+    boolean connected(PeerId peer) {
+        return byPeer.containsKey(peer);
+    }
+
+    /** Returns the preferred connection to a peer. */
+    Optional<ConnectionEntry> best(PeerId peer) {
+        return byPeer.getOrDefault(peer, List.of()).stream()
+                .filter(entry -> !entry.leaving)
+                .min(byPreference());
+    }
+
+    private Comparator<ConnectionEntry> byPreference() {
+        return Comparator.comparing((ConnectionEntry k) -> k.relayed)
+                .thenComparing(k -> !dialedBySmaller(k))
+                .thenComparing(Comparator.comparingLong((ConnectionEntry k) -> k.sinceNs).reversed())
+                .thenComparing(Comparator.comparingLong((ConnectionEntry k) -> k.link).reversed());
+    }
+
+    private boolean dialedBySmaller(ConnectionEntry entry) {
+        return entry.outbound == self.compareTo(entry.peer) < 0;
+    }
+
+    // ---- admission
+
+    /**
+     * Admits a connection, evicting another one if necessary.
+     *
+     * @return empty on success, or the code for the refusal; in that case the connection was not added, and the caller
+     *     must drop the link
+     */
+    Optional<String> admit(ConnectionEntry.Origin origin, Env<? super SwarmOutput> env) {
+        ConnectionEntry newcomer = new ConnectionEntry(origin, this, timers, env.nowNs());
+        Optional<ConnectionEntry> replaced = Optional.empty();
+        if (byPeer.getOrDefault(newcomer.peer, List.of()).size() >= config.perPeerMax()) {
+            replaced = victimOfPeer(newcomer, env.nowNs());
+            if (replaced.isEmpty()) {
+                return Optional.of("too-many-of-peer");
+            }
+        }
+        boolean swapped = replaced.isPresent() && replaced.get().outbound == newcomer.outbound;
+        if (!swapped && !makeRoom(newcomer, env)) {
+            return Optional.of("too-many");
+        }
+        boolean first = !connected(newcomer.peer);
+        // The eviction may already have removed the connection that was to be replaced.
+        replaced.filter(entry -> byLink.containsKey(entry.link)).ifPresent(entry -> {
+            report(entry, "duplicate", "replaced by another connection to the same peer", env);
+            unlink(entry);
+        });
+        add(newcomer, env);
+        if (first) {
+            peerStore.connected(newcomer.peer, newcomer.ip, env.nowNs());
+            env.out(new SwarmOutput.Presence(newcomer.peer, true));
+        }
+        scheduleDuplicates(newcomer.peer);
+        return Optional.empty();
+    }
+
+    private void add(ConnectionEntry newcomer, Env<? super SwarmOutput> env) {
+        byLink.put(newcomer.link, newcomer);
+        byPeer.computeIfAbsent(newcomer.peer, p -> new ArrayList<>(1)).add(newcomer);
+        inbound += newcomer.outbound ? 0 : 1;
+        counters.add(newcomer.outbound ? "kept.out" : "kept.in");
+        env.out(new SwarmOutput.Keep(newcomer.link, newcomer.peer, newcomer.outbound));
+    }
+
+    /**
+     * Selects the connection to replace when a peer is at its limit: an old idle one, or else the least preferred one.
+     * Both ends make the same choice.
+     */
+    private Optional<ConnectionEntry> victimOfPeer(ConnectionEntry newcomer, long nowNs) {
+        List<ConnectionEntry> existing = byPeer.getOrDefault(newcomer.peer, List.of());
+        long oldNs = nowNs - config.trimming().graceNs();
+        Optional<ConnectionEntry> stale = existing.stream()
+                .filter(k -> k.isIdle() && k.sinceNs <= oldNs)
+                .min(Comparator.comparingLong(k -> k.idleSinceNs()));
+        return stale.or(() -> existing.stream()
+                .filter(k -> dialedBySmaller(newcomer) && !dialedBySmaller(k))
+                .max(Comparator.comparingLong((ConnectionEntry k) -> k.sinceNs).thenComparingLong(k -> k.link)));
+    }
+
+    private boolean makeRoom(ConnectionEntry newcomer, Env<? super SwarmOutput> env) {
+        if (newcomer.outbound) {
+            return (count() - inbound < config.outMax() || evictOutbound(env))
+                    && (count() < config.max() || evictInbound(env) || evictOutbound(env));
+        }
+        return (inbound < config.inMax() && count() < config.max())
+                || (config.inMax() > 0 && evictInbound(env) && count() < config.max());
+    }
+
+    /** Returns whether a new outbound connection could be admitted. */
+    boolean hasRoomOutbound(Env<? super SwarmOutput> env) {
+        return config.outMax() > 0
+                && (count() - inbound < config.outMax() || idleOutbound(env).isPresent());
+    }
+
+    /** Returns the least valuable idle outbound connection, if there is one. */
+    private Optional<ConnectionEntry> idleOutbound(Env<? super SwarmOutput> env) {
+        List<ConnectionEntry> idle =
+                byLink.values().stream().filter(k -> k.outbound && k.isIdle()).toList();
+        return eviction(env).order(idle, 0).stream().findFirst();
+    }
+
+    private boolean evictOutbound(Env<? super SwarmOutput> env) {
+        Optional<ConnectionEntry> victim = idleOutbound(env);
+        victim.ifPresent(entry -> drop(entry, "evicted", "evicted to make room for another connection", env));
+        return victim.isPresent();
+    }
+
+    private boolean evictInbound(Env<? super SwarmOutput> env) {
+        Optional<ConnectionEntry> victim = eviction(env).victimForInbound(byLink.values());
+        victim.ifPresent(entry -> drop(entry, "evicted", "evicted to make room for another connection", env));
+        return victim.isPresent();
+    }
+
+    private EvictionPolicy eviction(Env<? super SwarmOutput> env) {
+        if (eviction == null) {
+            eviction = new EvictionPolicy(
+                    tags,
+                    peer -> peerStore.latencyNs(peer).orElse(Long.MAX_VALUE),
+                    env.random().nextLong());
+        }
+        return eviction;
+    }
+
+    // ---- established connections
+
+    void setStreamCount(long link, int count, Env<? super SwarmOutput> env) {
+        ConnectionEntry entry = byLink.get(link);
+        if (entry != null) {
+            entry.setStreamCount(count, env.nowNs());
+            scheduleDuplicates(entry.peer);
+        }
+    }
+
+    void markLeaving(long link) {
+        ConnectionEntry entry = byLink.get(link);
+        if (entry != null && !entry.leaving) {
+            entry.leaving = true;
+            scheduleDuplicates(entry.peer);
+        }
+    }
+
+    /** Schedules the closing of the peer's redundant connections. */
+    private void scheduleDuplicates(PeerId peer) {
+        List<ConnectionEntry> existing = byPeer.getOrDefault(peer, List.of());
+        boolean hasPreferred = existing.stream().anyMatch(k -> dialedBySmaller(k) && !k.relayed && !k.leaving);
+        boolean direct = existing.stream().anyMatch(k -> !k.relayed && !k.leaving);
+        for (ConnectionEntry entry : existing) {
+            boolean relay = entry.relayed && direct;
+            boolean duplicate = hasPreferred && !entry.additional && !dialedBySmaller(entry);
+            boolean redundant = (relay || duplicate) && entry.outbound && entry.isIdle();
+            timers.schedule(entry, redundant ? entry.idleSinceNs() + config.duplicateIdleNs() : Env.NEVER);
+        }
+    }
+
+    void closeRedundant(ConnectionEntry entry, Env<? super SwarmOutput> env) {
+        drop(entry, "duplicate", "another connection with the same peer is used instead", env);
+    }
+
+    /** Trims the connections above the watermarks. It is called at the end of each input. */
+    void trim(Env<? super SwarmOutput> env) {
+        trimInbound.watch(env);
+        trimOutbound.watch(env);
+    }
+
+    // ---- removal
+
+    /**
+     * Removes a connection that has ended.
+     *
+     * @return whether the connection was in the table
+     */
+    boolean onClosed(long link, Env<? super SwarmOutput> env) {
+        ConnectionEntry entry = byLink.get(link);
+        if (entry != null) {
+            remove(entry, env);
+        }
+        return entry != null;
+    }
+
+    void drop(ConnectionEntry entry, String code, String reason, Env<? super SwarmOutput> env) {
+        report(entry, code, reason, env);
+        remove(entry, env);
+    }
+
+    private void report(ConnectionEntry entry, String code, String reason, Env<? super SwarmOutput> env) {
+        counters.add("dropped", code);
+        env.out(new SwarmOutput.Drop(entry.link, code, reason));
+    }
+
+    void dropAll(Predicate<ConnectionEntry> which, String code, String reason, Env<? super SwarmOutput> env) {
+        for (ConnectionEntry entry : List.copyOf(byLink.values())) {
+            if (which.test(entry)) {
+                drop(entry, code, reason, env);
+            }
+        }
+    }
+
+    private void remove(ConnectionEntry entry, Env<? super SwarmOutput> env) {
+        unlink(entry);
+        if (connected(entry.peer)) {
+            scheduleDuplicates(entry.peer);
+        } else {
+            peerStore.disconnected(entry.peer, env.nowNs());
+            env.out(new SwarmOutput.Presence(entry.peer, false));
+        }
+    }
+
+    private void unlink(ConnectionEntry entry) {
+        byLink.remove(entry.link);
+        timers.schedule(entry, Env.NEVER);
+        if (!entry.outbound) {
+            inbound--;
+            entry.ip.ifPresent(ips::onClosed);
+        }
+        byPeer.computeIfPresent(entry.peer, (peer, all) -> {
+            all.remove(entry);
+            return all.isEmpty() ? null : all;
+        });
+    }
+}
