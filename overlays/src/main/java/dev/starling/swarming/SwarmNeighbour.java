@@ -4,31 +4,31 @@ import dev.starling.bittorrent.swarm.Slots;
 import java.util.BitSet;
 
 /** The state that a swarm peer holds for one neighbour. */
-final class Partner implements Slots.Candidate {
-    static final int NOTHING = -1;
+final class SwarmNeighbour implements Slots.Candidate {
+    static final int NONE = -1;
 
     final int peer;
     BitSet pieces = new BitSet();
     /** Whether the neighbour is interested in this peer. */
     boolean interested;
     /** Whether this peer has declared interest in the neighbour. */
-    boolean wanted;
+    boolean amInterested;
     /** Whether the neighbour has unchoked this peer. */
-    boolean open;
+    boolean unchokesUs;
     /** Whether this peer has unchoked the neighbour. */
     boolean unchoked;
     /** The number of pieces received from the neighbour in this round. The next field counts the previous round. */
-    int gaveNow;
+    int receivedThisRound;
 
-    int gaveBefore;
+    int receivedLastRound;
     /** The piece that this peer has requested from the neighbour. */
-    int asked = NOTHING;
+    int outgoingRequest = NONE;
     /** The piece that the neighbour has requested from this peer. */
-    int asks = NOTHING;
+    int incomingRequest = NONE;
     /** The round in which the neighbour was last unchoked, which determines the round-robin order. */
-    int lastTurn = NOTHING;
+    int lastTurn = NONE;
 
-    Partner(int peer) {
+    SwarmNeighbour(int peer) {
         this.peer = peer;
     }
 
@@ -39,7 +39,7 @@ final class Partner implements Slots.Candidate {
 
     @Override
     public long gave() {
-        return (long) gaveNow + gaveBefore;
+        return (long) receivedThisRound + receivedLastRound;
     }
 
     @Override
