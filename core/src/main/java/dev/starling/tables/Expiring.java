@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The base class for the elements of an {@link ExpiryHeap}. Each element has an expiry time. */
 public class Expiring {
-    static final int IN_LINE = Integer.MAX_VALUE;
+    static final int IN_FIFO = Integer.MAX_VALUE;
 
     /** The tie-breaker for equal expiry times. The lower number goes first, which makes the order deterministic. */
     final long order;
@@ -12,8 +12,8 @@ public class Expiring {
     /** The expiry time in nanoseconds. While the element is in a heap, only {@link ExpiryHeap#move} changes it. */
     long expiresNs;
 
-    /** The index in the heap's array, {@link #IN_LINE} in its FIFO list, or −1 if the element is in no heap. */
-    int place = -1;
+    /** The index in the heap's array, {@link #IN_FIFO} in its FIFO list, or −1 if the element is in no heap. */
+    int index = -1;
 
     /** The neighbours in the heap's FIFO list. */
     @Nullable
@@ -44,6 +44,6 @@ public class Expiring {
 
     /** Returns whether this element is currently in a heap. */
     protected final boolean inHeap() {
-        return place >= 0;
+        return index >= 0;
     }
 }

@@ -118,13 +118,13 @@ public final class ExpiringMap<K, V> {
         if (expiry.nextNs() > nowNs) {
             return List.of();
         }
-        List<Left<K, V>> over = new ArrayList<>();
+        List<Left<K, V>> expired = new ArrayList<>();
         for (Slot<K, V> slot = expiry.first(); slot != null && slot.expiresNs <= nowNs; slot = expiry.first()) {
             drop(slot);
-            over.add(new Left<>(slot.key, slot.value));
+            expired.add(new Left<>(slot.key, slot.value));
         }
         shrink();
-        return over;
+        return expired;
     }
 
     /**

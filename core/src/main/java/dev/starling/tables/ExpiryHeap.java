@@ -15,16 +15,16 @@ public final class ExpiryHeap<T extends Expiring> {
     private static final int SLACK = 4;
 
     private final ArrayList<T> heap = new ArrayList<>(0);
-    private int most;
+    private int peakSize;
     private @Nullable Expiring front;
     private @Nullable Expiring back;
-    private int inLine;
+    private int fifoSize;
 
     /** Creates an empty heap. */
     public ExpiryHeap() {}
 
     public int size() {
-        return heap.size() + inLine;
+        return heap.size() + fifoSize;
     }
 
     /** Returns the element that expires first, or null if the heap is empty. */
@@ -42,20 +42,20 @@ public final class ExpiryHeap<T extends Expiring> {
     }
 
     public void add(T element) {
-        if (element.place >= 0) {
+        if (element.index >= 0) {
             throw new IllegalStateException("already in a heap");
         }
         if (back == null || !before(element, back)) {
-            enterLine(element);
+            appendToFifo(element);
             return;
         }
         heap.add(element);
-        most = Math.max(most, heap.size());
-        up(element, heap.size() - 1);
+        peakSize = Math.max(peakSize, heap.size());
+        siftUp(element, heap.size() - 1);
     }
 
-    private void enterLine(T element) {
-        element.place = Expiring.IN_LINE;
+    private void appendToFifo(T element) {
+        element.index = Expiring.IN_FIFO;
         element.earlier = back;
         if (back == null) {
             front = element;
@@ -63,10 +63,10 @@ public final class ExpiryHeap<T extends Expiring> {
             back.later = element;
         }
         back = element;
-        inLine++;
+        fifoSize++;
     }
 
-    private void leaveLine(Expiring element) {
+    private void removeFromFifo(Expiring element) {
         if (element.earlier == null) {
             front = element.later;
         } else {
@@ -79,8 +79,8 @@ public final class ExpiryHeap<T extends Expiring> {
         }
         element.earlier = null;
         element.later = null;
-        element.place = -1;
-        inLine--;
+        element.index = -1;
+        fifoSize--;
     }
 
     /** Sets the expiry time of an element and adds it. */
@@ -91,15 +91,15 @@ public final class ExpiryHeap<T extends Expiring> {
 
     /** Removes an element, which must be in this heap. */
     public void remove(T element) {
-        int place = element.place;
-        if (place == Expiring.IN_LINE) {
-            leaveLine(element);
+        int index = element.index;
+        if (index == Expiring.IN_FIFO) {
+            removeFromFifo(element);
             return;
         }
         T last = heap.removeLast();
-        element.place = -1;
-        if (place < heap.size()) {
-            settle(last, place);
+        element.index = -1;
+        if (index < heap.size()) {
+            sift(last, index);
         }
     }
 
@@ -111,48 +111,48 @@ public final class ExpiryHeap<T extends Expiring> {
 
     public void clear() {
         for (T element : heap) {
-            element.place = -1;
+            element.index = -1;
         }
         heap.clear();
         while (front != null) {
-            leaveLine(front);
+            removeFromFifo(front);
         }
     }
 
     /** Releases unused capacity. */
     void shrink() {
-        if (most > SLACK * heap.size()) {
+        if (peakSize > SLACK * heap.size()) {
             heap.trimToSize();
-            most = heap.size();
+            peakSize = heap.size();
         }
     }
 
-    private void settle(T element, int place) {
-        if (place > 0 && before(element, heap.get((place - 1) / 2))) {
-            up(element, place);
+    private void sift(T element, int index) {
+        if (index > 0 && before(element, heap.get((index - 1) / 2))) {
+            siftUp(element, index);
         } else {
-            down(element, place);
+            siftDown(element, index);
         }
     }
 
-    private void up(T element, int start) {
-        int place = start;
-        while (place > 0) {
-            T parent = heap.get((place - 1) / 2);
+    private void siftUp(T element, int start) {
+        int index = start;
+        while (index > 0) {
+            T parent = heap.get((index - 1) / 2);
             if (!before(element, parent)) {
                 break;
             }
-            put(parent, place);
-            place = (place - 1) / 2;
+            put(parent, index);
+            index = (index - 1) / 2;
         }
-        put(element, place);
+        put(element, index);
     }
 
-    private void down(T element, int start) {
-        int place = start;
+    private void siftDown(T element, int start) {
+        int index = start;
         int half = heap.size() / 2;
-        while (place < half) {
-            int least = 2 * place + 1;
+        while (index < half) {
+            int least = 2 * index + 1;
             if (least + 1 < heap.size() && before(heap.get(least + 1), heap.get(least))) {
                 least++;
             }
@@ -160,15 +160,15 @@ public final class ExpiryHeap<T extends Expiring> {
             if (!before(child, element)) {
                 break;
             }
-            put(child, place);
-            place = least;
+            put(child, index);
+            index = least;
         }
-        put(element, place);
+        put(element, index);
     }
 
-    private void put(T element, int place) {
-        heap.set(place, element);
-        element.place = place;
+    private void put(T element, int index) {
+        heap.set(index, element);
+        element.index = index;
     }
 
     private static boolean before(Expiring a, Expiring b) {

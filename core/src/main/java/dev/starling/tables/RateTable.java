@@ -75,11 +75,11 @@ public final class RateTable<K> {
         forgetIdle(nowNs);
         if (slots.size() >= capacity) {
             Slot<K> refilled = full.first();
-            Slot<K> gone = refilled != null && refilled.expiresNs <= nowNs
+            Slot<K> evicted = refilled != null && refilled.expiresNs <= nowNs
                     ? refilled
                     : slots.values().iterator().next();
-            slots.remove(gone.key);
-            full.remove(gone);
+            slots.remove(evicted.key);
+            full.remove(evicted);
         }
         Slot<K> slot = new Slot<>(key, new TokenBucket(tokens, periodNs, burst), order++);
         slots.put(key, slot);

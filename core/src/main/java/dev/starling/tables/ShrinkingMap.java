@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the value type
  */
 public final class ShrinkingMap<K, V> {
-    private static final int ROW_MAX = 48;
+    private static final int ARRAY_MAX = 48;
     private static final int SLACK = 4;
     private static final int[] NO_HASHES = {};
     private static final @Nullable Object[] NO_PAIRS = {};
@@ -31,11 +31,11 @@ public final class ShrinkingMap<K, V> {
     /** The key and the value for each element of {@code hashes}. */
     private @Nullable Object[] pairs = NO_PAIRS;
 
-    private int inRow;
+    private int arraySize;
     /** If not null, this map holds all entries and the arrays are unused. */
     private @Nullable Map<K, V> map;
 
-    private int most;
+    private int peakSize;
 
     /**
      * Creates an empty map.
@@ -47,24 +47,24 @@ public final class ShrinkingMap<K, V> {
         this.byUse = byUse;
     }
 
-    private int placeOf(K key) {
-        int hash = inRow == 0 ? 0 : key.hashCode();
-        for (int place = 0; place < inRow; place++) {
-            if (hashes[place] == hash && key.equals(pairs[2 * place])) {
-                return place;
+    private int indexOf(K key) {
+        int hash = arraySize == 0 ? 0 : key.hashCode();
+        for (int index = 0; index < arraySize; index++) {
+            if (hashes[index] == hash && key.equals(pairs[2 * index])) {
+                return index;
             }
         }
         return -1;
     }
 
     @SuppressWarnings("unchecked") // Even indexes hold only keys.
-    private K keyAt(int place) {
-        return (K) Objects.requireNonNull(pairs[2 * place]);
+    private K keyAt(int index) {
+        return (K) Objects.requireNonNull(pairs[2 * index]);
     }
 
     @SuppressWarnings("unchecked") // Odd indexes hold only values.
-    private V valueAt(int place) {
-        return (V) Objects.requireNonNull(pairs[2 * place + 1]);
+    private V valueAt(int index) {
+        return (V) Objects.requireNonNull(pairs[2 * index + 1]);
     }
 
     /** Returns the value for a key, or null if the key is absent. */
@@ -72,72 +72,72 @@ public final class ShrinkingMap<K, V> {
         if (map != null) {
             return map.get(key);
         }
-        int place = placeOf(key);
-        return place < 0 ? null : valueAt(use(place));
+        int index = indexOf(key);
+        return index < 0 ? null : valueAt(touch(index));
     }
 
     /** Records an access and returns the entry's new index. */
-    private int use(int place) {
-        if (!byUse || place == inRow - 1) {
-            return place;
+    private int touch(int index) {
+        if (!byUse || index == arraySize - 1) {
+            return index;
         }
-        int hash = hashes[place];
-        K key = keyAt(place);
-        append(hash, key, takeOut(place));
-        return inRow - 1;
+        int hash = hashes[index];
+        K key = keyAt(index);
+        append(hash, key, removeAt(index));
+        return arraySize - 1;
     }
 
     /** Returns whether the key is present. This does not count as an access. */
     public boolean containsKey(K key) {
-        return map != null ? map.containsKey(key) : placeOf(key) >= 0;
+        return map != null ? map.containsKey(key) : indexOf(key) >= 0;
     }
 
     /** Sets the value for a key. In insertion order, an existing key retains its position. */
     public void put(K key, V value) {
-        int place = placeOf(key);
-        if (place >= 0) {
-            pairs[2 * use(place) + 1] = value;
-        } else if (map == null && inRow < ROW_MAX) {
+        int index = indexOf(key);
+        if (index >= 0) {
+            pairs[2 * touch(index) + 1] = value;
+        } else if (map == null && arraySize < ARRAY_MAX) {
             append(key.hashCode(), key, value);
         } else {
-            map = map == null ? rowAsMap() : map;
+            map = map == null ? arraysToMap() : map;
             map.put(key, value);
-            most = Math.max(most, map.size());
+            peakSize = Math.max(peakSize, map.size());
         }
     }
 
-    private Map<K, V> rowAsMap() {
-        Map<K, V> all = new LinkedHashMap<>(2 * ROW_MAX, 0.75f, byUse);
-        for (int place = 0; place < inRow; place++) {
-            all.put(keyAt(place), valueAt(place));
+    private Map<K, V> arraysToMap() {
+        Map<K, V> all = new LinkedHashMap<>(2 * ARRAY_MAX, 0.75f, byUse);
+        for (int index = 0; index < arraySize; index++) {
+            all.put(keyAt(index), valueAt(index));
         }
         clear();
         return all;
     }
 
     private void append(int hash, K key, V value) {
-        if (inRow == hashes.length) {
-            fitRow();
+        if (arraySize == hashes.length) {
+            resizeArrays();
         }
-        hashes[inRow] = hash;
-        pairs[2 * inRow] = key;
-        pairs[2 * inRow + 1] = value;
-        inRow++;
+        hashes[arraySize] = hash;
+        pairs[2 * arraySize] = key;
+        pairs[2 * arraySize + 1] = value;
+        arraySize++;
     }
 
-    private void fitRow() {
-        int room = Math.min(ROW_MAX, inRow + inRow / 2 + 2);
-        hashes = Arrays.copyOf(hashes, room);
-        pairs = Arrays.copyOf(pairs, 2 * room);
+    private void resizeArrays() {
+        int capacity = Math.min(ARRAY_MAX, arraySize + arraySize / 2 + 2);
+        hashes = Arrays.copyOf(hashes, capacity);
+        pairs = Arrays.copyOf(pairs, 2 * capacity);
     }
 
-    private V takeOut(int place) {
-        V value = valueAt(place);
-        inRow--;
-        System.arraycopy(hashes, place + 1, hashes, place, inRow - place);
-        System.arraycopy(pairs, 2 * place + 2, pairs, 2 * place, 2 * (inRow - place));
-        pairs[2 * inRow] = null;
-        pairs[2 * inRow + 1] = null;
+    private V removeAt(int index) {
+        V value = valueAt(index);
+        arraySize--;
+        System.arraycopy(hashes, index + 1, hashes, index, arraySize - index);
+        System.arraycopy(pairs, 2 * index + 2, pairs, 2 * index, 2 * (arraySize - index));
+        pairs[2 * arraySize] = null;
+        pairs[2 * arraySize + 1] = null;
         return value;
     }
 
@@ -146,8 +146,8 @@ public final class ShrinkingMap<K, V> {
         if (map != null) {
             return map.remove(key);
         }
-        int place = placeOf(key);
-        return place < 0 ? null : takeOut(place);
+        int index = indexOf(key);
+        return index < 0 ? null : removeAt(index);
     }
 
     /** Releases unused capacity. The cost of copying is amortised over the removals since the last copy. */
@@ -155,11 +155,11 @@ public final class ShrinkingMap<K, V> {
         Map<K, V> large = map;
         if (size() == 0) {
             clear();
-        } else if (large != null && (most > SLACK * large.size() || large.size() < ROW_MAX * 2 / 3)) {
+        } else if (large != null && (peakSize > SLACK * large.size() || large.size() < ARRAY_MAX * 2 / 3)) {
             clear();
             large.forEach(this::put);
-        } else if (hashes.length > SLACK * inRow) {
-            fitRow();
+        } else if (hashes.length > SLACK * arraySize) {
+            resizeArrays();
         }
     }
 
@@ -170,28 +170,28 @@ public final class ShrinkingMap<K, V> {
         }
         return new AbstractList<>() {
             @Override
-            public V get(int place) {
-                return valueAt(Objects.checkIndex(place, inRow));
+            public V get(int index) {
+                return valueAt(Objects.checkIndex(index, arraySize));
             }
 
             @Override
             public int size() {
-                return inRow;
+                return arraySize;
             }
         };
     }
 
     /** Returns the number of entries. */
     public int size() {
-        return map == null ? inRow : map.size();
+        return map == null ? arraySize : map.size();
     }
 
     /** Removes all entries and releases their memory. */
     public void clear() {
         hashes = NO_HASHES;
         pairs = NO_PAIRS;
-        inRow = 0;
+        arraySize = 0;
         map = null;
-        most = 0;
+        peakSize = 0;
     }
 }

@@ -70,15 +70,15 @@ public final class TokenBucket {
      * time may be in the past. It is {@link Env#NEVER} if {@code count} exceeds the burst size.
      */
     public long nextNs(long count) {
-        return count > burst ? Env.NEVER : reaches(count * periodNs);
+        return count > burst ? Env.NEVER : timeAtLevel(count * periodNs);
     }
 
     /** Returns the time at which the bucket is full, if no tokens are taken until then. The time may be in the past. */
     public long fullNs() {
-        return reaches(burst * periodNs);
+        return timeAtLevel(burst * periodNs);
     }
 
-    private long reaches(long wanted) {
+    private long timeAtLevel(long wanted) {
         if (wanted <= level) {
             return lastNs;
         }
