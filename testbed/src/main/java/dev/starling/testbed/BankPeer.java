@@ -32,7 +32,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One peer's bank and snapshot machine, on top of channels that a {@link BankWire} provides. All work happens under
+ * One peer's bank and snapshot machine, on top of channels that a {@link BankChannels} provides. All work happens under
  * this object's lock and never blocks.
  */
 final class BankPeer {
@@ -83,7 +83,7 @@ final class BankPeer {
         }
     };
 
-    private @Nullable BankWire wire;
+    private @Nullable BankChannels wire;
     private long tickNs = Env.NEVER;
     private boolean closed;
 
@@ -105,7 +105,7 @@ final class BankPeer {
     }
 
     /** Sets the channels. It must be called once, before any other method. */
-    synchronized void over(BankWire channels) {
+    synchronized void setChannels(BankChannels channels) {
         wire = channels;
     }
 
@@ -122,15 +122,15 @@ final class BankPeer {
      * at both ends.
      */
     static void settle(BankPeer one, BankPeer other) {
-        one.makeUp(other.self, other.state());
-        other.makeUp(one.self, one.state());
+        one.recoverLost(other.self, other.state());
+        other.recoverLost(one.self, one.state());
     }
 
     private synchronized BankState state() {
         return BankState.read(bank.state());
     }
 
-    private synchronized void makeUp(Bytes from, BankState sender) {
+    private synchronized void recoverLost(Bytes from, BankState sender) {
         bank.recoverLost(from, sender);
     }
 
@@ -206,7 +206,7 @@ final class BankPeer {
 
     synchronized void close() {
         closed = true;
-        BankWire open = wire;
+        BankChannels open = wire;
         if (open != null) {
             open.close();
         }
@@ -223,7 +223,7 @@ final class BankPeer {
     private void perform(SnapshotOutput output) {
         switch (output) {
             case SnapshotOutput.Send(Bytes to, SnapshotMessage message) -> {
-                BankWire open = wire;
+                BankChannels open = wire;
                 if (open != null) {
                     open.send(to, message);
                 }

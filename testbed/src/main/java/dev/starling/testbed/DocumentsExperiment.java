@@ -118,7 +118,7 @@ public final class DocumentsExperiment {
             DocumentsExperiment experiment = new DocumentsExperiment(settings, seed, world);
             experiment.open(progress);
             int crashed = experiment.edit(progress);
-            int seconds = experiment.together(progress);
+            int seconds = experiment.awaitConvergence(progress);
             return experiment.result(seed, crashed, seconds, before);
         }
     }
@@ -152,7 +152,7 @@ public final class DocumentsExperiment {
                 crashed = crash();
             }
             if (second == RETURN) {
-                comeBack();
+                restartCrashed();
             }
             int until = settings.edits() * (second + 1) / SECONDS;
             int now = until - written;
@@ -182,7 +182,7 @@ public final class DocumentsExperiment {
     }
 
     /** Restarts the crashed peers from their stores, which may hold edits that no other peer has. */
-    private void comeBack() {
+    private void restartCrashed() {
         absent.forEach((number, one) -> {
             Peer peer = world.restart(one);
             peers.set(number, peer);
@@ -192,7 +192,7 @@ public final class DocumentsExperiment {
     }
 
     /** Returns the next editor. The order is random, and every online peer has a turn before any has a second. */
-    private int whoseTurn() {
+    private int nextEditor() {
         if (absent.keySet().containsAll(turns)) {
             List<Integer> all =
                     new ArrayList<>(IntStream.range(0, peers.size()).boxed().toList());
@@ -208,7 +208,7 @@ public final class DocumentsExperiment {
     }
 
     private void write() {
-        int one = whoseTurn();
+        int one = nextEditor();
         editors.add(one);
         String word = "w" + written++ + " ";
         documents.get(one).edit(document -> {
@@ -253,7 +253,7 @@ public final class DocumentsExperiment {
         return seen;
     }
 
-    private int together(Progress progress) {
+    private int awaitConvergence(Progress progress) {
         int seconds = 0;
         for (int apart = watch().size(); apart > 1 && seconds < TOGETHER_MAX; apart = watch().size()) {
             world.run(Duration.ofSeconds(1));

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class HostsExperiment {
     private static final Duration DIALING = Duration.ofSeconds(20);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /**
      * The settings of a run.
@@ -129,10 +129,10 @@ public final class HostsExperiment {
     private void use(Peer peer, List<Peer> others) {
         for (Peer other : others) {
             try {
-                Connection connection = peer.connect(other.addresses(), PATIENCE);
+                Connection connection = peer.connect(other.addresses(), TIMEOUT);
                 handshakes.incrementAndGet();
-                connection.identified().await(PATIENCE);
-                connection.ping(PATIENCE);
+                connection.identified().await(TIMEOUT);
+                connection.ping(TIMEOUT);
                 pings.incrementAndGet();
             } catch (PeerException e) {
                 failed.incrementAndGet();
@@ -175,7 +175,7 @@ public final class HostsExperiment {
                 closed.incrementAndGet();
             });
         }
-        world.runUntil(() -> closed.get() == peers.size(), PATIENCE);
+        world.runUntil(() -> closed.get() == peers.size(), TIMEOUT);
     }
 
     private static Duration cpu() {

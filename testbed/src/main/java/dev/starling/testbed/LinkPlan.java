@@ -15,7 +15,7 @@ final class LinkPlan {
     LinkPlan() {}
 
     /** Replaces the planned links. */
-    void become(Collection<Topology.Edge> edges) {
+    void replaceWith(Collection<Topology.Edge> edges) {
         wanted.clear();
         wanted.addAll(edges);
     }

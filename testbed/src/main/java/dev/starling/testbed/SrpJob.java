@@ -32,7 +32,7 @@ public final class SrpJob implements MainJob {
     private static final int SEEDS = 2;
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration STEP = Duration.ofMillis(50);
-    private static final Duration AGAIN = Duration.ofSeconds(1);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
     /** One peer of the job. */
     private final class Member {
@@ -42,7 +42,7 @@ public final class SrpJob implements MainJob {
         final Pinger pinger;
         final AtomicInteger received = new AtomicInteger();
         final BankPeer bank;
-        final BankDatagrams channels;
+        final DatagramBankChannels channels;
 
         Member(int number, Peer peer, Cluster cluster, Pinger pinger) {
             this.number = number;
@@ -54,7 +54,7 @@ public final class SrpJob implements MainJob {
                     peer.label(),
                     /* ordered= */ false,
                     new SplittableRandom(settings.seed() * 31 + number));
-            channels = BankDatagrams.of(bank, cluster);
+            channels = DatagramBankChannels.of(bank, cluster);
         }
 
         /** Opens both ends of the bank channels to a linked peer. */
@@ -72,7 +72,7 @@ public final class SrpJob implements MainJob {
         }
 
         /** Closes the bank channels and recovers the transfers that were in flight. */
-        void part(Member other) {
+        void disconnect(Member other) {
             closeChannels(other);
             BankPeer.settle(bank, other.bank);
         }
@@ -83,7 +83,7 @@ public final class SrpJob implements MainJob {
          */
         void reopen(Member other) {
             if (snapshots && (!channels.isOpen(other.bank.name()) || !other.channels.isOpen(bank.name()))) {
-                part(other);
+                disconnect(other);
                 open(other);
             }
         }
@@ -99,9 +99,9 @@ public final class SrpJob implements MainJob {
     private final List<Peer> seeds = new ArrayList<>();
     private final Set<Integer> killedSeeds = ConcurrentHashMap.newKeySet();
     private final Map<Integer, Member> members = new ConcurrentSkipListMap<>();
-    private final JobNet net;
+    private final JobNetwork net;
     private final JobTraces traces;
-    private final JobCounts counts;
+    private final JobStats counts;
     private final LinkPlan plan = new LinkPlan();
     private final AtomicLong openings = new AtomicLong();
     private volatile boolean snapshots;
@@ -109,9 +109,9 @@ public final class SrpJob implements MainJob {
 
     SrpJob(World world, Settings settings, Progress progress, JobTraces traces, Watch watch) {
         this.traces = traces;
-        counts = new JobCounts(traces);
+        counts = new JobStats(traces);
         this.world = world;
-        net = new JobNet(world, watch);
+        net = new JobNetwork(world, watch);
         this.settings = settings;
         this.progress = progress;
         random = new SplittableRandom(settings.seed());
@@ -134,7 +134,7 @@ public final class SrpJob implements MainJob {
             net.joined(-1 - number, seed, seed.localEndpoint().toString());
         }
         List<Topology.Edge> edges = settings.topology().edges(settings.peers(), random);
-        plan.become(edges);
+        plan.replaceWith(edges);
         Map<Integer, List<Integer>> lower = new HashMap<>();
         edges.forEach(edge ->
                 lower.computeIfAbsent(edge.high(), high -> new ArrayList<>()).add(edge.low()));
@@ -172,7 +172,7 @@ public final class SrpJob implements MainJob {
         cluster.subscribe(message -> {
             counts.received(message.packetId(), number);
             member.received.incrementAndGet();
-            net.delivered(number, JobNet.item(message.packetId()));
+            net.delivered(number, JobNetwork.item(message.packetId()));
         });
         members.put(number, member);
         net.reachable(number, peer.localEndpoint());
@@ -249,7 +249,7 @@ public final class SrpJob implements MainJob {
         ping(first, numbers.get(1 + draw(numbers.size() - 1)));
         int pings = Math.min(ROUND_MAX, numbers.size());
         AtomicInteger done = new AtomicInteger();
-        new Turns(world).run(pings, PING_TIMEOUT, i -> {
+        new ParallelRunner(world).run(pings, PING_TIMEOUT, i -> {
             int from = (int) ((long) i * numbers.size() / pings);
             ping(numbers.get(from), numbers.get((from + 1) % numbers.size()));
             progress.at("pinging", done.incrementAndGet(), pings);
@@ -266,7 +266,7 @@ public final class SrpJob implements MainJob {
     private Member member(int number) {
         Member member = members.get(number);
         if (member == null) {
-            throw Refusals.noPeer(number, members.keySet());
+            throw JobErrors.noPeer(number, members.keySet());
         }
         return member;
     }
@@ -279,11 +279,11 @@ public final class SrpJob implements MainJob {
     @Override
     public Delivery deliver(int from, String text) {
         Member source = member(from);
-        BitSet others = JobCounts.others(from, members.keySet());
+        BitSet others = JobStats.others(from, members.keySet());
         long begunNs = net.nowNs();
         Publication publication = source.cluster.publish(text);
         Bytes id = publication.stored().await(settings.patience()).orElseThrow();
-        net.published(from, JobNet.item(id), text, begunNs);
+        net.published(from, JobNetwork.item(id), text, begunNs);
         return counts.awaitReceivers(id, others, world, settings.patience(), progress);
     }
 
@@ -304,7 +304,7 @@ public final class SrpJob implements MainJob {
 
     @Override
     public Optional<String> whyNoSnapshot() {
-        return snapshots ? Optional.empty() : Optional.of(Refusals.noSnapshot(settings, CHANNELS_MAX));
+        return snapshots ? Optional.empty() : Optional.of(JobErrors.noSnapshot(settings, CHANNELS_MAX));
     }
 
     private void killSeed(int number) {
@@ -392,12 +392,12 @@ public final class SrpJob implements MainJob {
      * Introduces the ends of the missing links until all are up or the timeout expires, and returns the number still
      * missing.
      */
-    private int mend(List<Topology.Edge> missing, Duration patience) {
-        Duration until = world.elapsed().plus(patience);
+    private int mend(List<Topology.Edge> missing, Duration timeout) {
+        Duration until = world.elapsed().plus(timeout);
         List<Topology.Edge> left = missing;
         while (!left.isEmpty() && world.elapsed().compareTo(until) < 0) {
             left.forEach(edge -> introduce(member(edge.low()), member(edge.high())));
-            world.sleep(AGAIN);
+            world.sleep(RETRY_INTERVAL);
             left = left.stream()
                     .filter(edge -> members.containsKey(edge.low()) && members.containsKey(edge.high()))
                     .filter(edge -> !linked(edge.low(), edge.high()) || !linked(edge.high(), edge.low()))
@@ -429,12 +429,12 @@ public final class SrpJob implements MainJob {
         Set<Topology.Edge> present = new TreeSet<>(links());
         Set<Topology.Edge> before = new TreeSet<>(present);
         before.addAll(plan.all());
-        plan.become(wanted);
+        plan.replaceWith(wanted);
         net.cuts().reshape(before.stream().map(SrpJob::pair), wanted.stream().map(SrpJob::pair));
         snapshots &= 2 * wanted.size() <= CHANNELS_MAX;
         for (Topology.Edge edge : before) {
             if (!snapshots || !wanted.contains(edge)) {
-                member(edge.low()).part(member(edge.high()));
+                member(edge.low()).disconnect(member(edge.high()));
             }
         }
         for (Topology.Edge edge : wanted) {

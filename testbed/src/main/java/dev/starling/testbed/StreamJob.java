@@ -41,7 +41,7 @@ public final class StreamJob implements MainJob {
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration AGAIN = Duration.ofMillis(250);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
     /** Concurrent dials in virtual time. Real handshakes compete for the CPU, so their limit is lower. */
     private static final int LINKS_AT_ONCE = 500;
 
@@ -53,7 +53,7 @@ public final class StreamJob implements MainJob {
         final Peer peer;
         final AtomicInteger received = new AtomicInteger();
         final BankPeer bank;
-        final BankStreams channels;
+        final StreamBankChannels channels;
         private final Set<Bytes> seen = ConcurrentHashMap.newKeySet();
         /** The numbers of the connections that the job has closed and that are still shutting down. */
         private final Set<Long> ended = ConcurrentHashMap.newKeySet();
@@ -66,21 +66,21 @@ public final class StreamJob implements MainJob {
                     peer.label(),
                     /* ordered= */ true,
                     new SplittableRandom(settings.seed() * 31 + number));
-            channels = BankStreams.of(bank, peer, id -> Optional.ofNullable(names.get(id)), payments());
+            channels = StreamBankChannels.of(bank, peer, id -> Optional.ofNullable(names.get(id)), payments());
             peer.handle(PING, this::answer);
             peer.handle(MESSAGE, this::take);
         }
 
-        private BankStreams.Onlooker payments() {
-            return new BankStreams.Onlooker() {
+        private StreamBankChannels.MessageObserver payments() {
+            return new StreamBankChannels.MessageObserver() {
                 @Override
                 public void sends(PeerId to, byte[] message) {
-                    net.says(number, to, "STREAM", message);
+                    net.messageSent(number, to, "STREAM", message);
                 }
 
                 @Override
                 public void receives(PeerId from, byte[] message) {
-                    net.hears(number, from, message);
+                    net.messageReceived(number, from, message);
                 }
             };
         }
@@ -88,7 +88,7 @@ public final class StreamJob implements MainJob {
         private void take(Stream stream) {
             byte[] message = stream.readAll(MESSAGE_BYTES_MAX);
             stream.close();
-            net.hears(number, stream.connection().remote(), message);
+            net.messageReceived(number, stream.connection().remote(), message);
             if (seen.add(Bytes.wrap(message))) {
                 received.incrementAndGet();
                 counts.received(Bytes.wrap(message), number);
@@ -96,7 +96,7 @@ public final class StreamJob implements MainJob {
                 traced(
                         "hop",
                         SpanRecord.Kind.CONSUMER,
-                        () -> passOn(message, Optional.of(stream.connection().remote())));
+                        () -> forward(message, Optional.of(stream.connection().remote())));
             }
         }
 
@@ -106,11 +106,11 @@ public final class StreamJob implements MainJob {
 
         private void pong(Stream stream) {
             byte[] question = stream.readAll(MESSAGE_BYTES_MAX);
-            net.hears(number, stream.connection().remote(), question);
+            net.messageReceived(number, stream.connection().remote(), question);
             String text = Bytes.wrap(question).text();
             byte[] answer = Bytes.utf8(text.startsWith("PING ") ? "PONG " + text.substring(5) : "?")
                     .toArray();
-            net.says(number, stream.connection().remote(), "PONG", answer);
+            net.messageSent(number, stream.connection().remote(), "PONG", answer);
             stream.write(answer);
         }
 
@@ -121,7 +121,7 @@ public final class StreamJob implements MainJob {
                     .toList();
         }
 
-        void hangUp(Member other) {
+        void disconnect(Member other) {
             ended.removeIf(gone -> peer.connections().stream().noneMatch(connection -> connection.number() == gone));
             channels.end(other.bank.name());
             for (Connection connection : peer.connections()) {
@@ -151,7 +151,7 @@ public final class StreamJob implements MainJob {
             // Strip the leading sequence number.
             String text = Bytes.wrap(message).text().split(" ", 2)[1];
             net.published(number, item(message), text, net.nowNs());
-            traced("publish", SpanRecord.Kind.PRODUCER, () -> passOn(message, Optional.empty()));
+            traced("publish", SpanRecord.Kind.PRODUCER, () -> forward(message, Optional.empty()));
         }
 
         private void traced(String name, SpanRecord.Kind kind, Runnable body) {
@@ -161,17 +161,17 @@ public final class StreamJob implements MainJob {
             });
         }
 
-        private void passOn(byte[] message, Optional<PeerId> from) {
+        private void forward(byte[] message, Optional<PeerId> from) {
             for (Connection connection : links()) {
                 if (!from.equals(Optional.of(connection.remote()))) {
-                    say(connection, message);
+                    sendMessage(connection, message);
                 }
             }
         }
 
-        private void say(Connection connection, byte[] message) {
+        private void sendMessage(Connection connection, byte[] message) {
             try (Stream stream = connection.open(MESSAGE)) {
-                net.passesOn(number, connection.remote(), item(message), message);
+                net.itemForwarded(number, connection.remote(), item(message), message);
                 stream.write(message);
             } catch (PeerException gone) {
                 // The peer was killed in the meantime. The other peers forward the message.
@@ -186,9 +186,9 @@ public final class StreamJob implements MainJob {
     private final SplittableRandom random;
     private final Map<Integer, Member> members = new ConcurrentSkipListMap<>();
     private final LinkPlan plan = new LinkPlan();
-    private final JobNet net;
+    private final JobNetwork net;
     private final JobTraces traces;
-    private final JobCounts counts;
+    private final JobStats counts;
     private final AtomicInteger lost = new AtomicInteger();
     private final Map<PeerId, Bytes> names = new ConcurrentHashMap<>();
     private boolean snapshots;
@@ -197,9 +197,9 @@ public final class StreamJob implements MainJob {
 
     StreamJob(World world, Settings settings, Progress progress, JobTraces traces, Watch watch) {
         this.traces = traces;
-        counts = new JobCounts(traces);
+        counts = new JobStats(traces);
         this.world = world;
-        net = new JobNet(world, watch);
+        net = new JobNetwork(world, watch);
         this.settings = settings;
         this.progress = progress;
         random = new SplittableRandom(settings.seed());
@@ -218,23 +218,23 @@ public final class StreamJob implements MainJob {
             add(List.of());
             progress.at("starting", i + 1, settings.peers());
         }
-        plan.become(edges);
+        plan.replaceWith(edges);
         return link(edges);
     }
 
     /** Establishes these links, retrying until the timeout expires, and returns whether all are up. */
     private boolean link(List<Topology.Edge> edges) {
         Duration until = world.elapsed().plus(settings.patience());
-        List<Topology.Edge> left = tried(edges, edges.size(), settings.patience());
+        List<Topology.Edge> left = tryLinks(edges, edges.size(), settings.patience());
         while (!left.isEmpty() && world.elapsed().compareTo(until) < 0) {
-            world.sleep(AGAIN);
-            left = tried(left, edges.size(), settings.patience());
+            world.sleep(RETRY_INTERVAL);
+            left = tryLinks(left, edges.size(), settings.patience());
         }
         return left.isEmpty();
     }
 
     /** Dials links concurrently, since thousands in turn would take hours. Returns those that failed. */
-    private List<Topology.Edge> tried(List<Topology.Edge> edges, int all, Duration patience) {
+    private List<Topology.Edge> tryLinks(List<Topology.Edge> edges, int all, Duration timeout) {
         int atOnce = world instanceof SimulatedWorld ? LINKS_AT_ONCE : REAL_LINKS_AT_ONCE;
         List<Topology.Edge> failed = new ArrayList<>();
         for (int begin = 0; begin < edges.size(); begin += atOnce) {
@@ -242,11 +242,11 @@ public final class StreamJob implements MainJob {
             List<Pending<Boolean>> made = new ArrayList<>();
             for (Topology.Edge edge : some) {
                 Pending<Boolean> done = world.pending();
-                world.spawn("link", () -> done.complete(link(edge, patience)));
+                world.spawn("link", () -> done.complete(link(edge, timeout)));
                 made.add(done);
             }
             for (int i = 0; i < some.size(); i++) {
-                if (!made.get(i).await(patience.multipliedBy(2)).orElse(false)) {
+                if (!made.get(i).await(timeout.multipliedBy(2)).orElse(false)) {
                     failed.add(some.get(i));
                 }
             }
@@ -256,10 +256,10 @@ public final class StreamJob implements MainJob {
     }
 
     /** Establishes a link and returns whether it is up. It also returns true if either peer has been killed. */
-    private boolean link(Topology.Edge edge, Duration patience) {
+    private boolean link(Topology.Edge edge, Duration timeout) {
         Member from = members.get(edge.high());
         Member to = members.get(edge.low());
-        return from == null || to == null || link(from, to, patience);
+        return from == null || to == null || link(from, to, timeout);
     }
 
     private void reopen(Topology.Edge edge) {
@@ -278,7 +278,7 @@ public final class StreamJob implements MainJob {
         List<Topology.Edge> missing = plan.missing(links(), net.cuts());
         int left = missing.isEmpty()
                 ? 0
-                : tried(missing, missing.size(), MEND_PATIENCE).size();
+                : tryLinks(missing, missing.size(), MEND_PATIENCE).size();
         if (snapshots) {
             // A bank channel can be lost while its link is up.
             plan.missing(List.of(), net.cuts()).forEach(this::reopen);
@@ -325,9 +325,9 @@ public final class StreamJob implements MainJob {
         return link(from, to, settings.patience());
     }
 
-    private boolean link(Member from, Member to, Duration patience) {
+    private boolean link(Member from, Member to, Duration timeout) {
         try {
-            Connection connection = from.peer.connect(to.peer.addresses(), patience);
+            Connection connection = from.peer.connect(to.peer.addresses(), timeout);
             if (snapshots) {
                 from.openChannels(to, connection);
             }
@@ -353,7 +353,7 @@ public final class StreamJob implements MainJob {
         ping(first, numbers.get(1 + draw(numbers.size() - 1)));
         int pings = Math.min(ROUND_MAX, numbers.size());
         AtomicInteger done = new AtomicInteger();
-        new Turns(world).run(pings, PING_TIMEOUT, i -> {
+        new ParallelRunner(world).run(pings, PING_TIMEOUT, i -> {
             int from = (int) ((long) i * numbers.size() / pings);
             ping(numbers.get(from), numbers.get((from + 1) % numbers.size()));
             progress.at("pinging", done.incrementAndGet(), pings);
@@ -371,7 +371,7 @@ public final class StreamJob implements MainJob {
             span.event(rtt.isPresent() ? "PONG" : "no answer", "");
             if (!linked && !plan.wants(Topology.Edge.of(from, to))) {
                 // The connection was opened only for this ping and is not part of the topology.
-                hangUp(source, other);
+                disconnect(source, other);
             }
             return rtt;
         }));
@@ -385,11 +385,11 @@ public final class StreamJob implements MainJob {
             try (Stream stream = connection.open(PING)) {
                 stream.timeout(PING_TIMEOUT);
                 byte[] question = Bytes.utf8("PING " + id).toArray();
-                net.says(source.number, connection.remote(), "PING", question);
+                net.messageSent(source.number, connection.remote(), "PING", question);
                 stream.write(question);
                 stream.closeWrite();
                 byte[] pong = stream.readAll(MESSAGE_BYTES_MAX);
-                net.hears(source.number, connection.remote(), pong);
+                net.messageReceived(source.number, connection.remote(), pong);
                 String answer = Bytes.wrap(pong).text();
                 return answer.equals("PONG " + id) ? Optional.of(world.elapsed().minus(sent)) : Optional.empty();
             }
@@ -401,7 +401,7 @@ public final class StreamJob implements MainJob {
     private Member member(int number) {
         Member member = members.get(number);
         if (member == null) {
-            throw Refusals.noPeer(number, members.keySet());
+            throw JobErrors.noPeer(number, members.keySet());
         }
         return member;
     }
@@ -414,7 +414,7 @@ public final class StreamJob implements MainJob {
     @Override
     public Delivery deliver(int from, String text) {
         Member source = member(from);
-        BitSet others = JobCounts.others(from, members.keySet());
+        BitSet others = JobStats.others(from, members.keySet());
         // The sequence number distinguishes two messages with the same text.
         byte[] message =
                 Bytes.utf8(publishedSoFar.incrementAndGet() + " " + text).toArray();
@@ -439,7 +439,7 @@ public final class StreamJob implements MainJob {
 
     @Override
     public Optional<String> whyNoSnapshot() {
-        return snapshots ? Optional.empty() : Optional.of(Refusals.noSnapshot(settings, CHANNELS_MAX));
+        return snapshots ? Optional.empty() : Optional.of(JobErrors.noSnapshot(settings, CHANNELS_MAX));
     }
 
     @Override
@@ -458,12 +458,12 @@ public final class StreamJob implements MainJob {
         Member first = member(one);
         Member second = member(other);
         net.cuts().cut(one, other);
-        hangUp(first, second);
+        disconnect(first, second);
     }
 
-    private static void hangUp(Member one, Member other) {
-        one.hangUp(other);
-        other.hangUp(one);
+    private static void disconnect(Member one, Member other) {
+        one.disconnect(other);
+        other.disconnect(one);
     }
 
     @Override
@@ -482,7 +482,7 @@ public final class StreamJob implements MainJob {
         net.cuts().partition(parts);
         for (Topology.Edge edge : links()) {
             if (!net.cuts().passes(edge.low(), edge.high())) {
-                hangUp(member(edge.low()), member(edge.high()));
+                disconnect(member(edge.low()), member(edge.high()));
             }
         }
     }
@@ -500,10 +500,10 @@ public final class StreamJob implements MainJob {
         for (Topology.Edge edge : edges(topology, numbers.size())) {
             wanted.add(Topology.Edge.of(numbers.get(edge.low()), numbers.get(edge.high())));
         }
-        plan.become(wanted);
+        plan.replaceWith(wanted);
         for (Topology.Edge edge : links()) {
             if (!wanted.contains(edge)) {
-                hangUp(member(edge.low()), member(edge.high()));
+                disconnect(member(edge.low()), member(edge.high()));
             }
         }
         net.cuts().healLinks();
@@ -589,7 +589,7 @@ public final class StreamJob implements MainJob {
     public void close() {
         List<Member> leaving = List.copyOf(members.values());
         leaving.forEach(member -> member.bank.close());
-        new Turns(world)
+        new ParallelRunner(world)
                 .run(leaving.size(), CLOSE_TIMEOUT, i -> leaving.get(i).peer.close());
         members.clear();
     }

@@ -47,7 +47,7 @@ class LinksOfTopologyTest {
         try (SimulatedWorld world = SimulatedWorld.seeded(1)) {
             int[] turns = new int[count];
             Duration began = world.elapsed();
-            new Turns(world).run(count, Duration.ofSeconds(2), i -> {
+            new ParallelRunner(world).run(count, Duration.ofSeconds(2), i -> {
                 turns[i]++;
                 world.sleep(Duration.ofSeconds(1));
             });

@@ -4,8 +4,8 @@ import java.util.Collection;
 import java.util.Collections;
 
 /** The error messages that both job implementations share. */
-final class Refusals {
-    private Refusals() {}
+final class JobErrors {
+    private JobErrors() {}
 
     static IllegalArgumentException noPeer(int number, Collection<Integer> there) {
         return new IllegalArgumentException("there is no peer " + number + "; there are " + there.size()

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * sequence number. Acknowledgements are delayed briefly so that they can be piggybacked, because each payload is signed
  * and encrypted.
  */
-final class BankDatagrams implements BankWire {
+final class DatagramBankChannels implements BankChannels {
     static final String EVENT = "snapshot";
 
     private static final Bytes EVENT_HASH =
@@ -38,7 +38,7 @@ final class BankDatagrams implements BankWire {
     private static final int STEPS_FIRST = 4;
 
     private static final int TRIES_MAX = 4;
-    private static final int LATELY_MAX = 1024;
+    private static final int RECENT_MAX = 1024;
     private static final int ACKNOWLEDGED_MAX = 64;
     /**
      * The high bits of a sequence number hold the channel's epoch, which identifies late messages from an earlier
@@ -46,13 +46,13 @@ final class BankDatagrams implements BankWire {
      */
     private static final int EPOCH_SHIFT = 32;
 
-    private static final class Waiting {
+    private static final class UnacknowledgedMessage {
         final long number;
         final SnapshotMessage message;
         int tries = 1;
         int steps;
 
-        Waiting(long number, SnapshotMessage message) {
+        UnacknowledgedMessage(long number, SnapshotMessage message) {
             this.number = number;
             this.message = message;
         }
@@ -72,8 +72,8 @@ final class BankDatagrams implements BankWire {
     private static final class Neighbour {
         final Bytes peerId;
         final Bytes name;
-        final TreeMap<Long, Waiting> waiting = new TreeMap<>();
-        final TreeSet<Long> lately = new TreeSet<>();
+        final TreeMap<Long, UnacknowledgedMessage> waiting = new TreeMap<>();
+        final TreeSet<Long> recent = new TreeSet<>();
         final ArrayDeque<Long> received = new ArrayDeque<>();
         long sent;
 
@@ -87,7 +87,7 @@ final class BankDatagrams implements BankWire {
         }
 
         /** Returns whether a sequence number belongs to the current epoch. */
-        boolean isOfNow(long number) {
+        boolean isCurrentEpoch(long number) {
             return number >> EPOCH_SHIFT == epoch;
         }
 
@@ -96,10 +96,10 @@ final class BankDatagrams implements BankWire {
          * duplicates.
          */
         boolean isNew(long number) {
-            if (lately.size() >= LATELY_MAX) {
-                lately.pollFirst();
+            if (recent.size() >= RECENT_MAX) {
+                recent.pollFirst();
             }
-            return lately.add(number);
+            return recent.add(number);
         }
 
         boolean gone() {
@@ -115,15 +115,15 @@ final class BankDatagrams implements BankWire {
     private boolean repeating;
     private boolean closed;
 
-    private BankDatagrams(BankPeer bank, Cluster cluster) {
+    private DatagramBankChannels(BankPeer bank, Cluster cluster) {
         this.bank = bank;
         this.cluster = cluster;
         subscription = cluster.onStream(this::take);
     }
 
-    static BankDatagrams of(BankPeer bank, Cluster cluster) {
-        BankDatagrams datagrams = new BankDatagrams(bank, cluster);
-        bank.over(datagrams);
+    static DatagramBankChannels of(BankPeer bank, Cluster cluster) {
+        DatagramBankChannels datagrams = new DatagramBankChannels(bank, cluster);
+        bank.setChannels(datagrams);
         return datagrams;
     }
 
@@ -136,7 +136,7 @@ final class BankDatagrams implements BankWire {
         synchronized (bank) {
             Neighbour neighbour = new Neighbour(peerId, name, epoch);
             if (!closed && byName.putIfAbsent(name, neighbour) == null) {
-                repeatFromNowOn();
+                startRetransmissions();
                 byPeerId.put(peerId, neighbour);
                 bank.opened(name);
             }
@@ -164,14 +164,14 @@ final class BankDatagrams implements BankWire {
     public void send(Bytes to, SnapshotMessage message) {
         Neighbour neighbour = byName.get(to);
         if (neighbour != null) {
-            Waiting waiting = new Waiting(++neighbour.sent, message);
+            UnacknowledgedMessage waiting = new UnacknowledgedMessage(++neighbour.sent, message);
             neighbour.waiting.put(waiting.number, waiting);
             stream(neighbour, waiting);
         }
     }
 
     /** Sends the pending acknowledgements, and a message if one is given. */
-    private void stream(Neighbour neighbour, @Nullable Waiting waiting) {
+    private void stream(Neighbour neighbour, @Nullable UnacknowledgedMessage waiting) {
         ByteArrayOutputStream payload = new ByteArrayOutputStream();
         int count = Math.min(ACKNOWLEDGED_MAX, neighbour.received.size());
         payload.writeBytes(Varint.encode(count));
@@ -218,32 +218,32 @@ final class BankDatagrams implements BankWire {
             SnapshotMessage message = SnapshotCodec.decode(
                     payload.slice(at + Varint.length(number), data.length).shared());
             neighbour.received.add(number);
-            if (neighbour.isOfNow(number) && neighbour.isNew(number)) {
+            if (neighbour.isCurrentEpoch(number) && neighbour.isNew(number)) {
                 bank.received(neighbour.name, message);
             }
         }
     }
 
     /** Starts the retransmission timer on first use, so that peers without channels do not wake four times a second. */
-    private void repeatFromNowOn() {
+    private void startRetransmissions() {
         if (!repeating) {
             repeating = true;
-            bank.world().spawn(bank.name().text() + " repeats", this::repeat);
+            bank.world().spawn(bank.name().text() + " repeats", this::retransmitLoop);
         }
     }
 
-    private void repeat() {
-        while (!repeated()) {
+    private void retransmitLoop() {
+        while (!retransmitStep()) {
             bank.world().sleep(STEP);
         }
     }
 
     /** Performs one retransmission step and returns whether the channels are closed. */
-    private boolean repeated() {
+    private boolean retransmitStep() {
         synchronized (bank) {
             for (Neighbour neighbour : List.copyOf(byName.values())) {
                 List.copyOf(neighbour.waiting.values()).stream()
-                        .filter(Waiting::due)
+                        .filter(UnacknowledgedMessage::due)
                         .forEach(each -> stream(neighbour, each));
                 while (!neighbour.received.isEmpty()) {
                     stream(neighbour, null);

@@ -23,43 +23,43 @@ import org.jspecify.annotations.Nullable;
  * channels for transfers and markers. Outgoing messages are queued and written by a thread that runs while the queue is
  * not empty.
  */
-final class BankStreams implements BankWire {
+final class StreamBankChannels implements BankChannels {
     static final String PROTOCOL = "/starling/snapshot/1.0.0";
 
     private static final int QUEUE_MAX = 4096;
 
     /** A callback for each message at the moment when the bank sends or receives it. */
-    interface Onlooker {
+    interface MessageObserver {
         void sends(PeerId to, byte[] message);
 
         void receives(PeerId from, byte[] message);
     }
 
     /** The stream to a neighbour and its write queue. */
-    private static final class Line {
+    private static final class NeighbourStream {
         final Stream stream;
         final ArrayDeque<byte[]> queue = new ArrayDeque<>();
         boolean writing;
 
-        Line(Stream stream) {
+        NeighbourStream(Stream stream) {
             this.stream = stream;
         }
     }
 
     private final BankPeer bank;
     private final Function<PeerId, Optional<Bytes>> names;
-    private final Onlooker onlooker;
-    private final Map<Bytes, Line> lines = new LinkedHashMap<>();
+    private final MessageObserver observer;
+    private final Map<Bytes, NeighbourStream> byNeighbour = new LinkedHashMap<>();
     /**
      * The neighbours whose streams are accepted. Otherwise, a stream that was in flight when the channels were closed
      * would reopen them.
      */
     private final Set<Bytes> expected = new HashSet<>();
 
-    private BankStreams(BankPeer bank, Function<PeerId, Optional<Bytes>> names, Onlooker onlooker) {
+    private StreamBankChannels(BankPeer bank, Function<PeerId, Optional<Bytes>> names, MessageObserver observer) {
         this.bank = bank;
         this.names = names;
-        this.onlooker = onlooker;
+        this.observer = observer;
     }
 
     /**
@@ -67,9 +67,9 @@ final class BankStreams implements BankWire {
      *
      * @param names maps a peer ID to its bank's name; streams from peers without a name are rejected
      */
-    static BankStreams of(BankPeer bank, Peer peer, Function<PeerId, Optional<Bytes>> names, Onlooker onlooker) {
-        BankStreams streams = new BankStreams(bank, names, onlooker);
-        bank.over(streams);
+    static StreamBankChannels of(BankPeer bank, Peer peer, Function<PeerId, Optional<Bytes>> names, MessageObserver observer) {
+        StreamBankChannels streams = new StreamBankChannels(bank, names, observer);
+        bank.setChannels(streams);
         peer.handle(PROTOCOL, streams::serve);
         return streams;
     }
@@ -88,7 +88,7 @@ final class BankStreams implements BankWire {
 
     boolean isOpen(Bytes name) {
         synchronized (bank) {
-            return lines.containsKey(name);
+            return byNeighbour.containsKey(name);
         }
     }
 
@@ -103,10 +103,10 @@ final class BankStreams implements BankWire {
 
     private boolean up(Bytes name, Stream stream) {
         synchronized (bank) {
-            if (lines.containsKey(name) || !expected.contains(name)) {
+            if (byNeighbour.containsKey(name) || !expected.contains(name)) {
                 return false;
             }
-            lines.put(name, new Line(stream));
+            byNeighbour.put(name, new NeighbourStream(stream));
             // The protocol is negotiated only on the first write.
             send(name, new SnapshotMessage.Hello(0));
             bank.opened(name);
@@ -127,7 +127,7 @@ final class BankStreams implements BankWire {
     /** Observes and delivers a message atomically, so that a snapshot cannot fall between the two. */
     private void take(Bytes name, PeerId from, byte[] message) {
         synchronized (bank) {
-            onlooker.receives(from, message);
+            observer.receives(from, message);
             bank.received(name, SnapshotCodec.decode(message));
         }
     }
@@ -164,7 +164,7 @@ final class BankStreams implements BankWire {
 
     private void down(Bytes name) {
         synchronized (bank) {
-            Line line = lines.remove(name);
+            NeighbourStream line = byNeighbour.remove(name);
             if (line != null) {
                 line.stream.reset();
                 bank.closed(name);
@@ -174,7 +174,7 @@ final class BankStreams implements BankWire {
 
     @Override
     public void send(Bytes to, SnapshotMessage message) {
-        Line line = lines.get(to);
+        NeighbourStream line = byNeighbour.get(to);
         if (line == null) {
             return;
         }
@@ -186,7 +186,7 @@ final class BankStreams implements BankWire {
             bank.world().spawn(bank.name().text() + " gives up " + to.text(), () -> down(to));
             return;
         }
-        onlooker.sends(line.stream.connection().remote(), bytes);
+        observer.sends(line.stream.connection().remote(), bytes);
         line.queue.add(frame);
         if (!line.writing) {
             line.writing = true;
@@ -194,7 +194,7 @@ final class BankStreams implements BankWire {
         }
     }
 
-    private void drain(Bytes to, Line line) {
+    private void drain(Bytes to, NeighbourStream line) {
         try {
             for (byte[] frame = next(line); frame != null; frame = next(line)) {
                 line.stream.write(frame);
@@ -204,7 +204,7 @@ final class BankStreams implements BankWire {
         }
     }
 
-    private byte @Nullable [] next(Line line) {
+    private byte @Nullable [] next(NeighbourStream line) {
         synchronized (bank) {
             byte[] frame = line.queue.poll();
             line.writing = frame != null;
@@ -214,7 +214,7 @@ final class BankStreams implements BankWire {
 
     @Override
     public void close() {
-        lines.values().forEach(line -> line.stream.close());
-        lines.clear();
+        byNeighbour.values().forEach(line -> line.stream.close());
+        byNeighbour.clear();
     }
 }

@@ -26,7 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Cuts apply in both worlds: datagrams are dropped at both ends, connections are refused, and the simulator also drops
  * all traffic between the sites.
  */
-final class JobNet {
+final class JobNetwork {
     private final World world;
     private final Watch watch;
     private final Flights flights;
@@ -40,7 +40,7 @@ final class JobNet {
     private final Map<Integer, Integer> bySite = new HashMap<>();
     private List<Topology.Edge> links = List.of();
 
-    JobNet(World world, Watch watch) {
+    JobNetwork(World world, Watch watch) {
         this.world = world;
         this.watch = watch;
         flights = new Flights(watch);
@@ -140,7 +140,7 @@ final class JobNet {
             public boolean sends(long nowNs, Endpoint to, byte[] data) {
                 Integer other = byEndpoint.get(to);
                 if (other == null) {
-                    toNobody(nowNs, number, to, data);
+                    sentToUnknownEndpoint(nowNs, number, to, data);
                     return true;
                 }
                 if (cuts.apart(number, other)) {
@@ -174,7 +174,7 @@ final class JobNet {
         };
     }
 
-    private void toNobody(long nowNs, int from, Endpoint to, byte[] data) {
+    private void sentToUnknownEndpoint(long nowNs, int from, Endpoint to, byte[] data) {
         Integer was = dead.get(to);
         if (was != null && !cuts.apart(from, was)) {
             flights.stopped(nowNs, from, was, kind(SrpCodec.decode(data)), data.length, words(Drop.NO_SOCKET));
@@ -204,21 +204,21 @@ final class JobNet {
     }
 
     /** Reports that a peer has written a complete message to another. */
-    void says(int from, PeerId to, String kind, byte[] content) {
+    void messageSent(int from, PeerId to, String kind, byte[] content) {
         if (watch.on()) {
             number(to).ifPresent(other -> flights.sent(nowNs(), from, other, kind, content));
         }
     }
 
     /** Reports that a peer has forwarded a published item to another. */
-    void passesOn(int from, PeerId to, String item, byte[] content) {
+    void itemForwarded(int from, PeerId to, String item, byte[] content) {
         if (watch.on()) {
             number(to).ifPresent(other -> flights.sent(nowNs(), from, other, "MESSAGE", content, item));
         }
     }
 
     /** Reports that a peer has read a complete message. */
-    void hears(int number, PeerId from, byte[] content) {
+    void messageReceived(int number, PeerId from, byte[] content) {
         if (watch.on()) {
             flights.received(nowNs(), number(from), number, content);
         }

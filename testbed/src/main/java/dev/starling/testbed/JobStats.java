@@ -12,14 +12,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Counts the pings, publications and snapshots of a main job and their results. It is thread-safe. */
-final class JobCounts {
+final class JobStats {
     private static final Duration STEP = Duration.ofMillis(50);
 
     /**
      * The number of messages and RTTs that are retained. Older ones count only in the totals, so that a testbed can run
      * for weeks.
      */
-    private static final int KEPT_MAX = 10_000;
+    private static final int RETAINED_MAX = 10_000;
 
     /**
      * The peers that have received a message, possibly before its recipients are known, and the recipients that have
@@ -34,7 +34,7 @@ final class JobCounts {
     private final Map<Bytes, Receivers> receivers = new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<Bytes, Receivers> eldest) {
-            return size() > KEPT_MAX;
+            return size() > RETAINED_MAX;
         }
     };
 
@@ -50,7 +50,7 @@ final class JobCounts {
     private boolean snapshotsHold = true;
     private final JobTraces traces;
 
-    JobCounts(JobTraces traces) {
+    JobStats(JobTraces traces) {
         this.traces = traces;
     }
 
@@ -59,7 +59,7 @@ final class JobCounts {
         rtt.ifPresent(took -> {
             pongs++;
             rtts.addLast(took);
-            if (rtts.size() > KEPT_MAX) {
+            if (rtts.size() > RETAINED_MAX) {
                 rtts.removeFirst();
             }
         });
@@ -111,9 +111,9 @@ final class JobCounts {
     }
 
     /** Waits until all live recipients have received a message, or the timeout expires. */
-    MainJob.Delivery awaitReceivers(Bytes message, BitSet others, World world, Duration patience, Progress progress) {
+    MainJob.Delivery awaitReceivers(Bytes message, BitSet others, World world, Duration timeout, Progress progress) {
         Receivers its = expect(message, others);
-        Duration deadline = world.elapsed().plus(patience);
+        Duration deadline = world.elapsed().plus(timeout);
         while (true) {
             MainJob.Delivery now = delivery(its);
             progress.at("delivering", now.received(), now.of());

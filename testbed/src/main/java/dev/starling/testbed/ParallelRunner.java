@@ -12,12 +12,12 @@ import java.util.function.IntConsumer;
  * Runs a slow operation, such as a ping, for many peers, with one worker thread per hundred operations. Run in
  * sequence, a thousand round trips of 150 ms would take minutes, during which all peers must be kept alive.
  */
-final class Turns {
+final class ParallelRunner {
     private static final int EACH = 100;
 
     private final World world;
 
-    Turns(World world) {
+    ParallelRunner(World world) {
         this.world = world;
     }
 
