@@ -16,16 +16,16 @@ import java.util.function.ToDoubleFunction;
 public final class Checks {
     private static final Map<String, Function<String, Checker>> BY_NAME =
             Collections.unmodifiableMap(new TreeMap<>(Map.of(
-                    "coverage", text -> new Coverage(share(text)),
-                    "once-only", text -> yes(text, new OnceOnly()),
-                    "delivered-within", text -> new DeliveryTime(duration(text)),
-                    "causality", text -> yes(text, new Causality()),
-                    "cuts-hold", text -> yes(text, new CutsHold()),
+                    "coverage", text -> new CoverageChecker(share(text)),
+                    "once-only", text -> yes(text, new DuplicateDeliveryChecker()),
+                    "delivered-within", text -> new DeliveryTimeChecker(duration(text)),
+                    "causality", text -> yes(text, new CausalityChecker()),
+                    "cuts-hold", text -> yes(text, new CutChecker()),
                     "parts", text -> exactly("parts", Ending::parts, text),
                     "peers", text -> exactly("peers", ending -> ending.peers().size(), text),
                     "links", text -> exactly("links", ending -> ending.links().size(), text),
-                    "pings-answered", text -> new Figures("pings answered", Checks::answered, share(text), 1),
-                    "degree-at-most", text -> new Figures("highest degree", Checks::degree, 0, number(text)))));
+                    "pings-answered", text -> new RangeChecker("pings answered", Checks::answered, share(text), 1),
+                    "degree-at-most", text -> new RangeChecker("highest degree", Checks::degree, 0, number(text)))));
 
     private Checks() {}
 
@@ -60,7 +60,7 @@ public final class Checks {
 
     private static Checker exactly(String what, ToDoubleFunction<Ending> figure, String text) {
         double number = number(text);
-        return new Figures(what, figure, number, number);
+        return new RangeChecker(what, figure, number, number);
     }
 
     private static double number(String text) {

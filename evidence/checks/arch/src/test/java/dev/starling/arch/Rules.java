@@ -212,7 +212,7 @@ final class Rules {
             "peer.World", Set.of("peer.link"),
             "peer.host.PeerHost", Set.of("peer.srp"),
             "peer.host.DefaultPeer", Set.of("peer.srp", "peer.streams"),
-            "testbed.check.CutsHold", Set.of("testbed.live"));
+            "testbed.check.CutChecker", Set.of("testbed.live"));
 
     /** No package depends on another one that depends on it, also inside a room. */
     static ArchRule noCirclesOfPackages(String root) {

@@ -3,14 +3,14 @@ package dev.starling.testbed.check;
 import java.util.function.ToDoubleFunction;
 
 /** Checks that a metric of the final state is within bounds. */
-record Figures(String what, ToDoubleFunction<Ending> figure, double least, double most) implements Checker {
+record RangeChecker(String what, ToDoubleFunction<Ending> figure, double least, double most) implements Checker {
     @Override
     public Verdict verdict(Ending ending) {
         double value = figure.applyAsDouble(ending);
-        String said = what + ": " + (value == Math.rint(value) ? String.valueOf((long) value) : String.valueOf(value));
+        String description = what + ": " + (value == Math.rint(value) ? String.valueOf((long) value) : String.valueOf(value));
         return value >= least && value <= most
-                ? Verdict.held(said)
-                : Verdict.broken(said + ", wanted "
+                ? Verdict.held(description)
+                : Verdict.broken(description + ", wanted "
                         + (least == most ? plain(least) : "between " + plain(least) + " and " + plain(most)));
     }
 

@@ -5,12 +5,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Checks that every received message was sent earlier, and to the peer that received it. */
-final class Causality implements Checker {
+final class CausalityChecker implements Checker {
     private final Map<Long, Observation.Sent> open = new HashMap<>();
     private String broken = "";
     private long arrivals;
 
-    Causality() {}
+    CausalityChecker() {}
 
     @Override
     public void saw(Observation observation) {

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Set;
 
 /** Checks that no message sent across a cut is delivered. */
-final class CutsHold implements Checker {
+final class CutChecker implements Checker {
     private final Cuts cuts = new Cuts();
     private final Set<Long> doomed = new HashSet<>();
     private String broken = "";
     private long stopped;
 
-    CutsHold() {}
+    CutChecker() {}
 
     @Override
     public void saw(Observation observation) {

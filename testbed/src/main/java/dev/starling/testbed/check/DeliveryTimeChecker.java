@@ -6,13 +6,13 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Checks that each delivery occurs within a time limit after the publication. */
-final class DeliveryTime implements Checker {
+final class DeliveryTimeChecker implements Checker {
     private final Duration most;
     private final Map<String, Long> published = new HashMap<>();
     private String broken = "";
     private long slowestNs;
 
-    DeliveryTime(Duration most) {
+    DeliveryTimeChecker(Duration most) {
         this.most = most;
     }
 

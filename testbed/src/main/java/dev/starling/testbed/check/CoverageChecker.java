@@ -12,7 +12,7 @@ import java.util.Set;
  * Checks that each published item is delivered to a minimum fraction of the peers that ran from its publication to the
  * end.
  */
-final class Coverage implements Checker {
+final class CoverageChecker implements Checker {
     private record Item(int from, long timeNs, Set<Integer> receivers) {}
 
     private final double share;
@@ -20,7 +20,7 @@ final class Coverage implements Checker {
     private final Map<String, Item> items = new LinkedHashMap<>();
     private final Map<String, Set<Integer>> early = new HashMap<>();
 
-    Coverage(double share) {
+    CoverageChecker(double share) {
         this.share = share;
     }
 

@@ -5,13 +5,13 @@ import java.util.HashSet;
 import java.util.Set;
 
 /** Checks that no item is delivered twice to one peer's application. */
-final class OnceOnly implements Checker {
+final class DuplicateDeliveryChecker implements Checker {
     private record Delivery(int peer, String item) {}
 
     private final Set<Delivery> seen = new HashSet<>();
     private String broken = "";
 
-    OnceOnly() {}
+    DuplicateDeliveryChecker() {}
 
     @Override
     public void saw(Observation observation) {
