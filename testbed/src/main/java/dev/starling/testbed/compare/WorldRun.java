@@ -67,7 +67,7 @@ public record WorldRun(
     }
 
     /** Collects the observations that the comparison needs. It is thread-safe. */
-    private static final class Notes implements Watch {
+    private static final class Collector implements Watch {
         private final Plan plan;
         private final Map<String, Long> published = new HashMap<>();
         private final List<Observation.Delivered> delivered = new ArrayList<>();
@@ -75,7 +75,7 @@ public record WorldRun(
         private final List<Carried> carried = new ArrayList<>();
         private boolean warm;
 
-        Notes(Plan plan) {
+        Collector(Plan plan) {
             this.plan = plan;
         }
 
@@ -128,20 +128,20 @@ public record WorldRun(
      * @param warm receives the messages of the warm-up when it ends
      */
     static WorldRun of(World world, Plan plan, Progress progress, Consumer<List<Carried>> warm) {
-        Notes notes = new Notes(plan);
+        Collector collector = new Collector(plan);
         SplittableRandom random = new SplittableRandom(plan.settings.seed());
         int all = plan.warmUp + plan.publications;
-        try (MainJob job = MainJob.of(world, plan.settings, progress, notes)) {
+        try (MainJob job = MainJob.of(world, plan.settings, progress, collector)) {
             boolean started = job.start();
             for (int i = 0; i < all; i++) {
                 if (i == plan.warmUp) {
-                    warm.accept(notes.begin());
+                    warm.accept(collector.begin());
                 }
                 job.publish(random.nextInt(plan.settings.peers()), "item " + i);
                 progress.at("publishing in the " + world.name() + " world", i + 1, all);
                 world.sleep(PAUSE);
             }
-            return notes.result(started);
+            return collector.result(started);
         }
     }
 
