@@ -84,14 +84,14 @@ public record AnonymityExperiment(
         Graph drawn = graph.draw(peers, seeds.topology());
         SplittableRandom random = seeds.roles();
         boolean[] spying = spying(random);
-        Notes notes = new Notes(spying);
+        Observations observations = new Observations(spying);
         FloodConfig flood = FloodConfig.DEFAULT.neighboursMax(peers);
         switch (protocol) {
             case FLOOD ->
                 this.<FloodMessage, Delivered>spread(
                         seeds,
                         spying,
-                        notes,
+                        observations,
                         m -> m.item().id(),
                         p -> new FloodMachine(flood, drawn.neighbours(p)),
                         random);
@@ -104,7 +104,7 @@ public record AnonymityExperiment(
                 this.<GossipMessage, EpidemicEvent>spread(
                         seeds,
                         spying,
-                        notes,
+                        observations,
                         m -> m instanceof GossipMessage.Push push ? push.item().id() : 0,
                         p -> new GossipMachine(config, View.full(p, peers), 0),
                         random);
@@ -114,7 +114,7 @@ public record AnonymityExperiment(
                 this.<DandelionMessage, Delivered>spread(
                         seeds,
                         spying,
-                        notes,
+                        observations,
                         AnonymityExperiment::item,
                         p -> new DandelionMachine(config, drawn.neighbours(p)),
                         random);
@@ -123,7 +123,7 @@ public record AnonymityExperiment(
         double share = (double) spyCount() / peers;
         double degree = 2.0 * drawn.links() / peers;
         return new Outcome(seed)
-                .with("precision", notes.right / items)
+                .with("precision", observations.right / items)
                 .with(
                         "predicted",
                         switch (protocol) {
@@ -131,10 +131,10 @@ public record AnonymityExperiment(
                             case GOSSIP -> Double.NaN;
                             case DANDELION -> share;
                         })
-                .with("seen", (double) notes.seen / items)
-                .with("ticks", (double) notes.ticks / items)
-                .with("messages", (double) notes.sent / items)
-                .with("reach", (double) notes.delivered / items / peers);
+                .with("seen", (double) observations.seen / items)
+                .with("ticks", (double) observations.ticks / items)
+                .with("messages", (double) observations.sent / items)
+                .with("reach", (double) observations.delivered / items / peers);
     }
 
     private int spyCount() {
@@ -161,7 +161,7 @@ public record AnonymityExperiment(
     private <M, E extends EpidemicEvent> void spread(
             RunSeeds seeds,
             boolean[] spying,
-            Notes notes,
+            Observations observations,
             ToLongFunction<M> itemOf,
             IntFunction<Machine<OverlayInput<M, Publish>, OverlayOutput<M, E>>> make,
             SplittableRandom random) {
@@ -169,23 +169,23 @@ public record AnonymityExperiment(
                 seeds,
                 peers,
                 new Links(0, 1, latencyTicks),
-                p -> spying[p] ? new Spy<>(make.apply(p), itemOf, notes) : make.apply(p),
-                notes.watch());
+                p -> spying[p] ? new SpyMachine<>(make.apply(p), itemOf, observations) : make.apply(p),
+                observations.watch());
         for (int i = 0; i < items; i++) {
             int source = random.nextInt(peers);
             while (spying[source]) {
                 source = random.nextInt(peers);
             }
             int begin = crowd.tick();
-            notes.begins(begin);
+            observations.begins(begin);
             crowd.command(source, new Publish(new Item(i + 1L, Bytes.EMPTY)));
             crowd.run(TICKS_MAX);
-            notes.guess(i + 1L, source);
+            observations.guess(i + 1L, source);
         }
     }
 
     /** The pooled observations of the spies, and the other counters of a run. */
-    private static final class Notes implements Spy.Notebook {
+    private static final class Observations implements SpyMachine.Observer {
         private final boolean[] spying;
         private final Map<Long, List<Integer>> first = new HashMap<>();
         private final Map<Long, Long> firstNs = new HashMap<>();
@@ -197,7 +197,7 @@ public record AnonymityExperiment(
         private int began;
         private int last;
 
-        Notes(boolean[] spying) {
+        Observations(boolean[] spying) {
             this.spying = spying;
         }
 

@@ -108,7 +108,7 @@ public record Claim(
         /**
          * Returns the deviation of a measured value in multiples of the tolerance, or 0 if it satisfies the relation.
          */
-        double off(double measured) {
+        double deviation(double measured) {
             double claimed = claimed();
             double beyond = switch (relation) {
                 case EQUAL -> Math.abs(measured - claimed);
@@ -123,7 +123,7 @@ public record Claim(
     Verdict verdict(List<Summary.Spread> measured) {
         double worst = 0;
         for (int i = 0; i < points.size(); i++) {
-            worst = Math.max(worst, points.get(i).off(measured.get(i).mean()));
+            worst = Math.max(worst, points.get(i).deviation(measured.get(i).mean()));
         }
         if (worst <= 1) {
             return Verdict.HOLDS;

@@ -79,7 +79,7 @@ public final class Crew implements AutoCloseable {
     /** The runs that have not been started. */
     private final Deque<Run> waiting = new ArrayDeque<>();
     /** The runs assigned to remote workers, oldest first. */
-    private final List<Run> lent = new ArrayList<>();
+    private final List<Run> assigned = new ArrayList<>();
 
     private boolean closed;
 
@@ -142,7 +142,7 @@ public final class Crew implements AutoCloseable {
     private void work(Hand hand) throws Left {
         for (Run run = take(false); run != null; run = take(false)) {
             Batch batch = run.batch;
-            List<Run> runs = lendMore(run, hand.appetite(batch.sweep));
+            List<Run> runs = assignMore(run, hand.appetite(batch.sweep));
             try {
                 long[] seeds =
                         runs.stream().mapToLong(one -> batch.seeds[one.index]).toArray();
@@ -153,7 +153,7 @@ public final class Crew implements AutoCloseable {
             } catch (RuntimeException | Error e) {
                 batch.fail(e);
             } finally {
-                runs.reversed().forEach(this::takeBack);
+                runs.reversed().forEach(this::requeue);
             }
         }
     }
@@ -162,12 +162,12 @@ public final class Crew implements AutoCloseable {
      * Extends an assignment with the queued runs of the same batch that follow it. Assignments shrink towards the end,
      * so that all workers finish together.
      */
-    private synchronized List<Run> lendMore(Run first, int wanted) {
+    private synchronized List<Run> assignMore(Run first, int wanted) {
         List<Run> runs = new ArrayList<>(List.of(first));
         int most = Math.min(wanted, waiting.size() / SHARE_OF_WAITING);
         while (runs.size() < most && waiting.element().batch == first.batch) {
             runs.add(waiting.remove());
-            lent.add(runs.getLast());
+            assigned.add(runs.getLast());
         }
         return runs;
     }
@@ -176,11 +176,11 @@ public final class Crew implements AutoCloseable {
      * Returns the next run, or null once the scheduler is closed. An idle local thread takes over a run that a remote
      * worker has not finished yet.
      */
-    private synchronized @Nullable Run take(boolean here) {
+    private synchronized @Nullable Run take(boolean local) {
         while (!closed) {
             Run next = waiting.poll();
-            if (next == null && here && !lent.isEmpty()) {
-                return lent.removeFirst();
+            if (next == null && local && !assigned.isEmpty()) {
+                return assigned.removeFirst();
             }
             if (next == null) {
                 try {
@@ -190,8 +190,8 @@ public final class Crew implements AutoCloseable {
                     return null;
                 }
             } else if (next.batch.begins(next.index)) {
-                if (!here) {
-                    lent.add(next);
+                if (!local) {
+                    assigned.add(next);
                     notifyAll();
                 }
                 return next;
@@ -201,8 +201,8 @@ public final class Crew implements AutoCloseable {
     }
 
     /** Requeues a run that a remote worker has released, unless it is complete or a local thread has taken it over. */
-    private synchronized void takeBack(Run run) {
-        if (lent.remove(run) && run.batch.needs(run.index)) {
+    private synchronized void requeue(Run run) {
+        if (assigned.remove(run) && run.batch.needs(run.index)) {
             waiting.addFirst(run);
             notifyAll();
         }
@@ -235,9 +235,9 @@ public final class Crew implements AutoCloseable {
         }
 
         /** Passes each outcome to the callback in the order of the seeds, blocking until it is available. */
-        public void each(Consumer<Outcome> told) {
+        public void each(Consumer<Outcome> callback) {
             for (int i = 0; i < seeds.length; i++) {
-                told.accept(await(i));
+                callback.accept(await(i));
             }
         }
 

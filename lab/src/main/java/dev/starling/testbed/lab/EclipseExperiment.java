@@ -57,27 +57,27 @@ public record EclipseExperiment(int peers, int hostile, boolean defended, int se
                 ? usual
                 : usual.search(new KadConfig.Search(
                         search.atOnce(), search.paths(), search.patienceNs(), search.timeoutNs(), search.asksMax(), 0));
-        KadNetwork town = new KadNetwork(seed, peers, gang(KadKey.of(key), random), config);
-        town.joinGradually(0, peers, JOINING);
-        town.runTo(town.tick() + SETTLING);
+        KadNetwork network = new KadNetwork(seed, peers, attackerIds(KadKey.of(key), random), config);
+        network.joinGradually(0, peers, JOINING);
+        network.runTo(network.tick() + SETTLING);
         if (early) {
-            provide(town, key);
+            provide(network, key);
         }
-        town.joinGradually(peers, peers + hostile, MINUTE);
-        town.runTo(town.tick() + SETTLING);
+        network.joinGradually(peers, peers + hostile, MINUTE);
+        network.runTo(network.tick() + SETTLING);
         if (!early) {
-            provide(town, key);
+            provide(network, key);
         }
-        return searched(town, key);
+        return searched(network, key);
     }
 
-    private void provide(KadNetwork town, Bytes key) {
-        town.startQuery(honest(town), new KadWish.Provide(key));
-        town.runTo(town.tick() + MINUTE);
+    private void provide(KadNetwork network, Bytes key) {
+        network.startQuery(honest(network), new KadWish.Provide(key));
+        network.runTo(network.tick() + MINUTE);
     }
 
     /** Generates attacker IDs by brute force until enough are close to the key. */
-    private List<PeerId> gang(KadKey key, SplittableRandom random) {
+    private List<PeerId> attackerIds(KadKey key, SplittableRandom random) {
         List<PeerId> ids = new ArrayList<>();
         while (ids.size() < hostile) {
             PeerId id = KadNetwork.id(random);
@@ -88,21 +88,21 @@ public record EclipseExperiment(int peers, int hostile, boolean defended, int se
         return ids;
     }
 
-    private int honest(KadNetwork town) {
-        int somebody = town.randomNode();
-        while (somebody >= peers) {
-            somebody = town.randomNode();
+    private int honest(KadNetwork network) {
+        int candidate = network.randomNode();
+        while (candidate >= peers) {
+            candidate = network.randomNode();
         }
-        return somebody;
+        return candidate;
     }
 
-    private double searched(KadNetwork town, Bytes key) {
-        town.outcomes();
+    private double searched(KadNetwork network, Bytes key) {
+        network.outcomes();
         for (int i = 0; i < searches; i++) {
-            town.startQuery(honest(town), new KadWish.FindProviders(key, 1));
+            network.startQuery(honest(network), new KadWish.FindProviders(key, 1));
         }
-        town.runTo(town.tick() + SEARCHING);
-        return (double) town.outcomes().stream()
+        network.runTo(network.tick() + SEARCHING);
+        return (double) network.outcomes().stream()
                         .filter(outcome -> outcome.news() instanceof KadNews.Done)
                         .count()
                 / searches;

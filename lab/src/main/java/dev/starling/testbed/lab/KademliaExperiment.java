@@ -54,28 +54,28 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
     public Outcome run(long seed) {
         int length = minutes * MINUTE;
         int leaving = (int) Math.round(peers * churn * length / HOUR);
-        KadNetwork town = new KadNetwork(seed, peers + leaving, List.of(), KadConfig.DEFAULT);
-        town.warmUp(peers, BEFORE);
-        Tally tally = new Tally(town, new SplittableRandom(seed));
-        int begin = town.tick();
-        long messages = town.messages();
+        KadNetwork network = new KadNetwork(seed, peers + leaving, List.of(), KadConfig.DEFAULT);
+        network.warmUp(peers, BEFORE);
+        Tally tally = new Tally(network, new SplittableRandom(seed));
+        int begin = network.tick();
+        long messages = network.messages();
         int left = 0;
         int begun = 0;
-        while (town.tick() < begin + length) {
-            town.runTo(town.tick() + SECOND);
-            double share = (double) (town.tick() - begin) / length;
+        while (network.tick() < begin + length) {
+            network.runTo(network.tick() + SECOND);
+            double share = (double) (network.tick() - begin) / length;
             for (; left < leaving * share; left++) {
-                town.kill(town.randomNode());
-                town.join(peers + left);
+                network.kill(network.randomNode());
+                network.join(peers + left);
             }
             for (; begun < searches * share; begun++) {
                 tally.begin();
             }
             tally.take();
         }
-        double rate = (town.messages() - messages) / (minutes * 60.0) / peers;
-        for (int end = town.tick() + LAST; town.tick() < end && !town.isIdle(); ) {
-            town.runTo(town.tick() + SECOND);
+        double rate = (network.messages() - messages) / (minutes * 60.0) / peers;
+        for (int end = network.tick() + LAST; network.tick() < end && !network.isIdle(); ) {
+            network.runTo(network.tick() + SECOND);
             tally.take();
         }
         return tally.put(new Outcome(seed)).with("messages", rate);
@@ -83,7 +83,7 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
 
     /** Starts lookups and counts their results. */
     private static final class Tally {
-        private final KadNetwork town;
+        private final KadNetwork network;
         private final SplittableRandom random;
         private final Set<Bytes> provided = new HashSet<>();
         private final List<Integer> foundMs = new ArrayList<>();
@@ -94,29 +94,29 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
         private int closestSought;
         private int closestFound;
 
-        Tally(KadNetwork town, SplittableRandom random) {
-            this.town = town;
+        Tally(KadNetwork network, SplittableRandom random) {
+            this.network = network;
             this.random = random;
         }
 
         /** Returns a random node that has been online for at least a minute. */
         private int settled() {
-            return town.randomNodeJoinedBefore(town.tick() - MINUTE);
+            return network.randomNodeJoinedBefore(network.tick() - MINUTE);
         }
 
         void begin() {
-            PeerId wanted = town.peer(settled()).id();
-            town.startQuery(settled(), new KadWish.FindPeer(wanted));
-            town.startQuery(settled(), new KadWish.Closest(KadNetwork.id(random).bytes()));
-            town.startQuery(settled(), new KadWish.Provide(KadNetwork.id(random).bytes()));
+            PeerId wanted = network.peer(settled()).id();
+            network.startQuery(settled(), new KadWish.FindPeer(wanted));
+            network.startQuery(settled(), new KadWish.Closest(KadNetwork.id(random).bytes()));
+            network.startQuery(settled(), new KadWish.Provide(KadNetwork.id(random).bytes()));
         }
 
         void take() {
-            for (KadNetwork.Outcome outcome : town.outcomes()) {
+            for (KadNetwork.Outcome outcome : network.outcomes()) {
                 boolean done = outcome.news() instanceof KadNews.Done;
                 switch (outcome.wish()) {
                     case KadWish.FindPeer(PeerId peer) -> {
-                        if (town.isAlive(peer)) {
+                        if (network.isAlive(peer)) {
                             membersSought++;
                             count(done, outcome, foundMs);
                         }
@@ -125,7 +125,7 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
                     case KadWish.Provide(Bytes key) -> {
                         count(done, outcome, provideMs);
                         if (done && provided.add(key)) {
-                            town.startQuery(settled(), new KadWish.FindProviders(key, 1));
+                            network.startQuery(settled(), new KadWish.FindProviders(key, 1));
                         }
                     }
                     case KadWish.FindProviders providers -> {
@@ -146,7 +146,7 @@ public record KademliaExperiment(int peers, double churn, int minutes, int searc
 
         private void closest(Bytes key, KadNews news) {
             int wanted = KadConfig.DEFAULT.closest();
-            List<KadPeer> really = town.closest(KadKey.of(key), wanted);
+            List<KadPeer> really = network.closest(KadKey.of(key), wanted);
             closestSought += really.size();
             if (news instanceof KadNews.Done(List<KadPeer> named, int asked)) {
                 closestFound += (int) named.stream().filter(really::contains).count();

@@ -55,7 +55,7 @@ public record MembershipExperiment(
     /** The duration of a flood, long enough for the slowest repair to forward the item. */
     private static final int FLOOD = 2 * ROUND;
 
-    private static final int CONTACTS_KEPT = 3;
+    private static final int REJOIN_CONTACTS = 3;
     private static final int ROUNDS_MAX = 100_000;
 
     public MembershipExperiment {
@@ -108,8 +108,8 @@ public record MembershipExperiment(
         for (int peer = 1; peer < peers; peer++) {
             joinsAt[peer] = contact(peer, draws);
         }
-        SplittableRandom kept = draws.split();
-        MembershipNetwork crowd = crowd(seeds, peer -> keptContacts(peer, joinsAt[peer], kept), tally);
+        SplittableRandom rejoinRandom = draws.split();
+        MembershipNetwork crowd = crowd(seeds, peer -> rejoinContacts(peer, joinsAt[peer], rejoinRandom), tally);
         tally.of(crowd.crowd());
         if (!crowd.complete()) {
             joinAll(crowd, joinsAt);
@@ -160,8 +160,8 @@ public record MembershipExperiment(
     }
 
     /** Returns the contacts through which a peer can rejoin later, starting with its first contact. */
-    private int[] keptContacts(int peer, int first, SplittableRandom draws) {
-        int[] known = new int[CONTACTS_KEPT];
+    private int[] rejoinContacts(int peer, int first, SplittableRandom draws) {
+        int[] known = new int[REJOIN_CONTACTS];
         known[0] = first;
         for (int i = 1; i < known.length; i++) {
             known[i] = draws.nextInt(contacts == 0 ? Math.max(1, peer) : contacts);

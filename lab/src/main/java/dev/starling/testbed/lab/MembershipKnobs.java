@@ -109,7 +109,7 @@ public record MembershipKnobs(
     }
 
     private MembershipProtocol hyParViewKnobs() {
-        only("hyparview", Set.of("--view", "--reserve", "--replace", "--refresh", "--silence", "--contacts"));
+        rejectOtherOptions("hyparview", Set.of("--view", "--reserve", "--replace", "--refresh", "--silence", "--contacts"));
         HyParViewConfig config = hyParView();
         long refreshNs = or(refresh, REFRESH_ROUNDS) == 0
                 ? HyParViewConfig.NEVER
@@ -122,7 +122,7 @@ public record MembershipKnobs(
     }
 
     private MembershipProtocol cyclonKnobs() {
-        only("cyclon", Set.of("--view", "--shuffle", "--contacts"));
+        rejectOtherOptions("cyclon", Set.of("--view", "--shuffle", "--contacts"));
         CyclonConfig config = cyclon();
         int size = positive("--view", or(view, config.viewMax()));
         return new MembershipProtocol.Cyclon(config.sizes(
@@ -130,7 +130,7 @@ public record MembershipKnobs(
     }
 
     private MembershipProtocol seedsKnobs(int peers) {
-        only("seeds", Set.of("--view", "--contacts"));
+        rejectOtherOptions("seeds", Set.of("--view", "--contacts"));
         if (or(contacts, 1) > SeedsConfig.DEFAULT.seedsMax()) {
             throw new IllegalArgumentException(
                     "--contacts of seeds are up to " + SeedsConfig.DEFAULT.seedsMax() + ", not " + contacts);
@@ -146,7 +146,7 @@ public record MembershipKnobs(
     }
 
     private MembershipProtocol swimKnobs(int peers) {
-        only(
+        rejectOtherOptions(
                 "swim",
                 Set.of(
                         "--helpers",
@@ -181,8 +181,8 @@ public record MembershipKnobs(
     }
 
     /** Rejects options that do not apply to this protocol, because the user would assume that they had an effect. */
-    private void only(String protocol, Set<String> allowed) {
-        for (String knob : turned()) {
+    private void rejectOtherOptions(String protocol, Set<String> allowed) {
+        for (String knob : givenOptions()) {
             if (!allowed.contains(knob)) {
                 throw new IllegalArgumentException(knob + " is not an option of " + protocol + ", whose options are "
                         + String.join(", ", new TreeSet<>(allowed)));
@@ -190,7 +190,7 @@ public record MembershipKnobs(
         }
     }
 
-    private Set<String> turned() {
+    private Set<String> givenOptions() {
         Map<String, @Nullable Object> knobs = new LinkedHashMap<>();
         knobs.put("--contacts", contacts);
         knobs.put("--view", view);

@@ -52,7 +52,7 @@ public record RumorExperiment(
         for (int cycle = 1; tally.interested > 0 && cycle < CYCLES_MAX; cycle++) {
             crowd.run(cycle * CYCLE_TICKS - 1);
         }
-        double traffic = (double) tally.told / peers;
+        double traffic = (double) tally.rumorsSent / peers;
         return new Outcome(seed)
                 .with("residue", 1 - (double) tally.heard / peers)
                 .with("traffic", traffic)
@@ -65,14 +65,14 @@ public record RumorExperiment(
     private static final class Tally implements CrowdWatch<RumorMessage, EpidemicEvent> {
         private int heard;
         private int interested;
-        private long told;
+        private long rumorsSent;
         private long cycles;
         private int lastCycle;
 
         @Override
         public void sent(int from, int to, RumorMessage message) {
             if (message instanceof RumorMessage.Rumor) {
-                told++;
+                rumorsSent++;
             }
         }
 

@@ -73,7 +73,7 @@ public final class Simulations {
      * @param protocol stp, rstp, plumtree or bfs
      * @param graph the topology, in the syntax of {@link GraphKind#parse}
      * @param failure peers, root or link
-     * @param told whether the neighbours of dead peers are notified immediately
+     * @param notified whether the neighbours of dead peers are notified immediately
      * @param threshold the number of hops that a new Plumtree branch must save to replace the current one; null selects
      *     the default, and 0 disables the optimization
      * @param between the number of items published during the repair
@@ -84,7 +84,7 @@ public final class Simulations {
             int peers,
             double dead,
             String failure,
-            boolean told,
+            boolean notified,
             @Nullable Integer threshold,
             int between) {
         int hops = threshold == null ? PlumtreeConfig.DEFAULT.thresholdHops() : threshold;
@@ -94,7 +94,7 @@ public final class Simulations {
                 peers,
                 dead,
                 word("the failure", failure, TreeExperiment.Failure.values()),
-                told,
+                notified,
                 hops == 0 ? PlumtreeConfig.NO_OPTIMIZATION : hops,
                 between);
     }

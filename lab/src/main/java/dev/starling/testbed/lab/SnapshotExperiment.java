@@ -85,7 +85,7 @@ public record SnapshotExperiment(
     @Override
     public Outcome run(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        SnapshotNet net = new SnapshotNet(this, random.split());
+        BankNetwork net = new BankNetwork(this, random.split());
         long firstNs = 500 * MS;
         for (int i = 0; i < snapshots; i++) {
             net.at(firstNs + 300 * MS * i, net::take);
@@ -106,8 +106,8 @@ public record SnapshotExperiment(
         return outcome(seed, net);
     }
 
-    private Outcome outcome(long seed, SnapshotNet net) {
-        SnapshotChecker conservation = new ConservationChecker(SnapshotNet.TOKENS_EACH);
+    private Outcome outcome(long seed, BankNetwork net) {
+        SnapshotChecker conservation = new ConservationChecker(BankNetwork.TOKENS_EACH);
         Tally tally = new Tally();
         for (SnapshotReport whole : net.reports) {
             SnapshotReport report = withChannels ? whole : Mutants.withoutChannels(whole);

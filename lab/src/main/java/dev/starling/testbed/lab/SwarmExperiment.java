@@ -137,7 +137,7 @@ public record SwarmExperiment(
                 p -> new SwarmingMachine(
                         config, Duration.ofNanos(pieceNs), p < peers - riders, beginning(p, random, tally)),
                 tally);
-        Tracker tracker = new Tracker(crowd, streams.topology(), degree, config.neighboursMax());
+        SwarmTracker tracker = new SwarmTracker(crowd, streams.topology(), degree, config.neighboursMax());
         int[] order = order(random);
         int next = 0;
         double nextAt = 0;
@@ -145,14 +145,14 @@ public record SwarmExperiment(
             crowd.runTo(tick);
             while (next < peers && nextAt * TICKS_A_SECOND <= tick) {
                 tally.cameAt[order[next]] = tick;
-                tracker.comes(order[next]);
+                tracker.join(order[next]);
                 next++;
                 nextAt += next <= seeds || arrivals == 0 ? 0 : -Math.log1p(-random.nextDouble()) / arrivals;
             }
             for (int peer = seeds; peer < peers; peer++) {
                 int done = tally.doneAt[peer];
                 if (done > 0 && done + stayingSeconds * TICKS_A_SECOND <= tick && crowd.alive(peer)) {
-                    tracker.leaves(peer);
+                    tracker.leave(peer);
                 }
             }
         }

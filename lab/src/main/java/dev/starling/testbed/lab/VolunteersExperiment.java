@@ -176,7 +176,7 @@ public record VolunteersExperiment(WorkRules rules, int workers, int units, doub
         private final double[] work = new double[units];
         private final BitSet wrong = new BitSet();
         /** The assignments that were made while the worker was trusted. */
-        private final Set<Long> hardlyChecked = new HashSet<>();
+        private final Set<Long> assignedWhileTrusted = new HashSet<>();
 
         private int next;
         private long order;
@@ -222,7 +222,7 @@ public record VolunteersExperiment(WorkRules rules, int workers, int units, doub
                 ideal += one / all;
             }
             for (next = OWN; next < FIRST + workers; ) {
-                comes();
+                addWorker();
             }
             int step = Math.max(1, (int) (seconds * SECOND_TICKS / 3));
             int last = (int) Math.min(Integer.MAX_VALUE - step, 10 * ideal + 10 * HOUR_TICKS);
@@ -231,7 +231,7 @@ public record VolunteersExperiment(WorkRules rules, int workers, int units, doub
                 int until = crowd.tick() + step;
                 crowd.runTo(due.isEmpty() ? until : Math.min(until, due.peek().tick()));
                 while (!due.isEmpty() && due.peek().tick() <= crowd.tick()) {
-                    happens(due.poll());
+                    dispatch(due.poll());
                 }
             }
             return new Outcome(seed)
@@ -248,7 +248,7 @@ public record VolunteersExperiment(WorkRules rules, int workers, int units, doub
                     .with("banished", banished);
         }
 
-        private void comes() {
+        private void addWorker() {
             int peer = next++;
             crowd.command(peer, new WorkCommand.Cores(1));
             crowd.feed(peer, new OverlayInput.LinkUp<>(SUBMITTER));
@@ -260,11 +260,11 @@ public record VolunteersExperiment(WorkRules rules, int workers, int units, doub
             }
         }
 
-        private void happens(Due one) {
+        private void dispatch(Due one) {
             if (one.unit() == Due.LEAVES) {
                 crowd.kill(one.peer());
                 if (next < peers) {
-                    comes();
+                    addWorker();
                 }
             } else if (crowd.alive(one.peer())) {
                 boolean byLiar = liar.get(one.peer());
@@ -277,7 +277,7 @@ public record VolunteersExperiment(WorkRules rules, int workers, int units, doub
         private boolean lies(int peer, int unit) {
             boolean now = switch (liars.lies()) {
                 case ANY_TIME -> true;
-                case WHEN_TRUSTED -> hardlyChecked.remove((long) peer * units + unit);
+                case WHEN_TRUSTED -> assignedWhileTrusted.remove((long) peer * units + unit);
                 case TOGETHER -> job.parts(unit).stream().anyMatch(other -> other != peer && liar.get(other));
             };
             return now && random.nextDouble() < liars.lying();
@@ -296,7 +296,7 @@ public record VolunteersExperiment(WorkRules rules, int workers, int units, doub
         @Override
         public void sent(int from, int to, WorkMessage message) {
             if (liars.lies() == Lies.WHEN_TRUSTED && message instanceof WorkMessage.Lease lease && job.trusts(to)) {
-                hardlyChecked.add((long) to * units + lease.unit());
+                assignedWhileTrusted.add((long) to * units + lease.unit());
             }
         }
 

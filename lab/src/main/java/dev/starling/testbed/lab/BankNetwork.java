@@ -27,11 +27,11 @@ import java.util.random.RandomGenerator;
  * its pair of banks, plus one timeout for each loss. FIFO channels delay the messages behind it; other channels do not,
  * and may duplicate messages.
  */
-final class SnapshotNet {
+final class BankNetwork {
     static final long TOKENS_EACH = 1000;
     private static final long MS = 1_000_000;
     private static final long TIMEOUT_NS = 200 * MS;
-    private static final double TWICE = 0.05;
+    private static final double DUPLICATION_RATE = 0.05;
 
     /** A bank with its snapshot machine and timer. */
     private final class Member implements Env<SnapshotOutput> {
@@ -116,7 +116,7 @@ final class SnapshotNet {
     private long nowNs;
     long messages;
 
-    SnapshotNet(SnapshotExperiment experiment, SplittableRandom random) {
+    BankNetwork(SnapshotExperiment experiment, SplittableRandom random) {
         this.experiment = experiment;
         this.random = random;
         config = SnapshotConfig.DEFAULT.within(Duration.ofSeconds(5));
@@ -230,7 +230,7 @@ final class SnapshotNet {
                 byte[] bytes = SnapshotCodec.encode(send.message());
                 Runnable arrival = () -> arrives(member.name, send.to(), bytes);
                 carry(member.name, send.to(), arrival);
-                if (experiment.reordering() && experiment.laiYang() && random.nextDouble() < TWICE) {
+                if (experiment.reordering() && experiment.laiYang() && random.nextDouble() < DUPLICATION_RATE) {
                     carry(member.name, send.to(), arrival);
                 }
             }

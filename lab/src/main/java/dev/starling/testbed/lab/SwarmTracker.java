@@ -12,14 +12,14 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 
 /** A simulated tracker that links each peer that joins the swarm, or has lost a neighbour, to random other peers. */
-final class Tracker {
+final class SwarmTracker {
     private static final int TRIES_MAX = 10;
 
     private final Crowd<SwarmingMessage, SwarmingCommand, SwarmingEvent> crowd;
     private final SplittableRandom random;
     private final int degree;
     private final int neighboursMax;
-    private final List<Integer> here = new ArrayList<>();
+    private final List<Integer> online = new ArrayList<>();
     private final List<Set<Integer>> links = new ArrayList<>();
 
     /**
@@ -27,7 +27,7 @@ final class Tracker {
      *
      * @param degree the mean number of neighbours per peer; a peer opens half of these links itself
      */
-    Tracker(
+    SwarmTracker(
             Crowd<SwarmingMessage, SwarmingCommand, SwarmingEvent> crowd,
             SplittableRandom random,
             int degree,
@@ -41,17 +41,17 @@ final class Tracker {
         }
     }
 
-    void comes(int peer) {
+    void join(int peer) {
         crowd.command(peer, new SwarmingCommand());
         for (int i = 0; i < Math.max(1, degree / 2); i++) {
             link(peer);
         }
-        here.add(peer);
+        online.add(peer);
     }
 
-    void leaves(int peer) {
+    void leave(int peer) {
         crowd.kill(peer);
-        here.remove(Integer.valueOf(peer));
+        online.remove(Integer.valueOf(peer));
         for (int neighbour : links.get(peer)) {
             links.get(neighbour).remove(peer);
             crowd.feed(neighbour, new OverlayInput.LinkDown<>(peer));
@@ -65,8 +65,8 @@ final class Tracker {
     }
 
     private void link(int peer) {
-        for (int tries = 0; tries < TRIES_MAX && !here.isEmpty(); tries++) {
-            int other = here.get(random.nextInt(here.size()));
+        for (int tries = 0; tries < TRIES_MAX && !online.isEmpty(); tries++) {
+            int other = online.get(random.nextInt(online.size()));
             if (other != peer
                     && links.get(other).size() < neighboursMax
                     && links.get(peer).add(other)) {
