@@ -19,7 +19,7 @@ public final class GossipClaims implements ClaimSource {
 
     @Override
     public List<Claim> claims() {
-        return List.of(pushRounds(), growth(), pushPull(), doubled(), lossRatio(), infectAndDie(), everybody(), dead());
+        return List.of(pushRounds(), growth(), pushPull(), doubled(), lossRatio(), infectAndDie(), atomicDelivery(), dead());
     }
 
     private static GossipExperiment push(int peers, int fanout) {
@@ -185,7 +185,7 @@ public final class GossipClaims implements ClaimSource {
                 null);
     }
 
-    private static Claim everybody() {
+    private static Claim atomicDelivery() {
         List<Point> points = new ArrayList<>();
         for (int fanout = 5; fanout <= 11; fanout++) {
             Experiment reachedAll = all(push(1000, fanout).forever(false));

@@ -217,7 +217,7 @@ public final class MembershipClaims implements ClaimSource {
         MembershipExperiment guarded = swim(config.suspicion(true, 5, Lifeguard.ON), 128)
                 .rounds(5, 300)
                 .through(0, new Slowness(0.1, 20));
-        OnDemand plain = new OnDemand(() -> swim(config.suspicion(true, 5, Lifeguard.OFF), 128)
+        LazyDouble plain = new LazyDouble(() -> swim(config.suspicion(true, 5, Lifeguard.OFF), 128)
                 .rounds(5, 300)
                 .through(0, new Slowness(0.1, 20))
                 .run(1)

@@ -3,19 +3,19 @@ package dev.starling.testbed.lab.claims;
 import java.util.function.DoubleSupplier;
 
 /** A value that is expensive to compute, and is therefore computed once on first use. */
-final class OnDemand implements DoubleSupplier {
-    private final DoubleSupplier form;
+final class LazyDouble implements DoubleSupplier {
+    private final DoubleSupplier supplier;
     private boolean known;
     private double number;
 
-    OnDemand(DoubleSupplier form) {
-        this.form = form;
+    LazyDouble(DoubleSupplier supplier) {
+        this.supplier = supplier;
     }
 
     @Override
     public synchronized double getAsDouble() {
         if (!known) {
-            number = form.getAsDouble();
+            number = supplier.getAsDouble();
             known = true;
         }
         return number;
