@@ -80,7 +80,7 @@ public final class ControlText {
 
     private static Control one(String[] words, IntFunction<Control> control) {
         if (words.length != 2 || !isPeer(words[1])) {
-            throw new IllegalArgumentException(said(words) + " wants the number of a peer, such as " + words[0] + " 3");
+            throw new IllegalArgumentException(quoted(words) + " wants the number of a peer, such as " + words[0] + " 3");
         }
         return control.apply(Integer.parseInt(words[1]));
     }
@@ -94,12 +94,12 @@ public final class ControlText {
     private static Control two(String[] words, OfTwo control) {
         if (words.length != 3 || !isPeer(words[1]) || !isPeer(words[2])) {
             throw new IllegalArgumentException(
-                    said(words) + " wants the numbers of two peers, such as " + words[0] + " 0 1");
+                    quoted(words) + " wants the numbers of two peers, such as " + words[0] + " 0 1");
         }
         int one = Integer.parseInt(words[1]);
         int other = Integer.parseInt(words[2]);
         if (one == other) {
-            throw new IllegalArgumentException(said(words) + " wants two different peers");
+            throw new IllegalArgumentException(quoted(words) + " wants two different peers");
         }
         return control.of(one, other);
     }
@@ -108,13 +108,13 @@ public final class ControlText {
         return word.matches("[0-9]{1,6}");
     }
 
-    private static String said(String[] words) {
+    private static String quoted(String[] words) {
         return '"' + String.join(" ", words) + '"';
     }
 
     private static Control alone(String[] words, Control control) {
         if (words.length != 1) {
-            throw new IllegalArgumentException(said(words) + ": nothing goes after " + words[0]);
+            throw new IllegalArgumentException(quoted(words) + ": nothing goes after " + words[0]);
         }
         return control;
     }
@@ -125,7 +125,7 @@ public final class ControlText {
 
     private static String word(String[] words, int index, String what) {
         if (words.length != index + 1) {
-            throw new IllegalArgumentException(said(words) + " wants " + what);
+            throw new IllegalArgumentException(quoted(words) + " wants " + what);
         }
         return words[index];
     }
@@ -133,7 +133,7 @@ public final class ControlText {
     /** Returns all text after the command, because a space may separate a number from its unit. */
     private static String value(String[] words, String what) {
         if (words.length == 1) {
-            throw new IllegalArgumentException(said(words) + " wants " + what);
+            throw new IllegalArgumentException(quoted(words) + " wants " + what);
         }
         return rest(words);
     }

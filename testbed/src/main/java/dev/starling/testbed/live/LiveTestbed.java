@@ -51,13 +51,13 @@ public final class LiveTestbed {
      * @param quiet whether it is omitted from the log and the recording
      * @param over set when the result is delivered, so that an abandoned command gets no second result
      */
-    private record Asked(
+    private record PendingCommand(
             Control control,
             CompletableFuture<ControlAnswer> answer,
             boolean alone,
             boolean quiet,
             AtomicBoolean over) {
-        Asked(Control control, boolean alone) {
+        PendingCommand(Control control, boolean alone) {
             this(control, new CompletableFuture<>(), alone, /* quiet= */ false, new AtomicBoolean());
         }
     }
@@ -65,11 +65,11 @@ public final class LiveTestbed {
     private final World world;
     private final MainJob job;
     private final ObservationLog log;
-    private final Obeying obeying;
-    private final Painter painter;
-    private final Pace pace;
-    private final BlockingQueue<Asked> queue = new LinkedBlockingQueue<>(CONTROLS_MAX);
-    private final BlockingQueue<Runnable> questions = new LinkedBlockingQueue<>(CONTROLS_MAX);
+    private final ControlExecutor executor;
+    private final OverviewBuilder overviewBuilder;
+    private final TimeController pace;
+    private final BlockingQueue<PendingCommand> queue = new LinkedBlockingQueue<>(CONTROLS_MAX);
+    private final BlockingQueue<Runnable> queries = new LinkedBlockingQueue<>(CONTROLS_MAX);
     private final BiConsumer<Duration, Control> recorder;
     private Runnable alive = () -> {};
     private Supplier<Optional<Duration>> director = Optional::empty;
@@ -79,11 +79,11 @@ public final class LiveTestbed {
     private String expectedHash = "";
     private volatile Overview overview;
     /** The running sequential command, for which the next one waits. */
-    private volatile @Nullable Asked current;
+    private volatile @Nullable PendingCommand current;
     /** The commands that have started and not finished, newest first. */
-    private final ConcurrentLinkedDeque<Asked> begun = new ConcurrentLinkedDeque<>();
+    private final ConcurrentLinkedDeque<PendingCommand> begun = new ConcurrentLinkedDeque<>();
 
-    private final AtomicInteger underWay = new AtomicInteger();
+    private final AtomicInteger inProgress = new AtomicInteger();
     private volatile String topology = "";
     private volatile long mendAtNs = System.nanoTime() + MEND_NS;
     private long paintedNs = System.nanoTime();
@@ -102,10 +102,10 @@ public final class LiveTestbed {
         this.job = job;
         this.log = log;
         this.recorder = recorder;
-        obeying = new Obeying(world, job);
-        painter = new Painter(world, job);
-        pace = Pace.of(world, speed);
-        overview = painter.paint(pace.clock(), topology);
+        executor = new ControlExecutor(world, job);
+        overviewBuilder = new OverviewBuilder(world, job);
+        pace = TimeController.of(world, speed);
+        overview = overviewBuilder.build(pace.clock(), topology);
     }
 
     /**
@@ -137,18 +137,18 @@ public final class LiveTestbed {
 
     /** Returns the most recent snapshots, newest first. */
     public List<TakenSnapshot> snapshots() {
-        return obeying.snapshots();
+        return executor.snapshots();
     }
 
     /** Returns the peers that were running when a recent snapshot started, whether or not it reached them. */
     public List<Integer> thereAt(TakenSnapshot taken) {
-        return obeying.thereAt(taken);
+        return executor.thereAt(taken);
     }
 
     /** Requests a newly built overview, for a caller that reads it only once. */
     public CompletableFuture<Overview> fresh() {
         return ask(same -> {
-            repaint(true);
+            refreshOverview(true);
             return overview;
         });
     }
@@ -192,7 +192,7 @@ public final class LiveTestbed {
      * so it is neither logged nor recorded.
      */
     public CompletableFuture<ControlAnswer> pace(double speed) {
-        return ask(new Asked(
+        return ask(new PendingCommand(
                 new Control.Speed(speed),
                 new CompletableFuture<>(),
                 /* alone= */ false,
@@ -201,10 +201,10 @@ public final class LiveTestbed {
     }
 
     private CompletableFuture<ControlAnswer> ask(Control control, boolean alone) {
-        return ask(new Asked(control, alone));
+        return ask(new PendingCommand(control, alone));
     }
 
-    private CompletableFuture<ControlAnswer> ask(Asked asked) {
+    private CompletableFuture<ControlAnswer> ask(PendingCommand asked) {
         if (!queue.offer(asked)) {
             asked.answer.complete(
                     ControlAnswer.refused(CONTROLS_MAX + " controls are waiting already; try again later"));
@@ -217,13 +217,13 @@ public final class LiveTestbed {
      * delivered.
      */
     public ControlAnswer giveUp(String line) {
-        for (Asked asked : begun) {
+        for (PendingCommand asked : begun) {
             if (ControlText.format(asked.control).equals(line)
                     && finish(asked, ControlAnswer.refused("given up; any effects of the command continue"))) {
                 if (asked.equals(current)) {
                     current = null;
                 }
-                return Obeying.answer("given-up", Map.of("command", line), "gave up waiting for: " + line);
+                return ControlExecutor.answer("given-up", Map.of("command", line), "gave up waiting for: " + line);
             }
         }
         return ControlAnswer.refused("this command is not in progress: " + line);
@@ -239,7 +239,7 @@ public final class LiveTestbed {
                 answer.completeExceptionally(e);
             }
         };
-        if (!questions.offer(task)) {
+        if (!queries.offer(task)) {
             answer.completeExceptionally(new IllegalStateException("too many queries are waiting; try again later"));
         }
         return answer;
@@ -247,20 +247,20 @@ public final class LiveTestbed {
 
     /** Drives the testbed until {@code stopped}, which is polled many times per second, returns true. */
     public void run(BooleanSupplier stopped) {
-        ArrayDeque<Asked> waiting = new ArrayDeque<>();
+        ArrayDeque<PendingCommand> waiting = new ArrayDeque<>();
         while (!stopped.getAsBoolean()) {
             alive.run();
             take(waiting);
-            for (Runnable question = questions.poll(); question != null; question = questions.poll()) {
+            for (Runnable question = queries.poll(); question != null; question = queries.poll()) {
                 question.run();
             }
             if (current == null && !waiting.isEmpty()) {
                 begin(waiting.removeFirst());
-            } else if (current == null && underWay.get() == 0 && mendAtNs - System.nanoTime() < 0) {
+            } else if (current == null && inProgress.get() == 0 && mendAtNs - System.nanoTime() < 0) {
                 mend();
             }
             pace.passUntil(director.get().orElseGet(this::scripted));
-            repaint(false);
+            refreshOverview(false);
         }
         waiting.forEach(asked -> asked.answer.complete(UNANSWERED));
     }
@@ -270,14 +270,14 @@ public final class LiveTestbed {
      * command.
      */
     public CompletableFuture<ControlAnswer> begin(Control control) {
-        Asked asked = new Asked(control, /* alone= */ false);
+        PendingCommand asked = new PendingCommand(control, /* alone= */ false);
         begin(asked);
         return asked.answer;
     }
 
     /** Returns whether a command affects only the passage of time. */
     public static boolean aboutTime(Control control) {
-        return Pace.concerns(control);
+        return TimeController.concerns(control);
     }
 
     /**
@@ -289,10 +289,10 @@ public final class LiveTestbed {
             alive.run();
             pace.pass(SLICE);
             if (watched) {
-                repaint(false);
+                refreshOverview(false);
             }
         }
-        repaint(true);
+        refreshOverview(true);
         return answer.join();
     }
 
@@ -305,7 +305,7 @@ public final class LiveTestbed {
             pace.idle(slice);
             left = left.minus(slice);
         }
-        repaint(true);
+        refreshOverview(true);
     }
 
     /** Schedules commands to start at their times. It must be called before {@link #run}. */
@@ -358,8 +358,8 @@ public final class LiveTestbed {
                 return first.at();
             }
             script.remove();
-            if (!Pace.concerns(first.control())) {
-                begin(new Asked(first.control(), /* alone= */ false));
+            if (!TimeController.concerns(first.control())) {
+                begin(new PendingCommand(first.control(), /* alone= */ false));
             }
         }
         if (endOfScript.compareTo(world.elapsed()) > 0) {
@@ -368,7 +368,7 @@ public final class LiveTestbed {
         if (endOfScript.isPositive()) {
             compare();
         }
-        return Pace.NEVER;
+        return TimeController.NEVER;
     }
 
     /**
@@ -380,7 +380,7 @@ public final class LiveTestbed {
         if (world instanceof SimulatedWorld) {
             return;
         }
-        Asked mending = new Asked(new Control.HealAll(), /* alone= */ true);
+        PendingCommand mending = new PendingCommand(new Control.HealAll(), /* alone= */ true);
         current = mending;
         world.spawn("mend", () -> {
             try {
@@ -394,16 +394,16 @@ public final class LiveTestbed {
         });
     }
 
-    private void take(ArrayDeque<Asked> waiting) {
+    private void take(ArrayDeque<PendingCommand> waiting) {
         try {
-            Asked next = pace.busy() ? queue.poll() : queue.poll(WAIT_MS, TimeUnit.MILLISECONDS);
+            PendingCommand next = pace.busy() ? queue.poll() : queue.poll(WAIT_MS, TimeUnit.MILLISECONDS);
             for (; next != null; next = queue.poll()) {
                 if (next.control instanceof Control.OfTime time) {
                     if (!next.quiet) {
                         recorder.accept(world.elapsed(), next.control);
                     }
-                    finish(next, pace.obey(time));
-                    repaint(true);
+                    finish(next, pace.execute(time));
+                    refreshOverview(true);
                 } else if (next.alone) {
                     waiting.add(next);
                 } else {
@@ -415,11 +415,11 @@ public final class LiveTestbed {
         }
     }
 
-    private void begin(Asked asked) {
+    private void begin(PendingCommand asked) {
         recorder.accept(world.elapsed(), asked.control);
         log.saw(new Observation.Asked(world.elapsed().toNanos(), ControlText.format(asked.control)));
         if (asked.control instanceof Control.OfTime time) {
-            finish(asked, pace.obey(time));
+            finish(asked, pace.execute(time));
             return;
         }
         if (asked.alone) {
@@ -428,16 +428,16 @@ public final class LiveTestbed {
         if (asked.control instanceof Control.Shape(Topology shape)) {
             topology = shape.toString();
         }
-        underWay.incrementAndGet();
+        inProgress.incrementAndGet();
         begun.addFirst(asked);
         world.spawn("control", () -> {
             ControlAnswer answer = UNANSWERED;
             try {
-                answer = obeying.obey(asked.control);
+                answer = executor.execute(asked.control);
             } finally {
                 begun.remove(asked);
                 finish(asked, answer);
-                underWay.decrementAndGet();
+                inProgress.decrementAndGet();
                 if (asked.equals(current)) {
                     current = null;
                 }
@@ -447,7 +447,7 @@ public final class LiveTestbed {
     }
 
     /** Delivers a command's result, unless one was delivered already. */
-    private boolean finish(Asked asked, ControlAnswer answer) {
+    private boolean finish(PendingCommand asked, ControlAnswer answer) {
         boolean first = asked.over.compareAndSet(false, true);
         if (first) {
             if (!asked.quiet) {
@@ -460,10 +460,10 @@ public final class LiveTestbed {
     }
 
     /** Rebuilds the overview if it is old enough. Rebuilding takes at most 5 % of the time. */
-    private void repaint(boolean now) {
+    private void refreshOverview(boolean now) {
         long nowNs = System.nanoTime();
         if (now || nowNs - paintedNs > Math.max(OVERVIEW_NS, OVERVIEW_COST * paintingNs)) {
-            overview = painter.paint(pace.clock(), topology);
+            overview = overviewBuilder.build(pace.clock(), topology);
             paintedNs = System.nanoTime();
             // Damp the estimate, so that one rebuild delayed by other programs does not postpone the next by a minute.
             paintingNs = Math.min(paintedNs - nowNs, 2 * paintingNs + PAINTING_NS);

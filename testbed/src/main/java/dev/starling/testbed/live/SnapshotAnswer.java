@@ -33,7 +33,7 @@ final class SnapshotAnswer {
         fields.put("last", last(report));
         fields.put("missing", missing(report));
         fields.put("violations", result.violations());
-        return Obeying.answer("snapshot", fields, text(result, ms, peers));
+        return ControlExecutor.answer("snapshot", fields, text(result, ms, peers));
     }
 
     private static String text(SnapshotResult result, double ms, int peers) {

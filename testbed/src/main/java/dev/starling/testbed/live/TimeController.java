@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Advances virtual time as the time commands request. On real sockets, time passes by itself. Only the driving thread
  * uses this class.
  */
-final class Pace {
+final class TimeController {
     /** A time later than any world time. */
     static final Duration NEVER = Duration.ofDays(36_500);
 
@@ -24,13 +24,13 @@ final class Pace {
     private long stepsNs;
     private long wallNs = System.nanoTime();
 
-    private Pace(@Nullable SimulatedWorld world, double speed) {
+    private TimeController(@Nullable SimulatedWorld world, double speed) {
         this.world = world;
         this.speed = speed;
     }
 
-    static Pace of(World world, double speed) {
-        return new Pace(world instanceof SimulatedWorld simulated ? simulated : null, speed);
+    static TimeController of(World world, double speed) {
+        return new TimeController(world instanceof SimulatedWorld simulated ? simulated : null, speed);
     }
 
     /** Returns whether a command controls time. */
@@ -38,28 +38,28 @@ final class Pace {
         return control instanceof Control.OfTime;
     }
 
-    ControlAnswer obey(Control.OfTime control) {
+    ControlAnswer execute(Control.OfTime control) {
         if (world == null) {
             return ControlAnswer.refused("time can be stopped, stepped and sped up with --simulated only");
         }
         return switch (control) {
             case Control.Pause() -> {
                 paused = true;
-                yield Obeying.answer("paused", Map.of(), "time stands still");
+                yield ControlExecutor.answer("paused", Map.of(), "time stands still");
             }
             case Control.Resume() -> {
                 paused = false;
-                yield Obeying.answer("resumed", Map.of(), "time goes on");
+                yield ControlExecutor.answer("resumed", Map.of(), "time goes on");
             }
             case Control.Step(Duration time) -> {
                 paused = true;
                 stepsNs += time.toNanos();
-                yield Obeying.answer(
+                yield ControlExecutor.answer(
                         "stepped", Map.of("ms", time.toNanos() / 1e6), "stepped " + time.toMillis() + " ms");
             }
             case Control.Speed(double factor) -> {
                 speed = factor;
-                yield Obeying.answer(
+                yield ControlExecutor.answer(
                         "speed",
                         Map.of("factor", Double.isInfinite(factor) ? "max" : factor),
                         Double.isInfinite(factor) ? "as fast as it goes" : factor + " virtual seconds a second");

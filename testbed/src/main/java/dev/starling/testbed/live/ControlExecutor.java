@@ -16,28 +16,28 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Executes control commands on a thread that may block. */
-final class Obeying {
+final class ControlExecutor {
     private static final int SNAPSHOTS_MAX = 20;
 
     private final ArrayDeque<TakenSnapshot> snapshots = new ArrayDeque<>();
-    private final IdentityHashMap<TakenSnapshot, List<Integer>> thereAt = new IdentityHashMap<>();
+    private final IdentityHashMap<TakenSnapshot, List<Integer>> peersAtSnapshot = new IdentityHashMap<>();
     private final World world;
     private final MainJob job;
 
-    Obeying(World world, MainJob job) {
+    ControlExecutor(World world, MainJob job) {
         this.world = world;
         this.job = job;
     }
 
-    ControlAnswer obey(Control control) {
+    ControlAnswer execute(Control control) {
         try {
-            return done(control);
+            return dispatch(control);
         } catch (IllegalArgumentException | PeerException e) {
             return ControlAnswer.refused(String.valueOf(e.getMessage()));
         }
     }
 
-    private ControlAnswer done(Control control) {
+    private ControlAnswer dispatch(Control control) {
         return switch (control) {
             case Control.PingAround() -> pingAround();
             case Control.Ping(int from, int to) -> ping(from, to);
@@ -138,14 +138,14 @@ final class Obeying {
 
     private synchronized void remember(TakenSnapshot taken, List<Integer> there) {
         snapshots.addFirst(taken);
-        thereAt.put(taken, there);
+        peersAtSnapshot.put(taken, there);
         if (snapshots.size() > SNAPSHOTS_MAX) {
-            thereAt.remove(snapshots.removeLast());
+            peersAtSnapshot.remove(snapshots.removeLast());
         }
     }
 
     synchronized List<Integer> thereAt(TakenSnapshot taken) {
-        return thereAt.getOrDefault(taken, List.of());
+        return peersAtSnapshot.getOrDefault(taken, List.of());
     }
 
     /** Returns the most recent snapshots, newest first. */

@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Builds the {@link Overview} of a testbed. Only the driving thread uses this class. */
-final class Painter {
+final class OverviewBuilder {
     private final World world;
     private final MainJob job;
 
-    Painter(World world, MainJob job) {
+    OverviewBuilder(World world, MainJob job) {
         this.world = world;
         this.job = job;
     }
@@ -26,7 +26,7 @@ final class Painter {
      *
      * @param topology the last requested topology
      */
-    Overview paint(Overview.Clock clock, String topology) {
+    Overview build(Overview.Clock clock, String topology) {
         MainJob.Picture picture = job.picture();
         return new Overview(
                 world.elapsed().toNanos(),
