@@ -4,7 +4,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
-import dev.starling.testbed.nat.NatAims;
+import dev.starling.testbed.nat.TraversalTargets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -28,16 +28,16 @@ final class NatAimsSimulation extends Simulation {
 
     @Override
     boolean run(Console console, Progress progress, long firstSeed, int runs) {
-        List<NatAims.Figure> all = new ArrayList<>();
-        NatAims.run(firstSeed, runs, progress, figure -> {
+        List<TraversalTargets.Figure> all = new ArrayList<>();
+        TraversalTargets.run(firstSeed, runs, progress, figure -> {
             progress.clear();
             all.add(figure);
             console.result(() -> json(figure), () -> text(figure));
         });
-        return all.stream().allMatch(NatAims.Figure::met);
+        return all.stream().allMatch(TraversalTargets.Figure::met);
     }
 
-    private static JsonLine json(NatAims.Figure figure) {
+    private static JsonLine json(TraversalTargets.Figure figure) {
         return JsonLine.event("figure")
                 .with("name", figure.name())
                 .with("value", figure.value())
@@ -47,7 +47,7 @@ final class NatAimsSimulation extends Simulation {
                 .with("met", figure.met());
     }
 
-    private static String text(NatAims.Figure figure) {
+    private static String text(TraversalTargets.Figure figure) {
         return String.format(
                 Locale.ROOT,
                 "%-58s %6.1f %-2s of %4d runs; aim %.0f%s",

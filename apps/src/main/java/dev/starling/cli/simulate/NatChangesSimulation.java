@@ -4,8 +4,8 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
-import dev.starling.testbed.nat.NatChange;
-import dev.starling.testbed.nat.NatPair.Transport;
+import dev.starling.testbed.nat.NatRebindingExperiment;
+import dev.starling.testbed.nat.NatPairExperiment.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +43,7 @@ final class NatChangesSimulation extends Simulation {
         super(shell, 2, 1);
     }
 
-    private record Row(Transport transport, NatChange.What what, String side, long silenceMs) {}
+    private record Row(Transport transport, NatRebindingExperiment.Change what, String side, long silenceMs) {}
 
     @Override
     boolean run(Console console, Progress progress, long firstSeed, int runs) {
@@ -53,12 +53,12 @@ final class NatChangesSimulation extends Simulation {
         }
         List<Row> rows = new ArrayList<>();
         for (Transport transport : Transport.values()) {
-            for (NatChange.What what : NatChange.What.values()) {
+            for (NatRebindingExperiment.Change what : NatRebindingExperiment.Change.values()) {
                 for (boolean asks : new boolean[] {true, false}) {
                     long longest = 0;
                     for (int i = 0; i < runs; i++) {
                         Duration silence =
-                                NatChange.run(transport, what, asks, nat, Duration.ofMillis(25), firstSeed + i);
+                                NatRebindingExperiment.run(transport, what, asks, nat, Duration.ofMillis(25), firstSeed + i);
                         longest = Math.max(longest, silence.toMillis());
                     }
                     Row row = new Row(transport, what, asks ? "speaks" : "hears", longest);

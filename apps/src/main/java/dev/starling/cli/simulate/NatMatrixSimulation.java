@@ -6,10 +6,10 @@ import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
 import dev.starling.testbed.nat.NatMatrix;
-import dev.starling.testbed.nat.NatPair;
-import dev.starling.testbed.nat.NatPair.Transport;
-import dev.starling.testbed.nat.NatPicture;
-import dev.starling.testbed.nat.Router;
+import dev.starling.testbed.nat.NatPairExperiment;
+import dev.starling.testbed.nat.NatPairExperiment.Transport;
+import dev.starling.testbed.nat.NatHeatMap;
+import dev.starling.testbed.nat.NatRouter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,21 +102,21 @@ final class NatMatrixSimulation extends Simulation {
                         new IllegalArgumentException("--transport takes tcp, quic or srp, not \"" + transport + "\""));
     }
 
-    private List<Router> kinds() {
-        List<Router> all = new ArrayList<>();
+    private List<NatRouter> kinds() {
+        List<NatRouter> all = new ArrayList<>();
         for (String name : names) {
-            Router kind = Router.parse(name.strip().toLowerCase(Locale.ROOT))
+            NatRouter kind = NatRouter.parse(name.strip().toLowerCase(Locale.ROOT))
                     .orElseThrow(() -> new IllegalArgumentException("--kinds: unknown NAT type \"" + name + "\""));
             if (!all.contains(kind)) {
                 all.add(kind);
             }
         }
-        return all.isEmpty() ? Router.ALL : all;
+        return all.isEmpty() ? NatRouter.ALL : all;
     }
 
     private static void draw(Path file, NatMatrix matrix) {
         try {
-            Files.writeString(file, NatPicture.svg(matrix));
+            Files.writeString(file, NatHeatMap.svg(matrix));
         } catch (IOException e) {
             throw new CommandFailed("cannot write " + file + ": " + e.getMessage());
         }
@@ -136,7 +136,7 @@ final class NatMatrixSimulation extends Simulation {
                 .with(
                         "probesMax",
                         cell.runs().stream()
-                                .mapToInt(NatPair.Outcome::probes)
+                                .mapToInt(NatPairExperiment.Outcome::probes)
                                 .max()
                                 .orElse(0));
     }
@@ -148,11 +148,11 @@ final class NatMatrixSimulation extends Simulation {
     private static String table(NatMatrix matrix) {
         StringBuilder out = new StringBuilder(String.format(Locale.ROOT, "%-9s", "from \\ to"));
         matrix.kinds().forEach(kind -> out.append(String.format(Locale.ROOT, "%9s", kind.word())));
-        for (Router caller : matrix.kinds()) {
+        for (NatRouter caller : matrix.kinds()) {
             out.append(String.format(Locale.ROOT, "%n%-9s", caller.word()));
             matrix.kinds()
                     .forEach(called -> out.append(
-                            String.format(Locale.ROOT, "%9s", NatPicture.label(matrix.cell(caller, called)))));
+                            String.format(Locale.ROOT, "%9s", NatHeatMap.label(matrix.cell(caller, called)))));
         }
         return out.append(String.format(
                         Locale.ROOT,

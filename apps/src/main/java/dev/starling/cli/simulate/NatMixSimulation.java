@@ -4,7 +4,7 @@ import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
-import dev.starling.testbed.nat.NatMix;
+import dev.starling.testbed.nat.NatMeshExperiment;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -33,8 +33,8 @@ final class NatMixSimulation extends Simulation {
 
     @Override
     boolean run(Console console, Progress progress, long firstSeed, int runs) {
-        if (peers() < 2 || peers() > NatMix.HOMES_MAX) {
-            throw new IllegalArgumentException("--peers takes 2 to " + NatMix.HOMES_MAX + ", not " + peers());
+        if (peers() < 2 || peers() > NatMeshExperiment.HOMES_MAX) {
+            throw new IllegalArgumentException("--peers takes 2 to " + NatMeshExperiment.HOMES_MAX + ", not " + peers());
         }
         if (!(hard >= 0 && hard <= 1)) {
             throw new IllegalArgumentException("--hard takes a fraction from 0 to 1, not " + hard);
@@ -42,7 +42,7 @@ final class NatMixSimulation extends Simulation {
         boolean allConnected = true;
         for (int i = 0; i < runs; i++) {
             long seed = firstSeed + i;
-            NatMix mix = NatMix.run(peers(), hard, seed, progress);
+            NatMeshExperiment mix = NatMeshExperiment.run(peers(), hard, seed, progress);
             progress.clear();
             console.result(() -> json(seed, mix), () -> text(seed, mix));
             allConnected &= mix.connected() == mix.pairs();
@@ -50,7 +50,7 @@ final class NatMixSimulation extends Simulation {
         return allConnected;
     }
 
-    private static JsonLine json(long seed, NatMix mix) {
+    private static JsonLine json(long seed, NatMeshExperiment mix) {
         JsonLine line = JsonLine.event("run")
                 .with("seed", seed)
                 .with("pairs", mix.pairs())
@@ -61,7 +61,7 @@ final class NatMixSimulation extends Simulation {
                 .orElseGet(() -> line.withNull("connectedMs"));
     }
 
-    private static String text(long seed, NatMix mix) {
+    private static String text(long seed, NatMeshExperiment mix) {
         return String.format(
                 Locale.ROOT,
                 "seed %d: %d of %d pairs connected%s, %.1f%% directly",

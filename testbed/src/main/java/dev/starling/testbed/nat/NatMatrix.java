@@ -1,8 +1,8 @@
 package dev.starling.testbed.nat;
 
 import dev.starling.testbed.Progress;
-import dev.starling.testbed.nat.NatPair.Outcome;
-import dev.starling.testbed.nat.NatPair.Transport;
+import dev.starling.testbed.nat.NatPairExperiment.Outcome;
+import dev.starling.testbed.nat.NatPairExperiment.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,14 +14,14 @@ import java.util.function.Function;
  *
  * @param cells one cell per ordered pair, with the caller's type first; the order matters because only the caller dials
  */
-public record NatMatrix(Transport transport, List<Router> kinds, List<Cell> cells) {
+public record NatMatrix(Transport transport, List<NatRouter> kinds, List<Cell> cells) {
     public NatMatrix {
         kinds = List.copyOf(kinds);
         cells = List.copyOf(cells);
     }
 
     /** The results of all runs for one pair. */
-    public record Cell(Router caller, Router called, List<Outcome> runs) {
+    public record Cell(NatRouter caller, NatRouter called, List<Outcome> runs) {
         public Cell {
             runs = List.copyOf(runs);
         }
@@ -84,14 +84,14 @@ public record NatMatrix(Transport transport, List<Router> kinds, List<Cell> cell
      * @param latency the one-way latency between any two internet hosts
      */
     public static NatMatrix run(
-            Transport transport, List<Router> kinds, Duration latency, long firstSeed, int runs, Progress progress) {
+            Transport transport, List<NatRouter> kinds, Duration latency, long firstSeed, int runs, Progress progress) {
         List<Cell> cells = new ArrayList<>();
         int pairs = kinds.size() * kinds.size();
-        for (Router caller : kinds) {
-            for (Router called : kinds) {
+        for (NatRouter caller : kinds) {
+            for (NatRouter called : kinds) {
                 List<Outcome> outcomes = new ArrayList<>();
                 for (int i = 0; i < runs; i++) {
-                    outcomes.add(NatPair.run(transport, caller, called, latency, firstSeed + i));
+                    outcomes.add(NatPairExperiment.run(transport, caller, called, latency, firstSeed + i));
                 }
                 cells.add(new Cell(caller, called, outcomes));
                 progress.at("pairs of NATs", cells.size(), pairs);
@@ -100,7 +100,7 @@ public record NatMatrix(Transport transport, List<Router> kinds, List<Cell> cell
         return new NatMatrix(transport, kinds, cells);
     }
 
-    public Cell cell(Router caller, Router called) {
+    public Cell cell(NatRouter caller, NatRouter called) {
         return cells.get(kinds.indexOf(caller) * kinds.size() + kinds.indexOf(called));
     }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.sim.NatKind;
 import dev.starling.testbed.Progress;
-import dev.starling.testbed.nat.NatPair.Transport;
+import dev.starling.testbed.nat.NatPairExperiment.Transport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ class NatMatrixTest {
     @Tag("slow")
     void streams_reach_everybody_and_directly_wherever_a_port_can_be_known(NatKind caller) {
         for (NatKind called : List.of(NatKind.OPEN, NatKind.PRC, NatKind.SYM, NatKind.FW, NatKind.BLOCKED)) {
-            NatPair.Outcome outcome = NatPair.run(Transport.TCP, caller, called, ONE_WAY, 3);
+            NatPairExperiment.Outcome outcome = NatPairExperiment.run(Transport.TCP, caller, called, ONE_WAY, 3);
             boolean unknowable = (caller.hard() && isStrict(called)) || (called.hard() && isStrict(caller));
             assertThat(outcome.connected()).as("%s to %s", caller, called).isPresent();
             assertThat(outcome.direct().isPresent())
@@ -43,8 +43,8 @@ class NatMatrixTest {
 
     @Test
     void who_gets_out_to_the_webs_ports_alone_reaches_everybody_over_a_relay_there() {
-        Router hotel = Router.parse("tcp443").orElseThrow();
-        List<Router> kinds = List.of(hotel, Router.of(NatKind.OPEN), Router.of(NatKind.BLOCKED));
+        NatRouter hotel = NatRouter.parse("tcp443").orElseThrow();
+        List<NatRouter> kinds = List.of(hotel, NatRouter.of(NatKind.OPEN), NatRouter.of(NatKind.BLOCKED));
         NatMatrix matrix = NatMatrix.run(Transport.QUIC, kinds, ONE_WAY, 1, 1, Progress.NONE);
         assertThat(matrix.connected()).isEqualTo(1);
         for (NatMatrix.Cell cell : matrix.cells()) {
@@ -57,7 +57,7 @@ class NatMatrixTest {
 
     @Test
     void the_kinds_are_those_of_the_kernels_lab() throws IOException {
-        String kinds = Router.ALL.stream().map(Router::word).collect(Collectors.joining(" "));
+        String kinds = NatRouter.ALL.stream().map(NatRouter::word).collect(Collectors.joining(" "));
         assertThat(Files.readAllLines(Path.of("../evidence/system/nat/lab.sh"))).contains("LAB_KINDS='" + kinds + "'");
     }
 
@@ -65,31 +65,31 @@ class NatMatrixTest {
     @Tag("slow")
     void packets_pass_a_hard_nat_whichever_side_asks() {
         NatMatrix matrix = NatMatrix.run(
-                Transport.SRP, List.of(Router.of(NatKind.PRC), Router.of(NatKind.SYM)), ONE_WAY, 1, 12, Progress.NONE);
-        assertThat(matrix.cell(Router.of(NatKind.PRC), Router.of(NatKind.SYM)).direct())
+                Transport.SRP, List.of(NatRouter.of(NatKind.PRC), NatRouter.of(NatKind.SYM)), ONE_WAY, 1, 12, Progress.NONE);
+        assertThat(matrix.cell(NatRouter.of(NatKind.PRC), NatRouter.of(NatKind.SYM)).direct())
                 .isGreaterThan(0.9);
-        assertThat(matrix.cell(Router.of(NatKind.SYM), Router.of(NatKind.PRC)).direct())
+        assertThat(matrix.cell(NatRouter.of(NatKind.SYM), NatRouter.of(NatKind.PRC)).direct())
                 .isGreaterThan(0.9);
     }
 
     @Test
     @Tag("slow")
     void tcp_and_quic_together_reach_nobody_less() {
-        List<Router> kinds = List.of(Router.of(NatKind.PRCR), Router.of(NatKind.PRC), Router.of(NatKind.BLOCKED));
+        List<NatRouter> kinds = List.of(NatRouter.of(NatKind.PRCR), NatRouter.of(NatKind.PRC), NatRouter.of(NatKind.BLOCKED));
         NatMatrix matrix = NatMatrix.run(Transport.QUIC, kinds, ONE_WAY, 1, 1, Progress.NONE);
         assertThat(matrix.direct()).isEqualTo(1);
     }
 
     @Test
     void a_matrix_has_each_pair_both_ways_and_a_picture() {
-        List<Router> kinds = List.of(Router.of(NatKind.PRC), Router.of(NatKind.SYM));
+        List<NatRouter> kinds = List.of(NatRouter.of(NatKind.PRC), NatRouter.of(NatKind.SYM));
         NatMatrix matrix = NatMatrix.run(Transport.SRP, kinds, ONE_WAY, 1, 2, Progress.NONE);
         assertThat(matrix.cells()).hasSize(4);
         assertThat(matrix.connected()).isEqualTo(1);
-        assertThat(matrix.cell(Router.of(NatKind.SYM), Router.of(NatKind.SYM)).way())
+        assertThat(matrix.cell(NatRouter.of(NatKind.SYM), NatRouter.of(NatKind.SYM)).way())
                 .isEqualTo("relayed");
-        assertThat(matrix.cell(Router.of(NatKind.PRC), Router.of(NatKind.PRC)).direct())
+        assertThat(matrix.cell(NatRouter.of(NatKind.PRC), NatRouter.of(NatKind.PRC)).direct())
                 .isEqualTo(1);
-        assertThat(NatPicture.svg(matrix)).startsWith("<svg").contains(">prc<", ">relay<");
+        assertThat(NatHeatMap.svg(matrix)).startsWith("<svg").contains(">prc<", ">relay<");
     }
 }

@@ -17,28 +17,28 @@ import java.util.concurrent.atomic.AtomicLong;
  * Measures one user's throughput over a relay while others saturate it with many streams each. Every host has a 40
  * Mbit/s link.
  */
-final class RelayShares {
+final class RelayFairnessExperiment {
     private static final List<String> TCP = List.of("/ip4/0.0.0.0/tcp/");
     private static final Duration LATENCY = Duration.ofMillis(25);
-    private static final long LINE_BITS = 40_000_000;
+    private static final long LINK_BITS = 40_000_000;
     private static final int QUEUE_BYTES = 256 << 10;
     private static final int GREEDY_STREAMS = 8;
     private static final Duration BEGINNING = Duration.ofSeconds(5);
     private static final Duration MEASURED = Duration.ofSeconds(5);
     private static final String SINK = "/sink/1.0.0";
 
-    private RelayShares() {}
+    private RelayFairnessExperiment() {}
 
     /** Returns the bytes per second that each user gets if the relay's link is shared equally. */
     static double equalShare(int users) {
-        return LINE_BITS / 8.0 / users;
+        return LINK_BITS / 8.0 / users;
     }
 
     /** Returns the throughput of one stream in bytes per second, while {@code greedy} other users compete. */
     static double bytesPerSecond(RelayLimits limits, int greedy, long seed) {
         try (SimulatedWorld world =
-                SimulatedWorld.seeded(seed).latency(LATENCY, LATENCY).bandwidth(LINE_BITS, QUEUE_BYTES)) {
-            Peer relay = NatPair.relay(world, TCP, new RelayService(limits));
+                SimulatedWorld.seeded(seed).latency(LATENCY, LATENCY).bandwidth(LINK_BITS, QUEUE_BYTES)) {
+            Peer relay = NatPairExperiment.relay(world, TCP, new RelayService(limits));
             for (int i = 0; i < greedy; i++) {
                 send(world, relay, GREEDY_STREAMS);
             }
@@ -55,8 +55,8 @@ final class RelayShares {
      * received.
      */
     private static AtomicLong send(SimulatedWorld world, Peer relay, int streams) {
-        Peer to = NatPair.host(world, NatKind.SYM, TCP, relay);
-        Peer from = NatPair.host(world, NatKind.SYM, TCP, relay);
+        Peer to = NatPairExperiment.host(world, NatKind.SYM, TCP, relay);
+        Peer from = NatPairExperiment.host(world, NatKind.SYM, TCP, relay);
         AtomicLong arrived = new AtomicLong();
         to.handle(
                 SINK,
@@ -65,7 +65,7 @@ final class RelayShares {
                         arrived.addAndGet(part.length);
                     }
                 }));
-        world.runUntil(() -> NatPair.ready(to) && NatPair.ready(from), BEGINNING);
+        world.runUntil(() -> NatPairExperiment.ready(to) && NatPairExperiment.ready(from), BEGINNING);
         Connection connection = from.connect(List.of(Multiaddr.parse("/p2p/" + to.peerId())), BEGINNING);
         byte[] block = new byte[32 << 10];
         for (int i = 0; i < streams; i++) {

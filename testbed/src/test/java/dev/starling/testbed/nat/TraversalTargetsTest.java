@@ -3,18 +3,18 @@ package dev.starling.testbed.nat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.starling.sim.NatKind;
-import dev.starling.testbed.nat.NatPair.Transport;
+import dev.starling.testbed.nat.NatPairExperiment.Transport;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the figures are made of. */
-class NatAimsTest {
+class TraversalTargetsTest {
     private static final Duration ONE_WAY = Duration.ofMillis(25);
 
     @Test
     void an_easy_pair_is_direct_after_three_round_trips_and_takes_no_probes_to_speak_of() {
-        NatPair.Outcome outcome = NatPair.run(Transport.TCP, NatKind.PRC, NatKind.PRC, ONE_WAY, 1);
+        NatPairExperiment.Outcome outcome = NatPairExperiment.run(Transport.TCP, NatKind.PRC, NatKind.PRC, ONE_WAY, 1);
         assertThat(outcome.direct().orElseThrow().toMillis()).isEqualTo(150);
         assertThat(outcome.probes()).isLessThan(10);
     }
@@ -22,14 +22,14 @@ class NatAimsTest {
     @Test
     @Tag("slow")
     void the_probes_of_both_sides_are_counted() {
-        assertThat(NatPair.run(Transport.QUIC, NatKind.SYM, NatKind.PRC, ONE_WAY, 1)
+        assertThat(NatPairExperiment.run(Transport.QUIC, NatKind.SYM, NatKind.PRC, ONE_WAY, 1)
                         .probes())
                 .isBetween(100, 1100);
     }
 
     @Test
     void a_check_counts_as_right_only_where_it_names_the_kind() {
-        assertThat(NatChecks.isRight(NatKind.PRC_SYM, 0, 1)).isTrue();
-        assertThat(NatChecks.isRight(NatKind.PRC, 1, 1)).isFalse();
+        assertThat(NetcheckExperiment.isRight(NatKind.PRC_SYM, 0, 1)).isTrue();
+        assertThat(NetcheckExperiment.isRight(NatKind.PRC, 1, 1)).isFalse();
     }
 }

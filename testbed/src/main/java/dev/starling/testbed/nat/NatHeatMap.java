@@ -8,12 +8,12 @@ import java.util.Locale;
  * Renders a {@link NatMatrix} as a heat map: green for direct connections, shaded by time; amber for relayed ones; red
  * for no connection.
  */
-public final class NatPicture {
+public final class NatHeatMap {
     private static final int SIDE = 58;
     private static final int LEFT = 90;
     private static final int TOP = 70;
 
-    private NatPicture() {}
+    private NatHeatMap() {}
 
     /** Returns a standalone SVG document. */
     public static String svg(NatMatrix matrix) {

@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** Measures how two peers, each behind a NAT of a given type, connect when they know only one or two public peers. */
-public final class NatPair {
+public final class NatPairExperiment {
     static final List<String> TCP_AND_QUIC = List.of("/ip4/0.0.0.0/tcp/", "/ip4/0.0.0.0/udp/");
 
     private static final int RELAY_PORT = 9001;
@@ -32,7 +32,7 @@ public final class NatPair {
 
     private static final Duration BEGINNING = Duration.ofSeconds(60);
     /** Peers that have no direct path after this time count as relayed. */
-    static final Duration PATIENCE = Duration.ofSeconds(15);
+    static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     /** The transport between the peers. */
     public enum Transport {
@@ -62,11 +62,11 @@ public final class NatPair {
     public record Outcome(Optional<Duration> connected, Optional<Duration> direct, String way, int probes) {}
 
     private final SimulatedWorld world;
-    private final Router caller;
-    private final Router called;
+    private final NatRouter caller;
+    private final NatRouter called;
     private int probes;
 
-    private NatPair(SimulatedWorld world, Router caller, Router called) {
+    private NatPairExperiment(SimulatedWorld world, NatRouter caller, NatRouter called) {
         this.world = world;
         this.caller = caller;
         this.called = called;
@@ -74,7 +74,7 @@ public final class NatPair {
 
     /** Executes one run behind routers that allow all outbound ports. */
     public static Outcome run(Transport transport, NatKind caller, NatKind called, Duration latency, long seed) {
-        return run(transport, Router.of(caller), Router.of(called), latency, seed);
+        return run(transport, NatRouter.of(caller), NatRouter.of(called), latency, seed);
     }
 
     /**
@@ -82,9 +82,9 @@ public final class NatPair {
      *
      * @param latency the one-way latency
      */
-    public static Outcome run(Transport transport, Router caller, Router called, Duration latency, long seed) {
+    public static Outcome run(Transport transport, NatRouter caller, NatRouter called, Duration latency, long seed) {
         try (SimulatedWorld world = SimulatedWorld.seeded(seed).latency(latency, latency)) {
-            NatPair pair = new NatPair(world, caller, called);
+            NatPairExperiment pair = new NatPairExperiment(world, caller, called);
             return switch (transport) {
                 case TCP -> pair.streams(List.of("/ip4/0.0.0.0/tcp/"));
                 case QUIC -> {
@@ -96,8 +96,8 @@ public final class NatPair {
         }
     }
 
-    private Optional<Duration> until(BooleanSupplier holds, Duration since, Duration patience) {
-        Duration end = world.elapsed().plus(patience);
+    private Optional<Duration> until(BooleanSupplier holds, Duration since, Duration timeout) {
+        Duration end = world.elapsed().plus(timeout);
         while (!holds.getAsBoolean()) {
             if (world.elapsed().compareTo(end) >= 0) {
                 return Optional.empty();
@@ -109,38 +109,38 @@ public final class NatPair {
 
     // ---- streams
 
-    private static void listen(PeerOptions options, List<String> ways, int port) {
-        ways.forEach(way -> options.listen(way + port + (way.endsWith("udp/") ? "/quic-v1" : "")));
+    private static void listen(PeerOptions options, List<String> listenPrefixes, int port) {
+        listenPrefixes.forEach(way -> options.listen(way + port + (way.endsWith("udp/") ? "/quic-v1" : "")));
     }
 
-    static Peer relay(SimulatedWorld world, List<String> ways, RelayService service) {
-        return relay(world, ways, RELAY_PORT, service);
+    static Peer relay(SimulatedWorld world, List<String> listenPrefixes, RelayService service) {
+        return relay(world, listenPrefixes, RELAY_PORT, service);
     }
 
-    private static Peer relay(SimulatedWorld world, List<String> ways, int port, RelayService service) {
+    private static Peer relay(SimulatedWorld world, List<String> listenPrefixes, int port, RelayService service) {
         return world.peer(options -> {
-            listen(options.srp(false), ways, port);
+            listen(options.srp(false), listenPrefixes, port);
             options.protocol(service);
         });
     }
 
-    static Peer host(SimulatedWorld world, NatKind nat, List<String> ways, Peer relay) {
-        return host(world, Router.of(nat), ways, relay);
+    static Peer host(SimulatedWorld world, NatKind nat, List<String> listenPrefixes, Peer relay) {
+        return host(world, NatRouter.of(nat), listenPrefixes, relay);
     }
 
-    private static Peer host(SimulatedWorld world, Router router, List<String> ways, Peer relay) {
+    private static Peer host(SimulatedWorld world, NatRouter router, List<String> listenPrefixes, Peer relay) {
         router.next(world);
         return world.peer(options -> {
-            listen(options.srp(false), ways, 4001);
+            listen(options.srp(false), listenPrefixes, 4001);
             relay.addresses().forEach(address -> options.bootstrap(address.toString()));
         });
     }
 
-    private Outcome streams(List<String> ways) {
+    private Outcome streams(List<String> listenPrefixes) {
         int port = caller.relayPort(called.relayPort(RELAY_PORT));
-        Peer relay = relay(world, ways, port, new RelayService(RelayLimits.DEFAULT.circuit(CircuitLimit.NONE)));
-        Peer one = host(world, called, ways, relay);
-        Peer other = host(world, caller, ways, relay);
+        Peer relay = relay(world, listenPrefixes, port, new RelayService(RelayLimits.DEFAULT.circuit(CircuitLimit.NONE)));
+        Peer one = host(world, called, listenPrefixes, relay);
+        Peer other = host(world, caller, listenPrefixes, relay);
         until(() -> ready(one) && ready(other), world.elapsed(), BEGINNING);
         // A public host knows its addresses before it has a relay reservation.
         world.run(SETTLED);
@@ -148,12 +148,12 @@ public final class NatPair {
         Duration asked = world.elapsed();
         Connection first;
         try {
-            first = other.connect(List.of(Multiaddr.parse("/p2p/" + one.peerId())), PATIENCE);
+            first = other.connect(List.of(Multiaddr.parse("/p2p/" + one.peerId())), TIMEOUT);
         } catch (PeerException e) {
             return new Outcome(Optional.empty(), Optional.empty(), "none", 0);
         }
         Duration connected = world.elapsed().minus(asked);
-        Optional<Duration> direct = until(() -> direct(other, first).isPresent(), asked, PATIENCE);
+        Optional<Duration> direct = until(() -> direct(other, first).isPresent(), asked, TIMEOUT);
         return new Outcome(
                 Optional.of(connected),
                 direct,
@@ -186,7 +186,7 @@ public final class NatPair {
 
     // ---- packets
 
-    private Peer member(Router router, List<String> seeds) {
+    private Peer member(NatRouter router, List<String> seeds) {
         router.next(world);
         return world.peer(options -> options.bootstrap(seeds));
     }
@@ -203,9 +203,9 @@ public final class NatPair {
         Duration asked = world.elapsed();
         Peer other = member(caller, seeds);
         other.cluster("pair", "of two");
-        Optional<Duration> connected = until(() -> link(other, one).isPresent(), asked, PATIENCE);
+        Optional<Duration> connected = until(() -> link(other, one).isPresent(), asked, TIMEOUT);
         Optional<Duration> direct = until(
-                () -> link(other, one).map(PeerStatus.Link::path).orElse("").equals("direct"), asked, PATIENCE);
+                () -> link(other, one).map(PeerStatus.Link::path).orElse("").equals("direct"), asked, TIMEOUT);
         return new Outcome(
                 connected, direct, direct.isPresent() ? "punched" : connected.isPresent() ? "relayed" : "none", 0);
     }

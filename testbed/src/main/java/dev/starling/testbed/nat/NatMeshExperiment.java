@@ -23,7 +23,7 @@ import java.util.function.Predicate;
  * @param direct the number of directly connected pairs
  * @param connectedAfter the time until all pairs were connected, or empty if they never were
  */
-public record NatMix(int pairs, int connected, int direct, Optional<Duration> connectedAfter) {
+public record NatMeshExperiment(int pairs, int connected, int direct, Optional<Duration> connectedAfter) {
     /** A bootstrap node relays at most 64 connections per peer. */
     public static final int HOMES_MAX = 64;
 
@@ -38,14 +38,14 @@ public record NatMix(int pairs, int connected, int direct, Optional<Duration> co
      * @param homes the number of hosts, from 2 to {@link #HOMES_MAX}
      * @param hard the fraction of hosts behind symmetric NATs with random ports; the other NATs are port-restricted
      */
-    public static NatMix run(int homes, double hard, long seed, Progress progress) {
+    public static NatMeshExperiment run(int homes, double hard, long seed, Progress progress) {
         try (SimulatedWorld world = SimulatedWorld.seeded(seed).quic().latency(LATENCY, LATENCY)) {
-            Peer relay = NatPair.relay(world, NatPair.TCP_AND_QUIC, new RelayService(AS_A_SEED));
+            Peer relay = NatPairExperiment.relay(world, NatPairExperiment.TCP_AND_QUIC, new RelayService(AS_A_SEED));
             List<Peer> all = new ArrayList<>();
             for (int i = 0; i < homes; i++) {
                 // Spread the types evenly, so that both dial and are dialled.
                 boolean isHard = Math.round((i + 1) * hard) > Math.round(i * hard);
-                all.add(NatPair.host(world, isHard ? NatKind.SYM : NatKind.PRC, NatPair.TCP_AND_QUIC, relay));
+                all.add(NatPairExperiment.host(world, isHard ? NatKind.SYM : NatKind.PRC, NatPairExperiment.TCP_AND_QUIC, relay));
             }
             world.run(BEGINNING);
             for (int i = 0; i < homes; i++) {
@@ -62,7 +62,7 @@ public record NatMix(int pairs, int connected, int direct, Optional<Duration> co
                 progress.at("seconds", second, SECONDS);
             }
             int direct = pairsWith(all, one -> one.isOpen() && !one.relayed());
-            return new NatMix(pairs, pairsWith(all, Connection::isOpen), direct, after);
+            return new NatMeshExperiment(pairs, pairsWith(all, Connection::isOpen), direct, after);
         }
     }
 

@@ -8,8 +8,8 @@ import static dev.starling.sim.NatKind.SYMSEQ;
 
 import dev.starling.sim.NatKind;
 import dev.starling.testbed.Progress;
-import dev.starling.testbed.nat.NatPair.Outcome;
-import dev.starling.testbed.nat.NatPair.Transport;
+import dev.starling.testbed.nat.NatPairExperiment.Outcome;
+import dev.starling.testbed.nat.NatPairExperiment.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /** Measures NAT traversal against its targets, with an RTT of 50 ms between any two hosts. */
-public final class NatAims {
+public final class TraversalTargets {
     private static final Duration LATENCY = Duration.ofMillis(25);
     private static final List<NatKind> ALL = List.of(NatKind.values());
     /** The NATs with endpoint-independent mapping, which use one external port for all destinations. */
@@ -53,13 +53,13 @@ public final class NatAims {
     private final long firstSeed;
     private final int runs;
     private final Progress progress;
-    private final Consumer<Figure> told;
+    private final Consumer<Figure> listener;
 
-    private NatAims(long firstSeed, int runs, Progress progress, Consumer<Figure> told) {
+    private TraversalTargets(long firstSeed, int runs, Progress progress, Consumer<Figure> listener) {
         this.firstSeed = firstSeed;
         this.runs = runs;
         this.progress = progress;
-        this.told = told;
+        this.listener = listener;
     }
 
     /**
@@ -67,17 +67,17 @@ public final class NatAims {
      *
      * @param runs the number of runs for pairs whose result is random; the others run once
      */
-    public static void run(long firstSeed, int runs, Progress progress, Consumer<Figure> told) {
-        NatAims aims = new NatAims(firstSeed, runs, progress, told);
-        aims.everybody();
+    public static void run(long firstSeed, int runs, Progress progress, Consumer<Figure> listener) {
+        TraversalTargets aims = new TraversalTargets(firstSeed, runs, progress, listener);
+        aims.allPairs();
         aims.hardNats();
         aims.withoutUdp();
         aims.checks();
         aims.shares();
     }
 
-    private void everybody() {
-        NatMatrix matrix = NatMatrix.run(Transport.QUIC, Router.ALL, LATENCY, firstSeed, 1, progress);
+    private void allPairs() {
+        NatMatrix matrix = NatMatrix.run(Transport.QUIC, NatRouter.ALL, LATENCY, firstSeed, 1, progress);
         List<Outcome> all =
                 matrix.cells().stream().flatMap(cell -> cell.runs().stream()).toList();
         share(
@@ -102,8 +102,8 @@ public final class NatAims {
     }
 
     private void hardNats() {
-        List<Outcome> random = bothWays(Transport.QUIC, PRC, SYM, runs);
-        share("random", "port-restricted and symmetric: direct", random, NatAims::isDirect, 98);
+        List<Outcome> random = bothDirections(Transport.QUIC, PRC, SYM, runs);
+        share("random", "port-restricted and symmetric: direct", random, TraversalTargets::isDirect, 98);
         share(
                 "random-probes",
                 "  with at most 1,100 probes",
@@ -115,7 +115,7 @@ public final class NatAims {
                 "sequential",
                 "both sequential: direct",
                 pair(Transport.QUIC, SYMSEQ, SYMSEQ, runs),
-                NatAims::isDirect,
+                TraversalTargets::isDirect,
                 95);
         share(
                 "blocks",
@@ -128,18 +128,18 @@ public final class NatAims {
     private void withoutUdp() {
         for (Transport transport : List.of(Transport.TCP, Transport.QUIC)) {
             List<Outcome> all = new ArrayList<>();
-            EASY.forEach(kind -> all.addAll(bothWays(transport, BLOCKED, kind, 1)));
+            EASY.forEach(kind -> all.addAll(bothDirections(transport, BLOCKED, kind, 1)));
             String what = transport == Transport.TCP
                     ? "no UDP and an easy NAT: direct by TCP, at a relay on TCP"
                     : "  at a relay on TCP and QUIC";
-            share("no-udp-" + transport.word(), what, all, NatAims::isDirect, 90);
+            share("no-udp-" + transport.word(), what, all, TraversalTargets::isDirect, 90);
         }
     }
 
     private void checks() {
         List<Boolean> all = new ArrayList<>();
         for (NatKind kind : ALL) {
-            seeds(runs).forEach(seed -> all.add(NatChecks.isRight(kind, 0.02, seed)));
+            seeds(runs).forEach(seed -> all.add(NetcheckExperiment.isRight(kind, 0.02, seed)));
             progress.at("checks", all.size(), ALL.size() * runs);
         }
         share("netcheck", "netcheck names the kind, at 2 % loss", all, right -> right, 98);
@@ -147,11 +147,11 @@ public final class NatAims {
 
     private void shares() {
         // Together, the greedy users may send twice the capacity of the relay's link.
-        double beside = RelayShares.bytesPerSecond(NatMix.AS_A_SEED, GREEDY, firstSeed);
-        told.accept(new Figure(
+        double beside = RelayFairnessExperiment.bytesPerSecond(NatMeshExperiment.AS_A_SEED, GREEDY, firstSeed);
+        listener.accept(new Figure(
                 "relay-share",
                 "a full relay: of an equal share, beside nine greedy users",
-                100 * beside / RelayShares.equalShare(GREEDY + 1),
+                100 * beside / RelayFairnessExperiment.equalShare(GREEDY + 1),
                 50,
                 "%",
                 1));
@@ -164,13 +164,13 @@ public final class NatAims {
     private List<Outcome> pair(Transport transport, NatKind caller, NatKind called, int count) {
         List<Outcome> all = new ArrayList<>();
         seeds(count).forEach(seed -> {
-            all.add(NatPair.run(transport, caller, called, LATENCY, seed));
+            all.add(NatPairExperiment.run(transport, caller, called, LATENCY, seed));
             progress.at(caller.word() + " to " + called.word(), all.size(), count);
         });
         return all;
     }
 
-    private List<Outcome> bothWays(Transport transport, NatKind one, NatKind other, int count) {
+    private List<Outcome> bothDirections(Transport transport, NatKind one, NatKind other, int count) {
         List<Outcome> all = pair(transport, one, other, count);
         all.addAll(pair(transport, other, one, count));
         return all;
@@ -181,7 +181,7 @@ public final class NatAims {
     }
 
     private <T> void share(String name, String what, List<T> all, Predicate<T> good, double aim) {
-        told.accept(
+        listener.accept(
                 new Figure(name, what, 100.0 * all.stream().filter(good).count() / all.size(), aim, "%", all.size()));
     }
 
@@ -194,10 +194,10 @@ public final class NatAims {
             double share,
             double aim) {
         long[] times = all.stream()
-                .mapToLong(run -> of.apply(run).orElse(NatPair.PATIENCE).toMillis())
+                .mapToLong(run -> of.apply(run).orElse(NatPairExperiment.TIMEOUT).toMillis())
                 .sorted()
                 .toArray();
-        told.accept(new Figure(
+        listener.accept(new Figure(
                 name, what, (double) times[(int) Math.ceil(share * times.length) - 1], aim, "ms", times.length));
     }
 }

@@ -9,7 +9,7 @@ import dev.starling.reach.RelayService;
 import dev.starling.relay.CircuitLimit;
 import dev.starling.relay.RelayLimits;
 import dev.starling.sim.SimulatedWorld;
-import dev.starling.testbed.nat.NatPair.Transport;
+import dev.starling.testbed.nat.NatPairExperiment.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,17 +21,17 @@ import java.util.function.ObjIntConsumer;
  * Measures the outage when a NAT loses its state while two peers behind NATs exchange messages continuously. The
  * application only reopens its stream when the stream breaks.
  */
-public final class NatChange {
+public final class NatRebindingExperiment {
     private static final Duration STEP = Duration.ofMillis(50);
     private static final Duration BEGINNING = Duration.ofSeconds(10);
     private static final Duration TALK = Duration.ofSeconds(60);
     private static final Duration AFTERWARDS = Duration.ofSeconds(40);
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final int PORT = 4001;
     private static final String PROTOCOL = "/talk/1.0.0";
 
     /** The change at one peer's router. */
-    public enum What {
+    public enum Change {
         /** The router drops all mappings, as after a restart, or after a minute on some carrier networks. */
         MAPPINGS,
         /** The router drops all mappings and gets a new public address, as when a laptop moves to another network. */
@@ -39,10 +39,10 @@ public final class NatChange {
     }
 
     private final SimulatedWorld world;
-    private final List<Duration> heard = new ArrayList<>();
+    private final List<Duration> receiveTimes = new ArrayList<>();
     private final AtomicBoolean over = new AtomicBoolean();
 
-    private NatChange(SimulatedWorld world) {
+    private NatRebindingExperiment(SimulatedWorld world) {
         this.world = world;
     }
 
@@ -55,11 +55,11 @@ public final class NatChange {
      * @return the longest time without a response or group message
      * @throws IllegalArgumentException if the NAT type is unknown
      */
-    public static Duration run(Transport transport, What what, boolean asks, String nat, Duration latency, long seed) {
-        Router kind =
-                Router.parse(nat).orElseThrow(() -> new IllegalArgumentException("there is no NAT \"" + nat + "\""));
+    public static Duration run(Transport transport, Change what, boolean asks, String nat, Duration latency, long seed) {
+        NatRouter kind =
+                NatRouter.parse(nat).orElseThrow(() -> new IllegalArgumentException("there is no NAT \"" + nat + "\""));
         try (SimulatedWorld world = SimulatedWorld.seeded(seed).latency(latency, latency)) {
-            NatChange change = new NatChange(world);
+            NatRebindingExperiment change = new NatRebindingExperiment(world);
             if (transport == Transport.QUIC) {
                 world.quic();
             }
@@ -68,7 +68,7 @@ public final class NatChange {
                     : change.streams(transport == Transport.QUIC, kind, asks);
             world.run(TALK);
             Duration began = world.elapsed();
-            world.simulator().rebootNat(world.node(changed), what == What.ADDRESS);
+            world.simulator().rebootNat(world.node(changed), what == Change.ADDRESS);
             world.run(AFTERWARDS);
             change.over.set(true);
             return change.silence(began);
@@ -78,7 +78,7 @@ public final class NatChange {
     private Duration silence(Duration since) {
         Duration longest = Duration.ZERO;
         Duration last = since;
-        List<Duration> all = new ArrayList<>(heard);
+        List<Duration> all = new ArrayList<>(receiveTimes);
         all.add(world.elapsed());
         for (Duration next : all) {
             if (next.compareTo(since) > 0) {
@@ -103,7 +103,7 @@ public final class NatChange {
         });
     }
 
-    private Peer streams(boolean quic, Router kind, boolean asks) {
+    private Peer streams(boolean quic, NatRouter kind, boolean asks) {
         ObjIntConsumer<PeerOptions> listens = (options, port) -> {
             options.srp(false).listen("/ip4/0.0.0.0/tcp/" + port);
             if (quic) {
@@ -136,11 +136,11 @@ public final class NatChange {
 
     private void talk(Peer asking, Peer answers) {
         try (Stream stream = asking.open(answers.peerId(), PROTOCOL)) {
-            stream.timeout(PATIENCE);
+            stream.timeout(TIMEOUT);
             while (!over.get()) {
                 stream.write(new byte[1]);
                 stream.readExactly(1);
-                heard.add(world.elapsed());
+                receiveTimes.add(world.elapsed());
                 world.sleep(STEP);
             }
         } catch (PeerException broken) {
@@ -148,7 +148,7 @@ public final class NatChange {
         }
     }
 
-    private Peer group(Router kind, boolean asks) {
+    private Peer group(NatRouter kind, boolean asks) {
         List<String> seeds = new ArrayList<>();
         for (int port = 9001; port <= 9002; port++) {
             String at = "0.0.0.0:" + port;
@@ -164,7 +164,7 @@ public final class NatChange {
             homes.add(home);
         }
         Cluster hears = homes.getFirst().cluster("group", "of two");
-        hears.subscribe(message -> heard.add(world.elapsed()));
+        hears.subscribe(message -> receiveTimes.add(world.elapsed()));
         Cluster speaks = homes.getLast().cluster("group", "of two");
         world.run(BEGINNING);
         repeatedly("speaks", () -> speaks.publish(new byte[] {1}));

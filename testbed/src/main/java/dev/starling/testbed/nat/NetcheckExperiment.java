@@ -19,10 +19,10 @@ import java.util.Objects;
  * Runs the check of {@code starling netcheck} behind a simulated NAT, with three STUN servers that have two addresses
  * each.
  */
-final class NatChecks {
+final class NetcheckExperiment {
     private static final Duration LONGEST = Duration.ofSeconds(10);
 
-    private NatChecks() {}
+    private NetcheckExperiment() {}
 
     /** Returns whether the check identifies the NAT type correctly. */
     static boolean isRight(NatKind kind, double loss, long seed) {

@@ -2,14 +2,14 @@ package dev.starling.testbed.nat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.starling.testbed.nat.NatPair.Transport;
+import dev.starling.testbed.nat.NatPairExperiment.Transport;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
-class NatChangeTest {
+class NatRebindingExperimentTest {
     @ParameterizedTest
     @CsvSource({
         "QUIC, MAPPINGS, true, prcr",
@@ -20,8 +20,8 @@ class NatChangeTest {
         "SRP, ADDRESS, false, sym"
     })
     void who_talks_is_heard_again_within_two_seconds(
-            Transport transport, NatChange.What what, boolean asks, String kind) {
-        Duration silence = NatChange.run(transport, what, asks, kind, Duration.ofMillis(25), 1);
+            Transport transport, NatRebindingExperiment.Change what, boolean asks, String kind) {
+        Duration silence = NatRebindingExperiment.run(transport, what, asks, kind, Duration.ofMillis(25), 1);
         assertThat(silence).isLessThan(Duration.ofSeconds(2));
     }
 }

@@ -13,20 +13,20 @@ import java.util.stream.Stream;
  *
  * @param webOnly whether it allows outbound TCP only to ports 80 and 443
  */
-public record Router(NatKind nat, boolean webOnly) {
+public record NatRouter(NatKind nat, boolean webOnly) {
     /** A router that blocks UDP and allows TCP only to ports 80 and 443. */
-    public static final Router TCP443 = new Router(NatKind.BLOCKED, true);
+    public static final NatRouter TCP443 = new NatRouter(NatKind.BLOCKED, true);
 
     /** All router types. */
-    public static final List<Router> ALL = Stream.concat(
-                    Arrays.stream(NatKind.values()).map(Router::of), Stream.of(TCP443))
+    public static final List<NatRouter> ALL = Stream.concat(
+                    Arrays.stream(NatKind.values()).map(NatRouter::of), Stream.of(TCP443))
             .toList();
 
     private static final String WEB_ONLY = "tcp443";
     private static final int HTTP = 80;
     private static final int HTTPS = 443;
 
-    public Router {
+    public NatRouter {
         if (webOnly && nat != NatKind.BLOCKED) {
             throw new IllegalArgumentException(
                     "a web-only router must block UDP, so its NAT type cannot be " + nat.word());
@@ -34,13 +34,13 @@ public record Router(NatKind nat, boolean webOnly) {
     }
 
     /** Returns a router that allows all outbound ports. */
-    public static Router of(NatKind nat) {
-        return new Router(nat, false);
+    public static NatRouter of(NatKind nat) {
+        return new NatRouter(nat, false);
     }
 
     /** Parses a {@link #word}, or another name that {@link NatKind#parse} accepts. */
-    public static Optional<Router> parse(String name) {
-        return name.equals(WEB_ONLY) ? Optional.of(TCP443) : NatKind.parse(name).map(Router::of);
+    public static Optional<NatRouter> parse(String name) {
+        return name.equals(WEB_ONLY) ? Optional.of(TCP443) : NatKind.parse(name).map(NatRouter::of);
     }
 
     /** Returns the name used in options and tables. */
