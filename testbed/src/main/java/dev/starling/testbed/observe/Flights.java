@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Flights {
     /** A message that has not arrived after this time counts as lost. */
-    private static final long PATIENCE_NS = 5_000_000_000L;
+    private static final long TIMEOUT_NS = 5_000_000_000L;
 
     private static final int MAX = 200_000;
 
@@ -42,7 +42,7 @@ public final class Flights {
 
     /** Reports a sent message. */
     public synchronized void sent(long nowNs, int from, int to, String kind, byte[] content) {
-        forget(nowNs);
+        expire(nowNs);
         Flight flight = new Flight(new Key(to, hash(content)), messages++, from, nowNs, kind);
         byContent.computeIfAbsent(flight.key, key -> new ArrayDeque<>(2)).add(flight);
         bySending.add(flight);
@@ -107,10 +107,10 @@ public final class Flights {
         return null;
     }
 
-    private void forget(long nowNs) {
+    private void expire(long nowNs) {
         while (!bySending.isEmpty()) {
             Flight oldest = bySending.peek();
-            boolean late = nowNs - oldest.sentNs > PATIENCE_NS || bySending.size() >= MAX;
+            boolean late = nowNs - oldest.sentNs > TIMEOUT_NS || bySending.size() >= MAX;
             if (open.contains(oldest.message)) {
                 if (!late) {
                     return;

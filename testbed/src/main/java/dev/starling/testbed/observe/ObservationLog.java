@@ -19,17 +19,17 @@ public final class ObservationLog implements Watch {
      */
     public record Batch(long first, List<Observation> observations, long next, long missed) {}
 
-    private record Load(long message, String item) {}
+    private record CarriedItem(long message, String item) {}
 
     private final @Nullable Observation[] ring;
     /**
      * The items that messages carry, by message number. It has half the ring's size, because each message causes two
      * observations.
      */
-    private final @Nullable Load[] loads;
+    private final @Nullable CarriedItem[] loads;
 
     private final List<Watch> followers = new ArrayList<>(2);
-    private final StandingSeeds seeds = new StandingSeeds();
+    private final BootstrapNodeTracker seeds = new BootstrapNodeTracker();
     private long count;
 
     /**
@@ -42,7 +42,7 @@ public final class ObservationLog implements Watch {
             throw new IllegalArgumentException("a log keeps at least one observation, not " + capacity);
         }
         ring = new Observation[capacity];
-        loads = new Load[capacity / 2 + 1];
+        loads = new CarriedItem[capacity / 2 + 1];
     }
 
     @Override
@@ -54,12 +54,12 @@ public final class ObservationLog implements Watch {
 
     @Override
     public synchronized void carries(long message, String item) {
-        loads[(int) (message % loads.length)] = new Load(message, item);
+        loads[(int) (message % loads.length)] = new CarriedItem(message, item);
     }
 
     /** Returns the item that a recent message carries. */
     public synchronized Optional<String> itemOf(long message) {
-        Load load = loads[(int) (message % loads.length)];
+        CarriedItem load = loads[(int) (message % loads.length)];
         return load != null && load.message == message ? Optional.of(load.item) : Optional.empty();
     }
 

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Map;
 
 /** Retains the start events of the running bootstrap nodes and of their links. It is not thread-safe. */
-final class StandingSeeds implements Watch {
+final class BootstrapNodeTracker implements Watch {
     private record Pair(int seed, int other) {}
 
     private final Map<Integer, Observation> seeds = new LinkedHashMap<>();
     private final Map<Pair, Observation> links = new LinkedHashMap<>();
 
-    StandingSeeds() {}
+    BootstrapNodeTracker() {}
 
     @Override
     public void saw(Observation observation) {
