@@ -21,17 +21,17 @@ final class KadSearch {
     /** The number of key positions that a double can represent exactly. */
     private static final double PLACES = 0x1p53;
 
-    final int asker;
+    final int requester;
     /** The peer that is looked up, or the provider of the content. */
     final int wanted;
 
     private final World world;
     private final OverlayHosts hosts;
-    private final Arrivals arrivals;
+    private final DeliveryStats arrivals;
     private final PeerId id;
     private final List<Multiaddr> addresses;
     private final KadKey target;
-    private final Path path;
+    private final HopRecorder path;
     /** The hop count of the last responder, which is attributed to a result. */
     private int hops = 1;
 
@@ -39,14 +39,14 @@ final class KadSearch {
 
     private KadSearch(
             int number,
-            int asker,
+            int requester,
             int wanted,
             String what,
             Bytes key,
             OverlayHosts hosts,
             World world,
-            Arrivals arrivals) {
-        this.asker = asker;
+            DeliveryStats arrivals) {
+        this.requester = requester;
         this.wanted = wanted;
         this.world = world;
         this.hosts = hosts;
@@ -57,28 +57,28 @@ final class KadSearch {
                 .flatMap(Optional::stream)
                 .toList();
         target = KadKey.of(key);
-        path = new Path(number, asker, what, place(target), world.elapsed().toNanos());
+        path = new HopRecorder(number, requester, what, place(target), world.elapsed().toNanos());
     }
 
     static KadSearch forPeer(
-            int number, int asker, Dht dht, int wanted, OverlayHosts hosts, World world, Arrivals arrivals) {
+            int number, int requester, Dht dht, int wanted, OverlayHosts hosts, World world, DeliveryStats arrivals) {
         PeerId peer = hosts.peer(wanted).peerId();
-        KadSearch search = new KadSearch(number, asker, wanted, "peer " + wanted, peer.bytes(), hosts, world, arrivals);
+        KadSearch search = new KadSearch(number, requester, wanted, "peer " + wanted, peer.bytes(), hosts, world, arrivals);
         search.follow(dht.findPeer(peer));
         return search;
     }
 
     static KadSearch forContent(
             int number,
-            int asker,
+            int requester,
             Dht dht,
             int provider,
             Bytes key,
             OverlayHosts hosts,
             World world,
-            Arrivals arrivals) {
+            DeliveryStats arrivals) {
         KadSearch search =
-                new KadSearch(number, asker, provider, "content of peer " + provider, key, hosts, world, arrivals);
+                new KadSearch(number, requester, provider, "content of peer " + provider, key, hosts, world, arrivals);
         search.follow(dht.providers(key, 1));
         return search;
     }
@@ -89,11 +89,11 @@ final class KadSearch {
     }
 
     private void follow(Quest<?> quest) {
-        quest.onNews(this::heard);
+        quest.onNews(this::onEvent);
     }
 
     /** Handles a query event on the requester's event loop. */
-    private void heard(KadNews news) {
+    private void onEvent(KadNews news) {
         long nowNs = world.elapsed().toNanos();
         switch (news) {
             case KadNews.Heard(KadPeer peer, int depth) -> {
@@ -101,7 +101,7 @@ final class KadSearch {
                 // An address from the requester's own table is found immediately, but the lookup continues.
                 arrivals.lasted(path.number, nowNs - path.beganNs);
                 hosts.number(peer.id())
-                        .ifPresent(number -> path.step(nowNs, asker, number, depth + 1, target.commonBits(peer.key())));
+                        .ifPresent(number -> path.step(nowNs, requester, number, depth + 1, target.commonBits(peer.key())));
             }
             case KadNews.Found(KadPeer peer) ->
                 found(nowNs, peer.addresses().stream().anyMatch(addresses::contains));

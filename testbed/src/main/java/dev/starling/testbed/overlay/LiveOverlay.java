@@ -17,10 +17,10 @@ import java.util.function.IntFunction;
 public final class LiveOverlay {
     private static final int WAITING_MAX = 100;
 
-    private record Asked(String line, CompletableFuture<String> answer) {}
+    private record PendingCommand(String line, CompletableFuture<String> answer) {}
 
     private final World world;
-    private final Queue<Asked> asked = new LinkedBlockingQueue<>(WAITING_MAX);
+    private final Queue<PendingCommand> asked = new LinkedBlockingQueue<>(WAITING_MAX);
     private long beganNs = System.nanoTime();
 
     /** Creates a runner for a started world. */
@@ -33,12 +33,12 @@ public final class LiveOverlay {
      * or fails with the reason.
      */
     public CompletableFuture<String> ask(String line) {
-        Asked wish = new Asked(line, new CompletableFuture<>());
-        if (!asked.offer(wish)) {
-            wish.answer.completeExceptionally(
+        PendingCommand command = new PendingCommand(line, new CompletableFuture<>());
+        if (!asked.offer(command)) {
+            command.answer.completeExceptionally(
                     new IllegalArgumentException(WAITING_MAX + " commands are waiting already; try again later"));
         }
-        return wish.answer;
+        return command.answer;
     }
 
     /** Throttles virtual time to real time. The job calls this while it waits. */
@@ -85,17 +85,17 @@ public final class LiveOverlay {
                     refused.accept(line, e);
                 }
             }
-            for (Asked wish = asked.poll(); wish != null; wish = asked.poll()) {
+            for (PendingCommand command = asked.poll(); command != null; command = asked.poll()) {
                 try {
-                    wish.answer.complete(job.obey(OverlayControl.parse(wish.line)));
+                    command.answer.complete(job.obey(OverlayControl.parse(command.line)));
                 } catch (IllegalArgumentException e) {
-                    wish.answer.completeExceptionally(e);
+                    command.answer.completeExceptionally(e);
                 }
             }
             job.round();
         }
-        for (Asked wish = asked.poll(); wish != null; wish = asked.poll()) {
-            wish.answer.completeExceptionally(new IllegalArgumentException("the overlay has ended"));
+        for (PendingCommand command = asked.poll(); command != null; command = asked.poll()) {
+            command.answer.completeExceptionally(new IllegalArgumentException("the overlay has ended"));
         }
     }
 }

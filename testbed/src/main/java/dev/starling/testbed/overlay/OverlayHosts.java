@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** The libp2p hosts of an overlay, with their bootstrap peers, partitions and shutdown. It is used by one thread. */
 final class OverlayHosts {
     /** The number of bootstrap peers of a new host. It discovers the others itself. */
-    private static final int KNOWN = 4;
+    private static final int BOOTSTRAP_PEERS = 4;
 
     private static final Duration HUNG_UP = Duration.ofMillis(1);
     private static final Duration MEETING = Duration.ofSeconds(10);
@@ -65,7 +65,7 @@ final class OverlayHosts {
                             || peer.map(numbers::get)
                                     .map(other -> cuts.passes(number, other))
                                     .orElse(true));
-            for (int i = 0; i < KNOWN && !others.isEmpty(); i++) {
+            for (int i = 0; i < BOOTSTRAP_PEERS && !others.isEmpty(); i++) {
                 Peer known = others.remove(random.nextInt(others.size()));
                 options.bootstrap(known.addresses().getFirst().toString());
             }
@@ -113,12 +113,12 @@ final class OverlayHosts {
     }
 
     /** Returns whether no partition separates two hosts. */
-    boolean mayTalk(int one, int other) {
+    boolean canCommunicate(int one, int other) {
         return cuts.passes(one, other);
     }
 
     /** Dials another host, which may have stopped in the meantime. */
-    void meet(Peer one, Peer other) {
+    void dial(Peer one, Peer other) {
         try {
             one.connect(other.addresses(), MEETING);
         } catch (PeerException gone) {

@@ -32,9 +32,9 @@ public final class OverlayJob implements AutoCloseable {
     private final Progress progress;
     private final Runnable checking;
     private final TrafficCounter traffic = new TrafficCounter();
-    private final Downloads downloads = new Downloads(FileStock::compare);
-    private OverlayNet net;
-    private final SplittableRandom fate;
+    private final Downloads downloads = new Downloads(SyntheticFiles::compare);
+    private RunningOverlay net;
+    private final SplittableRandom faultRandom;
     private final List<OverlayRound> rounds = new ArrayList<>();
     private final List<Killing> killings = new ArrayList<>();
     private final List<String> events = new ArrayList<>();
@@ -54,22 +54,22 @@ public final class OverlayJob implements AutoCloseable {
         this.settings = settings;
         this.progress = progress;
         this.checking = checking;
-        fate = new SplittableRandom(~settings.seed());
+        faultRandom = new SplittableRandom(~settings.seed());
         net = net(world, settings, traffic, downloads);
     }
 
-    private static OverlayNet net(World world, OverlaySettings settings, TrafficCounter traffic, Downloads downloads) {
+    private static RunningOverlay net(World world, OverlaySettings settings, TrafficCounter traffic, Downloads downloads) {
         return switch (settings.kind()) {
-            case GOSSIP, PLUMTREE -> new SpreadNet(world, settings, traffic);
-            case GOSSIPSUB -> new TopicNet(world, settings, traffic);
-            case KADEMLIA -> new KademliaNet(world, settings, traffic);
-            case GNUTELLA -> new GnutellaNet(world, settings, traffic, downloads);
-            case NAPSTER -> new NapsterNet(world, settings, traffic, downloads);
+            case GOSSIP, PLUMTREE -> new SpreadOverlay(world, settings, traffic);
+            case GOSSIPSUB -> new GossipsubOverlay(world, settings, traffic);
+            case KADEMLIA -> new KademliaOverlay(world, settings, traffic);
+            case GNUTELLA -> new GnutellaOverlay(world, settings, traffic, downloads);
+            case NAPSTER -> new NapsterOverlay(world, settings, traffic, downloads);
         };
     }
 
     /** Restarts the same number of peers with another overlay. */
-    private String become(OverlayKind kind) {
+    private String switchTo(OverlayKind kind) {
         int peers = Math.max(OverlaySettings.PEERS_MIN, net.alive().size());
         net.close();
         settings = settings.of(kind, peers);
@@ -141,7 +141,7 @@ public final class OverlayJob implements AutoCloseable {
         net.begin();
         await(atMost, done);
         net.count();
-        OverlayNet.Reach reach = net.reach();
+        RunningOverlay.Reach reach = net.reach();
         TrafficCounter.Count sent = traffic.count().minus(before);
         int alive = net.alive().size();
         OverlayRound round = new OverlayRound(
@@ -238,7 +238,7 @@ public final class OverlayJob implements AutoCloseable {
                 yield happened("the partition is over");
             }
             case OverlayControl.Hostile(int count) -> happened(net.hostile(count));
-            case OverlayControl.Become(OverlayKind kind) -> become(kind);
+            case OverlayControl.Become(OverlayKind kind) -> switchTo(kind);
         };
     }
 
@@ -252,7 +252,7 @@ public final class OverlayJob implements AutoCloseable {
         int count = Math.max(1, (int) Math.round(share * all.size()));
         List<Integer> chosen = new ArrayList<>();
         while (chosen.size() < count && !all.isEmpty()) {
-            chosen.add(all.remove(/* index */ fate.nextInt(all.size())));
+            chosen.add(all.remove(/* index */ faultRandom.nextInt(all.size())));
         }
         return chosen;
     }
@@ -312,7 +312,7 @@ public final class OverlayJob implements AutoCloseable {
 
     /** Returns the current picture. */
     OverlayPicture picture() {
-        OverlayNet.Scene scene = net.scene();
+        RunningOverlay.Scene scene = net.scene();
         return new OverlayPicture(
                 world.name(),
                 settings.kind(),

@@ -8,15 +8,15 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** Tests whether a graph is connected. */
-final class Connected {
-    private Connected() {}
+final class GraphConnectivity {
+    private GraphConnectivity() {}
 
     /**
      * Returns whether the graph is connected, treating every link as bidirectional.
      *
      * @param links the neighbours of each node; links to unlisted nodes are ignored
      */
-    static <K extends Comparable<? super K>> boolean isWhole(Map<K, ? extends Set<K>> links) {
+    static <K extends Comparable<? super K>> boolean isConnected(Map<K, ? extends Set<K>> links) {
         Map<K, Set<K>> both = new TreeMap<>();
         links.keySet().forEach(one -> both.put(one, new LinkedHashSet<>()));
         links.forEach((one, others) -> others.forEach(other -> {

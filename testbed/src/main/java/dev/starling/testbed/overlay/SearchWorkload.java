@@ -13,11 +13,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntPredicate;
 
 /** The searches of a round and their results. One thread starts them, and any thread may record hits. */
-final class Searches {
+final class SearchWorkload {
     /** The maximum number of peers that search in each round. */
-    static final int A_ROUND = 10;
+    static final int PER_ROUND = 10;
     /** The number of first hits that are downloaded in each round. */
-    private static final int FETCHED_A_ROUND = 2;
+    private static final int DOWNLOADS_PER_ROUND = 2;
 
     /** One search. */
     static final class Search {
@@ -35,7 +35,7 @@ final class Searches {
         }
     }
 
-    private final FileStock stock;
+    private final SyntheticFiles stock;
     private final SplittableRandom random;
     /** The files that each peer shares, including peers that have left. */
     private final Map<Integer, List<Integer>> shares = new ConcurrentHashMap<>();
@@ -43,10 +43,10 @@ final class Searches {
     private final Set<Integer> newcomers = ConcurrentHashMap.newKeySet();
 
     private volatile Map<Integer, Search> byAsker = Map.of();
-    private volatile Arrivals arrivals = new Arrivals();
+    private volatile DeliveryStats arrivals = new DeliveryStats();
     private int fetched;
 
-    Searches(FileStock stock, SplittableRandom random) {
+    SearchWorkload(SyntheticFiles stock, SplittableRandom random) {
         this.stock = stock;
         this.random = random;
     }
@@ -62,15 +62,15 @@ final class Searches {
     /**
      * Selects random peers, and for each a file that it does not have.
      *
-     * @param isIn whether a peer is connected; an unconnected new peer is skipped for one round
+     * @param isConnected whether a peer is connected; an unconnected new peer is skipped for one round
      */
-    synchronized List<Search> begin(Iterable<Integer> alive, IntPredicate isIn, long nowNs) {
+    synchronized List<Search> begin(Iterable<Integer> alive, IntPredicate isConnected, long nowNs) {
         List<Integer> askers = new ArrayList<>();
         alive.forEach(askers::add);
-        askers.removeIf(peer -> newcomers.contains(peer) && !isIn.test(peer));
+        askers.removeIf(peer -> newcomers.contains(peer) && !isConnected.test(peer));
         newcomers.clear();
         Map<Integer, Search> drawn = new LinkedHashMap<>();
-        while (drawn.size() < A_ROUND && !askers.isEmpty()) {
+        while (drawn.size() < PER_ROUND && !askers.isEmpty()) {
             int asker = askers.remove(/* index */ random.nextInt(askers.size()));
             int file = random.nextInt(stock.files());
             while (has(asker, file)) {
@@ -78,21 +78,21 @@ final class Searches {
             }
             drawn.put(asker, new Search(drawn.size(), asker, file, nowNs));
         }
-        arrivals = new Arrivals();
+        arrivals = new DeliveryStats();
         fetched = 0;
         byAsker = Map.copyOf(drawn);
         return List.copyOf(drawn.values());
     }
 
     /** Creates the recorder for the responses to a search. */
-    Path path(Search search) {
-        return new Path(search.number + 1, search.asker, stock.query(search.file), Double.NaN, search.beganNs);
+    HopRecorder path(Search search) {
+        return new HopRecorder(search.number + 1, search.asker, stock.query(search.file), Double.NaN, search.beganNs);
     }
 
     /** Returns the recorded searches for the web UI, ordered by number. */
-    static List<OverlayPicture.Walk> walks(Collection<Path> paths) {
+    static List<OverlayPicture.Walk> walks(Collection<HopRecorder> paths) {
         return paths.stream()
-                .map(Path::walk)
+                .map(HopRecorder::walk)
                 .sorted(Comparator.comparingInt(OverlayPicture.Walk::number))
                 .toList();
     }
@@ -115,7 +115,7 @@ final class Searches {
         arrivals.note(search.number, nowNs - search.beganNs, hops);
         boolean first = !search.found;
         search.found = true;
-        return first && fetched++ < FETCHED_A_ROUND;
+        return first && fetched++ < DOWNLOADS_PER_ROUND;
     }
 
     /**
@@ -123,7 +123,7 @@ final class Searches {
      *
      * @param alive the running peers, whose files can be found
      */
-    OverlayNet.Reach reach(Iterable<Integer> alive) {
+    RunningOverlay.Reach reach(Iterable<Integer> alive) {
         int wanted = 0;
         int possible = 0;
         int reached = 0;

@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /** An overlay of Gnutella servents. In each round, some of them search and download some of the hits. */
-final class GnutellaNet implements OverlayNet {
+final class GnutellaOverlay implements RunningOverlay {
     private static final int BOOTSTRAP = 10;
 
     private final World world;
@@ -31,23 +31,23 @@ final class GnutellaNet implements OverlayNet {
     private final TrafficCounter traffic;
     private final Downloads downloads;
     private final SplittableRandom random;
-    private final FileStock stock;
-    private final Searches searches;
+    private final SyntheticFiles stock;
+    private final SearchWorkload searches;
     private final ConcurrentSkipListMap<Integer, Servent> servents = new ConcurrentSkipListMap<>();
-    private final Map<Guid, Searches.Search> byGuid = new ConcurrentHashMap<>();
+    private final Map<Guid, SearchWorkload.Search> byGuid = new ConcurrentHashMap<>();
     private final Map<Guid, Downloads.Download> fetching = new ConcurrentHashMap<>();
-    private final Map<Guid, Path> paths = new ConcurrentHashMap<>();
+    private final Map<Guid, HopRecorder> paths = new ConcurrentHashMap<>();
     private final Map<Endpoint, Integer> numbers = new ConcurrentHashMap<>();
     private int nextNumber;
 
-    GnutellaNet(World world, OverlaySettings settings, TrafficCounter traffic, Downloads downloads) {
+    GnutellaOverlay(World world, OverlaySettings settings, TrafficCounter traffic, Downloads downloads) {
         this.world = world;
         this.settings = settings;
         this.traffic = traffic;
         this.downloads = downloads;
         random = new SplittableRandom(settings.seed());
-        stock = new FileStock(settings.peers());
-        searches = new Searches(stock, random.split());
+        stock = new SyntheticFiles(settings.peers());
+        searches = new SearchWorkload(stock, random.split());
     }
 
     @Override
@@ -89,7 +89,7 @@ final class GnutellaNet implements OverlayNet {
     }
 
     private void hit(Servent servent, QueryHit hit) {
-        Searches.Search search = byGuid.get(hit.guid());
+        SearchWorkload.Search search = byGuid.get(hit.guid());
         for (Result result : hit.results()) {
             Downloads.Download known = fetching.get(hit.guid());
             if (search != null && result.index() == search.file) {
@@ -109,7 +109,7 @@ final class GnutellaNet implements OverlayNet {
     }
 
     private void answered(int asker, QueryHit hit) {
-        Path path = paths.get(hit.guid());
+        HopRecorder path = paths.get(hit.guid());
         Integer owner = numbers.get(hit.address());
         if (path != null && owner != null) {
             path.step(world.elapsed().toNanos(), asker, owner, hit.hops() + 1, 0);
@@ -126,7 +126,7 @@ final class GnutellaNet implements OverlayNet {
             }
             links.put(servent.address(), servent.dialed());
         }
-        return Connected.isWhole(links);
+        return GraphConnectivity.isConnected(links);
     }
 
     @Override
@@ -153,7 +153,7 @@ final class GnutellaNet implements OverlayNet {
         byGuid.clear();
         fetching.clear();
         paths.clear();
-        for (Searches.Search search : searches.begin(
+        for (SearchWorkload.Search search : searches.begin(
                 servents.keySet(), this::isLinked, world.elapsed().toNanos())) {
             Servent asker = servents.get(search.asker);
             if (asker != null) {
@@ -185,7 +185,7 @@ final class GnutellaNet implements OverlayNet {
                 links.add(new Topology.Edge(Math.min(number, other), Math.max(number, other)));
             }
         }));
-        return new Scene(nodes(), List.copyOf(links), Searches.walks(paths.values()), "");
+        return new Scene(nodes(), List.copyOf(links), SearchWorkload.walks(paths.values()), "");
     }
 
     @Override

@@ -21,8 +21,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** An overlay that runs gossip or Plumtree. In each round, the peer with the lowest number publishes. */
-final class SpreadNet implements OverlayNet {
-    private record Round(int source, Arrivals arrivals, Path path) {}
+final class SpreadOverlay implements RunningOverlay {
+    private record Round(int source, DeliveryStats arrivals, HopRecorder path) {}
 
     private static final int CONTACTS = 4;
 
@@ -35,9 +35,9 @@ final class SpreadNet implements OverlayNet {
     private final Map<PeerId, Integer> numbers = new ConcurrentHashMap<>();
     private int nextNumber;
     private long nextId = 1;
-    private Round last = new Round(-1, new Arrivals(), new Path(0, -1, "", Double.NaN, 0));
+    private Round last = new Round(-1, new DeliveryStats(), new HopRecorder(0, -1, "", Double.NaN, 0));
 
-    SpreadNet(World world, OverlaySettings settings, TrafficCounter traffic) {
+    SpreadOverlay(World world, OverlaySettings settings, TrafficCounter traffic) {
         this.world = world;
         SpreadPeer.Protocol way = settings.kind() == OverlayKind.PLUMTREE ? SpreadPeer.Protocol.PLUMTREE : SpreadPeer.Protocol.GOSSIP;
         own = new SpreadPeer.Settings(way, settings.peers(), settings.listenHost());
@@ -82,7 +82,7 @@ final class SpreadNet implements OverlayNet {
         for (SpreadPeer peer : peers.values()) {
             links.put(peer.peer.peerId(), peer.neighbours());
         }
-        return Connected.isWhole(links);
+        return GraphConnectivity.isConnected(links);
     }
 
     @Override
@@ -118,8 +118,8 @@ final class SpreadNet implements OverlayNet {
         String text = "message " + id + " of " + source.peer.label();
         last = new Round(
                 source.number,
-                new Arrivals(),
-                new Path(1, source.number, text, Double.NaN, world.elapsed().toNanos()));
+                new DeliveryStats(),
+                new HopRecorder(1, source.number, text, Double.NaN, world.elapsed().toNanos()));
         rounds.put(id, last);
         source.publish(new Item(id, Bytes.utf8(text)));
     }

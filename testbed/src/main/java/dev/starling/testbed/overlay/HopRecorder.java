@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Records the hops of a search or a message. It is thread-safe. */
-final class Path {
+final class HopRecorder {
     /** A broadcast has one step per peer. */
     private static final int STEPS_MAX = 2000;
 
@@ -18,7 +18,7 @@ final class Path {
     private final List<Step> steps = new ArrayList<>();
     private String outcome = "";
 
-    Path(int number, int from, String what, double target, long beganNs) {
+    HopRecorder(int number, int from, String what, double target, long beganNs) {
         this.number = number;
         this.from = from;
         this.what = what;

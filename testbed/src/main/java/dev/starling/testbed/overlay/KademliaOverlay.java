@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * An overlay of Kademlia hosts. In each round, some of them look up peers by ID or the providers of content from the
  * previous round, and each of them provides new content.
  */
-final class KademliaNet implements OverlayNet {
+final class KademliaOverlay implements RunningOverlay {
     /**
      * Uses buckets of 8 instead of 20. With 20, every node of a network this small would know all others, and no lookup
      * would need a second hop.
@@ -54,10 +54,10 @@ final class KademliaNet implements OverlayNet {
     private final Map<Bytes, Content> provided = new ConcurrentHashMap<>();
 
     private List<KadSearch> searches = List.of();
-    private Arrivals arrivals = new Arrivals();
+    private DeliveryStats arrivals = new DeliveryStats();
     private @Nullable Content hidden;
 
-    KademliaNet(World world, OverlaySettings settings, TrafficCounter traffic) {
+    KademliaOverlay(World world, OverlaySettings settings, TrafficCounter traffic) {
         this.world = world;
         this.traffic = traffic;
         random = new SplittableRandom(settings.seed());
@@ -106,9 +106,9 @@ final class KademliaNet implements OverlayNet {
         List<Content> known = new ArrayList<>(new TreeMap<>(provided).values());
         known.removeIf(content -> !members.containsKey(content.provider));
         provided.clear();
-        arrivals = new Arrivals();
+        arrivals = new DeliveryStats();
         List<KadSearch> drawn = new ArrayList<>();
-        int count = Math.min(Searches.A_ROUND, askers.size());
+        int count = Math.min(SearchWorkload.PER_ROUND, askers.size());
         for (int i = 0; i < count; i++) {
             int asker = askers.remove(/* index */ random.nextInt(askers.size()));
             Content content = hidden != null ? hidden : known.isEmpty() ? null : known.removeFirst();
@@ -161,8 +161,8 @@ final class KademliaNet implements OverlayNet {
         int possible = 0;
         int reached = 0;
         for (KadSearch search : searches) {
-            boolean asks = members.containsKey(search.asker);
-            boolean there = asks && members.containsKey(search.wanted) && hosts.mayTalk(search.asker, search.wanted);
+            boolean asks = members.containsKey(search.requester);
+            boolean there = asks && members.containsKey(search.wanted) && hosts.canCommunicate(search.requester, search.wanted);
             wanted += asks ? 1 : 0;
             possible += there ? 1 : 0;
             reached += there && search.found() ? 1 : 0;
@@ -205,7 +205,7 @@ final class KademliaNet implements OverlayNet {
                         .findFirst()
                         .orElseGet(() -> new Content(
                                 key(random), members.keySet().iterator().next()));
-        Hiding hiding = new Hiding(content.key);
+        EclipseAttackers hiding = new EclipseAttackers(content.key);
         KadKey place = KadKey.of(content.key);
         for (int i = 0; i < count; i++) {
             Peer peer = hosts.peer(hosts.openHostile(hiding.identity(world, members.size())));
@@ -216,7 +216,7 @@ final class KademliaNet implements OverlayNet {
                             KadKey.of(one.peerId().bytes()),
                             KadKey.of(other.peerId().bytes())))
                     .limit(count)
-                    .forEach(neighbour -> world.spawn("meeting", () -> hosts.meet(peer, neighbour)));
+                    .forEach(neighbour -> world.spawn("meeting", () -> hosts.dial(peer, neighbour)));
         }
         hidden = content;
         return count + " members around what peer " + content.provider + " provides, which all look for now";

@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * The synthetic files of a job. A file's index in query hits is its number here, and its content is derived from that
  * number, so that a download can be verified.
  */
-final class FileStock {
+final class SyntheticFiles {
     /** A transfer takes two seconds, which is long enough to be in progress when a peer is killed. */
     private static final int FILE_BYTES = 128 << 10;
     /** The rate limit of each upload. */
@@ -28,7 +28,7 @@ final class FileStock {
     private final int files;
 
     /** Creates one file per peer, with a minimum for small networks. */
-    FileStock(int peers) {
+    SyntheticFiles(int peers) {
         // There are more files than one peer shares, so every peer has something to search for.
         files = Math.max(2 * FILES_A_PEER, peers);
     }
@@ -87,7 +87,7 @@ final class FileStock {
 
             @Override
             public byte[] content(long file, long from, int length) {
-                return FileStock.content(file, from, length);
+                return SyntheticFiles.content(file, from, length);
             }
 
             @Override

@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * Records the latency and hop count of the first delivery to each peer, or the first hit of each search. It is
  * thread-safe.
  */
-final class Arrivals {
+final class DeliveryStats {
     private record Arrival(long tookNs, int hops) {}
 
     private final Map<Integer, Arrival> first = new ConcurrentSkipListMap<>();
@@ -31,11 +31,11 @@ final class Arrivals {
     }
 
     /** Returns the statistics of the round. */
-    OverlayNet.Reach reach(int wanted, int possible, int reached) {
+    RunningOverlay.Reach reach(int wanted, int possible, int reached) {
         long[] times = times();
         int hops = first.values().stream().mapToInt(Arrival::hops).max().orElse(0);
         double half = times.length == 0 ? Double.NaN : times[(times.length - 1) / 2] / 1e6;
         double last = times.length == 0 ? Double.NaN : times[times.length - 1] / 1e6;
-        return new OverlayNet.Reach(wanted, possible, reached, hops, half, last);
+        return new RunningOverlay.Reach(wanted, possible, reached, hops, half, last);
     }
 }

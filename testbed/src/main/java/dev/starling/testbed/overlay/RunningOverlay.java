@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.SortedSet;
 
 /** The peers of one overlay and the results of their current round. It is used by one thread. */
-interface OverlayNet extends AutoCloseable {
+interface RunningOverlay extends AutoCloseable {
     /** Starts a peer, which joins by itself; returns its number, counted from 0. */
     int add();
 

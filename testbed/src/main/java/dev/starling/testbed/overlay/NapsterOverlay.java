@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * An overlay of a Napster server and its clients. In each round, some clients search and download some of the results.
  */
-final class NapsterNet implements OverlayNet {
+final class NapsterOverlay implements RunningOverlay {
     /** The server's number in the visualization. Clients are numbered from 0. */
     private static final int SERVER = -1;
 
@@ -30,22 +30,22 @@ final class NapsterNet implements OverlayNet {
     private final TrafficCounter traffic;
     private final Downloads downloads;
     private final SplittableRandom random;
-    private final FileStock stock;
-    private final Searches searches;
+    private final SyntheticFiles stock;
+    private final SearchWorkload searches;
     private final NapsterServerRunner server;
     private final TreeMap<Integer, NapsterPeer> clients = new TreeMap<>();
-    private final Map<Integer, Path> paths = new ConcurrentHashMap<>();
+    private final Map<Integer, HopRecorder> paths = new ConcurrentHashMap<>();
     private boolean serverUp = true;
     private int nextNumber;
 
-    NapsterNet(World world, OverlaySettings settings, TrafficCounter traffic, Downloads downloads) {
+    NapsterOverlay(World world, OverlaySettings settings, TrafficCounter traffic, Downloads downloads) {
         this.world = world;
         this.settings = settings;
         this.traffic = traffic;
         this.downloads = downloads;
         random = new SplittableRandom(settings.seed());
-        stock = new FileStock(settings.peers());
-        searches = new Searches(stock, random.split());
+        stock = new SyntheticFiles(settings.peers());
+        searches = new SearchWorkload(stock, random.split());
         server = new NapsterServerRunner(world, settings.listenHost(), random.split(), traffic);
     }
 
@@ -65,12 +65,12 @@ final class NapsterNet implements OverlayNet {
                 new NapsterPeer.Listener() {
                     @Override
                     public void found(NapsterPeer peer, NapsterEvent.Found found) {
-                        NapsterNet.this.found(peer, found);
+                        NapsterOverlay.this.found(peer, found);
                     }
 
                     @Override
                     public void accepted(NapsterPeer peer, NapsterMessage.DownloadAccepted where) {
-                        NapsterNet.this.accepted(peer, where);
+                        NapsterOverlay.this.accepted(peer, where);
                     }
                 });
         clients.put(number, client);
@@ -79,7 +79,7 @@ final class NapsterNet implements OverlayNet {
     }
 
     private void found(NapsterPeer peer, NapsterEvent.Found found) {
-        Searches.Search search = searches.of(peer.number).orElse(null);
+        SearchWorkload.Search search = searches.of(peer.number).orElse(null);
         if (search == null || !found.words().equals(stock.query(search.file))) {
             return;
         }
@@ -95,7 +95,7 @@ final class NapsterNet implements OverlayNet {
     }
 
     private void answered(int asker, String nick) {
-        Path path = paths.get(asker);
+        HopRecorder path = paths.get(asker);
         if (path != null) {
             long nowNs = world.elapsed().toNanos();
             path.step(nowNs, asker, SERVER, 1, 0);
@@ -158,7 +158,7 @@ final class NapsterNet implements OverlayNet {
     @Override
     public void begin() {
         paths.clear();
-        for (Searches.Search search : searches.begin(
+        for (SearchWorkload.Search search : searches.begin(
                 clients.keySet(), this::isLoggedIn, world.elapsed().toNanos())) {
             NapsterPeer asker = clients.get(search.asker);
             if (asker != null) {
@@ -194,7 +194,7 @@ final class NapsterNet implements OverlayNet {
                 }
             });
         }
-        return new Scene(nodes, links, Searches.walks(paths.values()), "");
+        return new Scene(nodes, links, SearchWorkload.walks(paths.values()), "");
     }
 
     @Override

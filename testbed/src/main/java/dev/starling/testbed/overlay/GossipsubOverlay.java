@@ -24,13 +24,13 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** An overlay of hosts in a gossipsub topic. In each round, the host with the lowest number publishes. */
-final class TopicNet implements OverlayNet {
+final class GossipsubOverlay implements RunningOverlay {
     private static final String TOPIC = "testbed";
 
     private record Member(Peer peer, Gossip gossip, Topic topic) {}
 
-    private record Round(int source, Arrivals arrivals, Path path, Map<Integer, Integer> cameBy) {
-        Round(int source, Arrivals arrivals, Path path) {
+    private record Round(int source, DeliveryStats arrivals, HopRecorder path, Map<Integer, Integer> cameBy) {
+        Round(int source, DeliveryStats arrivals, HopRecorder path) {
             this(source, arrivals, path, new ConcurrentHashMap<>());
         }
 
@@ -53,9 +53,9 @@ final class TopicNet implements OverlayNet {
     private final Map<Integer, TrafficCounter.Count> counted = new TreeMap<>();
 
     private int nextRound;
-    private Round last = new Round(-1, new Arrivals(), new Path(0, -1, "", Double.NaN, 0));
+    private Round last = new Round(-1, new DeliveryStats(), new HopRecorder(0, -1, "", Double.NaN, 0));
 
-    TopicNet(World world, OverlaySettings settings, TrafficCounter traffic) {
+    GossipsubOverlay(World world, OverlaySettings settings, TrafficCounter traffic) {
         this.world = world;
         this.traffic = traffic;
         hosts = new OverlayHosts(world, settings, new SplittableRandom(settings.seed()));
@@ -89,7 +89,7 @@ final class TopicNet implements OverlayNet {
     public boolean settled() {
         Map<PeerId, Set<PeerId>> links = new LinkedHashMap<>();
         members.values().forEach(member -> links.put(member.peer.peerId(), new TreeSet<>(member.topic.peers())));
-        return Connected.isWhole(links);
+        return GraphConnectivity.isConnected(links);
     }
 
     @Override
@@ -142,8 +142,8 @@ final class TopicNet implements OverlayNet {
         String text = "message " + nextRound++ + " of peer " + source;
         last = new Round(
                 source,
-                new Arrivals(),
-                new Path(1, source, text, Double.NaN, world.elapsed().toNanos()));
+                new DeliveryStats(),
+                new HopRecorder(1, source, text, Double.NaN, world.elapsed().toNanos()));
         rounds.put(text, last);
         members.firstEntry().getValue().topic.publish(text);
     }
@@ -153,7 +153,7 @@ final class TopicNet implements OverlayNet {
         List<Integer> others = new ArrayList<>(members.keySet());
         others.removeIf(number -> number == last.source);
         int possible = (int) others.stream()
-                .filter(number -> hosts.mayTalk(last.source, number))
+                .filter(number -> hosts.canCommunicate(last.source, number))
                 .count();
         int reached = (int) others.stream().filter(last.arrivals::has).count();
         Reach timed = last.arrivals.reach(others.size(), possible, reached);

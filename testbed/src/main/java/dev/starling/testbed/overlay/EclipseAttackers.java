@@ -22,14 +22,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * Simulates an eclipse attack on one Kademlia key. The attackers' IDs are generated to be closest to the key; they
  * accept every request, store nothing and return only each other.
  */
-final class Hiding {
+final class EclipseAttackers {
     /** The factor by which the attackers are closer to the key than the closest honest node is expected to be. */
     private static final int CLOSER = 4;
 
     private final KadKey hidden;
-    private final List<KadPeer> gang = new CopyOnWriteArrayList<>();
+    private final List<KadPeer> colluders = new CopyOnWriteArrayList<>();
 
-    Hiding(Bytes key) {
+    EclipseAttackers(Bytes key) {
         hidden = KadKey.of(key);
     }
 
@@ -45,7 +45,7 @@ final class Hiding {
 
     /** Makes this peer one of the attackers. */
     void join(Peer peer) {
-        gang.add(new KadPeer(
+        colluders.add(new KadPeer(
                 peer.peerId(),
                 peer.addresses().stream()
                         .map(Multiaddr::withoutPeerId)
@@ -62,7 +62,7 @@ final class Hiding {
                 KadMessage question = KadCodec.decode(next);
                 if (question.type() != KadMessage.Type.ADD_PROVIDER) {
                     ByteBuffer answer = KadStream.framed(
-                            new KadMessage(question.type(), question.key(), Optional.empty(), gang, List.of()));
+                            new KadMessage(question.type(), question.key(), Optional.empty(), colluders, List.of()));
                     byte[] bytes = new byte[answer.remaining()];
                     answer.get(bytes);
                     stream.write(bytes);
