@@ -98,11 +98,11 @@ public record OverlayScenario(
      */
     public static OverlayScenario parse(String text) {
         JsonNode root = ScenarioFile.root(text);
-        ScenarioFile.known(root, KEYS, "");
+        ScenarioFile.rejectUnknownKeys(root, KEYS, "");
         OverlayKind overlay = OverlayKind.parse(ScenarioFile.text(root, "overlay", null));
         List<Event> events = new ArrayList<>();
         for (JsonNode node : ScenarioFile.list(root, "event", "- {round: 3, do: kill 30%}")) {
-            ScenarioFile.known(node, Set.of("round", "do", "say", "see", "press"), "event.");
+            ScenarioFile.rejectUnknownKeys(node, Set.of("round", "do", "say", "see", "press"), "event.");
             String line = ScenarioFile.text(node, "do", null);
             events.add(new Event(
                     (int) number(node, "round", 0, ROUNDS_MAX),
@@ -120,7 +120,7 @@ public record OverlayScenario(
                 ScenarioFile.text(root, "name", null),
                 ScenarioFile.text(root, "about", ""),
                 ScenarioFile.world(root),
-                ScenarioFile.yes(root, "lesson", false),
+                ScenarioFile.flag(root, "lesson", false),
                 overlay,
                 (int) number(root, "peers", 20, OverlaySettings.PEERS_MAX),
                 ScenarioFile.integer(root, "seed", 1),

@@ -26,7 +26,7 @@ public final class Replay {
      */
     public record Result(boolean exact, String traceHash, Duration lasted, MainJob.Summary summary) {}
 
-    private record Asked(String line, CompletableFuture<ControlAnswer> answer) {}
+    private record StartedCommand(String line, CompletableFuture<ControlAnswer> answer) {}
 
     private Replay() {}
 
@@ -35,7 +35,7 @@ public final class Replay {
      * closes.
      *
      * @param alive is called many times per second; an exception from it ends the run
-     * @param told receives each command and its result
+     * @param listener receives each command and its result
      */
     public static Result run(
             Recording recording,
@@ -43,8 +43,8 @@ public final class Replay {
             ObservationLog log,
             Progress progress,
             Runnable alive,
-            BiConsumer<String, ControlAnswer> told) {
-        return run(recording, 1, world, log, progress, alive, told);
+            BiConsumer<String, ControlAnswer> listener) {
+        return run(recording, 1, world, log, progress, alive, listener);
     }
 
     /** Replays a run that sampled its traces; see {@link Recording#traceRate}. */
@@ -55,23 +55,23 @@ public final class Replay {
             ObservationLog log,
             Progress progress,
             Runnable alive,
-            BiConsumer<String, ControlAnswer> told) {
+            BiConsumer<String, ControlAnswer> listener) {
         try (JobTraces traces = JobTraces.of(world, recording.seed(), traceRate, List.of());
                 MainJob job = MainJob.of(world, recording.settings(), progress, traces, log)) {
             job.start();
             LiveTestbed testbed =
                     new LiveTestbed(world, job, log, Double.POSITIVE_INFINITY, (at, control) -> {}).checking(alive);
-            List<Asked> asked = new ArrayList<>();
+            List<StartedCommand> asked = new ArrayList<>();
             for (Moment moment : recording.controls()) {
                 // Time commands affect only the recorded times of the others.
                 if (!LiveTestbed.aboutTime(moment.control())) {
                     until(world, testbed, moment.at());
-                    asked.add(new Asked(ControlText.format(moment.control()), testbed.begin(moment.control())));
+                    asked.add(new StartedCommand(ControlText.format(moment.control()), testbed.begin(moment.control())));
                 }
             }
             until(world, testbed, recording.lasted());
-            for (Asked each : asked) {
-                told.accept(each.line, each.answer.getNow(LiveTestbed.UNANSWERED));
+            for (StartedCommand each : asked) {
+                listener.accept(each.line, each.answer.getNow(LiveTestbed.UNANSWERED));
             }
             String hash = world instanceof SimulatedWorld simulated ? simulated.traceHash() : "";
             boolean exact = !hash.isEmpty() && hash.equals(recording.traceHash());

@@ -62,7 +62,7 @@ public final class ScenarioFile {
      */
     public static Scenario parse(String text) {
         JsonNode root = root(text);
-        known(root, KEYS, "");
+        rejectUnknownKeys(root, KEYS, "");
         List<Scenario.Event> events = events(root);
         Duration last = events.isEmpty() ? Duration.ZERO : events.getLast().at();
         return new Scenario(
@@ -74,12 +74,12 @@ public final class ScenarioFile {
                 Topology.parse(text(root, "topology", "full")),
                 integer(root, "seed", 1),
                 duration(root, "", "patience", "5s"),
-                yes(root, "whole", true),
+                flag(root, "whole", true),
                 links(root.path("links")),
                 events,
                 root.has("lasts") ? duration(root, "", "lasts", null) : last.plusSeconds(2),
                 checks(root.path("checks")),
-                yes(root, "lesson", false));
+                flag(root, "lesson", false));
     }
 
     /** Parses a file into a tree, before its kind of scenario is known. */
@@ -103,20 +103,20 @@ public final class ScenarioFile {
     }
 
     /** Rephrases common parser errors for the file's author, and passes the others through. */
-    private static String problem(String told) {
-        if (told.startsWith("Duplicate")) {
-            return "duplicate key: " + told.substring(told.indexOf('"') + 1, told.lastIndexOf('"'));
+    private static String problem(String parserMessage) {
+        if (parserMessage.startsWith("Duplicate")) {
+            return "duplicate key: " + parserMessage.substring(parserMessage.indexOf('"') + 1, parserMessage.lastIndexOf('"'));
         }
-        return told.startsWith("Trailing token")
+        return parserMessage.startsWith("Trailing token")
                 ? "a file holds one scenario, but a second one starts after \"---\""
-                : "not YAML: " + told;
+                : "not YAML: " + parserMessage;
     }
 
     private static String line(JacksonException e) {
         return e.getLocation() == null ? "" : " in line " + e.getLocation().getLineNr();
     }
 
-    static void known(JsonNode node, Set<String> keys, String where) {
+    static void rejectUnknownKeys(JsonNode node, Set<String> keys, String where) {
         for (String key : node.propertyNames()) {
             if (!keys.contains(key)) {
                 throw new IllegalArgumentException(
@@ -160,7 +160,7 @@ public final class ScenarioFile {
         };
     }
 
-    static boolean yes(JsonNode root, String key, boolean otherwise) {
+    static boolean flag(JsonNode root, String key, boolean otherwise) {
         JsonNode node = root.path(key);
         if (!node.isMissingNode() && !node.isBoolean()) {
             throw new IllegalArgumentException("the key \"" + key + "\" wants true or false, not " + node);
@@ -178,7 +178,7 @@ public final class ScenarioFile {
 
     private static Scenario.Links links(JsonNode node) {
         object(node, "links", "loss: 0.05");
-        known(node, LINK_KEYS, "links.");
+        rejectUnknownKeys(node, LINK_KEYS, "links.");
         Scenario.Links normal = Scenario.Links.DEFAULT;
         JsonNode latency = node.path("latency");
         List<Duration> ends =
@@ -264,7 +264,7 @@ public final class ScenarioFile {
     private static List<Scenario.Event> events(JsonNode root) {
         List<Scenario.Event> events = new ArrayList<>();
         for (JsonNode node : list(root, "event", "- {at: 1s, do: kill 0}")) {
-            known(node, Set.of("at", "do", "expect", "say", "see", "press", "show"), "event.");
+            rejectUnknownKeys(node, Set.of("at", "do", "expect", "say", "see", "press", "show"), "event.");
             events.add(new Scenario.Event(
                     duration(node, "event.", "at", null),
                     ControlText.parse(text(node, "do", null)),

@@ -24,7 +24,7 @@ public final class ScenarioPlay {
      * The polling interval for the end of a step. It equals that of a run without the web UI, so that both runs are
      * identical at any speed.
      */
-    private static final Duration LOOK = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private final Scenario scenario;
     private final World world;
@@ -34,7 +34,7 @@ public final class ScenarioPlay {
     private final Duration begin;
     private final Map<String, Verdict> unmet = new LinkedHashMap<>();
     private int step;
-    private Duration lookAt = Duration.ZERO;
+    private Duration nextPoll = Duration.ZERO;
     private @Nullable CompletableFuture<ControlAnswer> answer;
     private volatile String caption = "";
     private volatile @Nullable Map<String, Verdict> verdicts;
@@ -59,7 +59,7 @@ public final class ScenarioPlay {
         if (scenario.whole() && !started) {
             play.unmet.put("the start", new Verdict(false, "not all peers were ready and linked"));
         }
-        testbed.directedBy(play::goOn);
+        testbed.directedBy(play::advance);
         return play;
     }
 
@@ -73,7 +73,7 @@ public final class ScenarioPlay {
         return Optional.ofNullable(verdicts);
     }
 
-    private Optional<Duration> goOn() {
+    private Optional<Duration> advance() {
         for (; step < scenario.events().size(); step++) {
             Scenario.Event event = scenario.events().get(step);
             if (answer == null && isAhead(event.at())) {
@@ -81,7 +81,7 @@ public final class ScenarioPlay {
             }
             // Time commands are skipped, because the viewer controls the speed.
             if (!LiveTestbed.aboutTime(event.control()) && !isDone(event)) {
-                return Optional.of(lookAt);
+                return Optional.of(nextPoll);
             }
         }
         if (isAhead(scenario.lasts())) {
@@ -101,15 +101,15 @@ public final class ScenarioPlay {
 
     private boolean isDone(Scenario.Event event) {
         if (answer == null) {
-            say(event.say());
+            showCaption(event.say());
             answer = testbed.begin(event.control());
-            lookAt = world.elapsed();
+            nextPoll = world.elapsed();
         }
-        if (lookAt.compareTo(world.elapsed()) > 0) {
+        if (nextPoll.compareTo(world.elapsed()) > 0) {
             return false;
         }
         if (!answer.isDone()) {
-            lookAt = world.elapsed().plus(LOOK);
+            nextPoll = world.elapsed().plus(POLL_INTERVAL);
             return false;
         }
         String why = Expectations.unmet(answer.join(), event.expect());
@@ -118,12 +118,12 @@ public final class ScenarioPlay {
         }
         answer = null;
         if (!event.see().isEmpty()) {
-            say((event.say() + " " + event.see()).strip());
+            showCaption((event.say() + " " + event.see()).strip());
         }
         return true;
     }
 
-    private void say(String text) {
+    private void showCaption(String text) {
         if (!text.isEmpty()) {
             caption = text;
         }

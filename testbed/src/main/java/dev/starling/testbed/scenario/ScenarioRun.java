@@ -77,7 +77,7 @@ public final class ScenarioRun {
      *
      * @param alive is called many times per second; an exception from it ends the run
      * @param recorder receives each command when it starts
-     * @param told receives each step when it has finished
+     * @param listener receives each step when it has finished
      */
     public static Result run(
             Scenario scenario,
@@ -85,7 +85,7 @@ public final class ScenarioRun {
             Progress progress,
             Runnable alive,
             BiConsumer<Duration, Control> recorder,
-            Consumer<Step> told) {
+            Consumer<Step> listener) {
         ObservationLog log = new ObservationLog(OBSERVATIONS_MAX);
         ScenarioWatch watch = new ScenarioWatch(scenario, log);
         MainJob.Settings settings = scenario.settings(world instanceof SimulatedWorld);
@@ -100,7 +100,7 @@ public final class ScenarioRun {
                 String unmet = Expectations.unmet(answer, event.expect());
                 Step step = new Step(event.at(), ControlText.format(event.control()), answer, unmet.isEmpty(), unmet);
                 steps.add(step);
-                told.accept(step);
+                listener.accept(step);
             }
             until(world, testbed, begin.plus(scenario.lasts()));
             return result(scenario, world, job, started, steps, watch);
