@@ -3,14 +3,14 @@ package dev.starling.cli.bench;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.JsonLine;
 import dev.starling.cli.frame.Progress;
-import dev.starling.testbed.srp.Figure;
+import dev.starling.testbed.srp.Measurement;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Prints one row for each measurement of the Stream Relay Protocol, and counts those that miss their targets. */
-public final class FigureTable implements Consumer<Figure> {
+public final class FigureTable implements Consumer<Measurement> {
     /** The description of the JSON output, for help texts. */
     public static final String JSON =
             "With --json each row is {\"event\":\"figure\",\"name\",\"claim\",\"source\",\"value\",\"unit\",\"aim\",\"runs\",\"holds\"},"
@@ -50,7 +50,7 @@ public final class FigureTable implements Consumer<Figure> {
     }
 
     @Override
-    public void accept(Figure figure) {
+    public void accept(Measurement figure) {
         progress.clear();
         String head = begun ? "" : row("claim", "source", "measured", "aim", "runs", "") + "\n";
         begun = true;
@@ -73,7 +73,7 @@ public final class FigureTable implements Consumer<Figure> {
                 .stripTrailing();
     }
 
-    private static JsonLine json(Figure figure) {
+    private static JsonLine json(Measurement figure) {
         JsonLine line = JsonLine.event("figure")
                 .with("name", figure.name())
                 .with("claim", figure.what())

@@ -8,7 +8,7 @@ import dev.starling.cli.frame.Shell;
 import dev.starling.core.Endpoint;
 import dev.starling.core.IpAddress;
 import dev.starling.identity.CurveProvider;
-import dev.starling.testbed.srp.Bench;
+import dev.starling.testbed.srp.SrpBenchmark;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;
 import java.util.List;
@@ -53,25 +53,25 @@ final class SrpBenchCommand extends CliCommand {
         if (beside != null && (beside < 1 || beside > PORT_MAX)) {
             throw usage("--beside takes a port from 1 to " + PORT_MAX + ", not " + beside);
         }
-        List<Bench.Part> parts;
+        List<SrpBenchmark.Part> parts;
         try {
-            parts = FigureTable.parts(List.of(Bench.Part.values()), only);
+            parts = FigureTable.parts(List.of(SrpBenchmark.Part.values()), only);
         } catch (IllegalArgumentException e) {
             throw usage(String.valueOf(e.getMessage()));
         }
         Progress progress = new Progress(shell(), true);
         FigureTable table = new FigureTable(console, progress);
-        Bench.Meters meters = new Bench.Meters(
+        SrpBenchmark.Meters meters = new SrpBenchmark.Meters(
                 () -> shell().worlds().open(console::note),
                 ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime,
                 SrpBenchCommand::liveHeapBytes);
-        Bench bench = new Bench(meters, progress, table);
+        SrpBenchmark bench = new SrpBenchmark(meters, progress, table);
         if (beside != null) {
             bench.beside(new Endpoint(IpAddress.LOOPBACK, beside));
         }
         parts.forEach(bench::run);
         boolean met = table.end();
-        if (parts.contains(Bench.Part.OPEN)) {
+        if (parts.contains(SrpBenchmark.Part.OPEN)) {
             console.note("elliptic-curve provider: " + CurveProvider.name().orElse("BouncyCastle"));
         }
         return met ? ExitCode.DONE : ExitCode.FAILED;

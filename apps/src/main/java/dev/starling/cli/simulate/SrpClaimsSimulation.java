@@ -5,8 +5,8 @@ import dev.starling.cli.frame.CommandFailed;
 import dev.starling.cli.frame.Console;
 import dev.starling.cli.frame.Progress;
 import dev.starling.cli.frame.Shell;
-import dev.starling.testbed.srp.Claims;
-import dev.starling.testbed.srp.Findings;
+import dev.starling.testbed.srp.SrpClaims;
+import dev.starling.testbed.srp.ClaimsReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,8 +75,8 @@ final class SrpClaimsSimulation extends Simulation {
         if (flock != null) {
             return flock(flock, console, progress, firstSeed);
         }
-        Claims.Plan plan = new Claims.Plan(
-                Set.copyOf(FigureTable.parts(List.of(Claims.Part.values()), only)),
+        SrpClaims.Plan plan = new SrpClaims.Plan(
+                Set.copyOf(FigureTable.parts(List.of(SrpClaims.Part.values()), only)),
                 peers(),
                 sizes.isEmpty() ? List.of(1024) : sizes,
                 flooded,
@@ -87,7 +87,7 @@ final class SrpClaimsSimulation extends Simulation {
             throw new IllegalArgumentException("--report must name a file in a writable folder, not " + report);
         }
         FigureTable table = new FigureTable(console, progress);
-        Findings findings = Claims.run(plan, progress, table);
+        ClaimsReport findings = SrpClaims.run(plan, progress, table);
         try {
             Files.writeString(report, findings.html(plan));
         } catch (IOException e) {
@@ -102,7 +102,7 @@ final class SrpClaimsSimulation extends Simulation {
             throw new IllegalArgumentException("--flock runs alone; leave out --only and --sizes");
         }
         FigureTable table = new FigureTable(console, progress);
-        Claims.flock(count, seed, progress, table);
+        SrpClaims.flock(count, seed, progress, table);
         return table.end();
     }
 }

@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * Spreads one message in a network that needs more than two bootstrap nodes, after the peers have joined and settled.
  */
-final class Flock {
+final class LargeNetworkExperiment {
     /** Each peer registers with two bootstrap nodes, so their tables are half full. */
     private static final int PEERS_A_SEED = 4096;
 
@@ -25,25 +25,25 @@ final class Flock {
      */
     record Result(double inTime, double reached, double medianS) {}
 
-    private Flock() {}
+    private LargeNetworkExperiment() {}
 
     static Result run(int peers, long seed, Progress progress) {
-        Town town = new Town(seed, SrpConfig.DEFAULT, Math.max(Town.SEEDS_KNOWN, Math.ceilDiv(peers, PEERS_A_SEED)));
+        SimulatedSrpNetwork network = new SimulatedSrpNetwork(seed, SrpConfig.DEFAULT, Math.max(SimulatedSrpNetwork.SEEDS_KNOWN, Math.ceilDiv(peers, PEERS_A_SEED)));
         for (int i = 0; i < peers; i++) {
             progress.at("starting peers", i, peers);
-            town.add(i % 2 == 0 ? Town.SUBSCRIBERS : Town.OTHERS);
-            town.simulator.run(Duration.ofSeconds(1).dividedBy(ARRIVALS_A_SECOND));
+            network.add(i % 2 == 0 ? SimulatedSrpNetwork.SUBSCRIBERS : SimulatedSrpNetwork.OTHERS);
+            network.simulator.run(Duration.ofSeconds(1).dividedBy(ARRIVALS_A_SECOND));
         }
         for (int second = 0; second < SETTLING_S; second++) {
             progress.at("settling", second, SETTLING_S);
-            town.run(1);
+            network.run(1);
         }
-        List<Resident> subscribers = town.subscribers();
-        Spread.Sent message = Spread.Sent.by(town, town.any(subscribers));
+        List<SimulatedSrpPeer> subscribers = network.subscribers();
+        SpreadExperiment.Sent message = SpreadExperiment.Sent.by(network, network.pickRandom(subscribers));
         progress.at("spreading a message", 0, 1);
-        town.run(WAIT_S);
+        network.run(WAIT_S);
         List<Double> delays =
-                message.delaysS(subscribers, town.nowNs()).stream().sorted().toList();
+                message.delaysS(subscribers, network.nowNs()).stream().sorted().toList();
         return new Result(within(delays, 2.5), within(delays, WAIT_S), delays.get(delays.size() / 2));
     }
 

@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The experiments in small; {@code starling simulate srp-claims} runs them at their sizes. */
-class ClaimsTest {
+class SrpClaimsTest {
     @Test
     @Tag("slow")
     void spread_and_idle_cost_meet_their_aims_and_the_report_needs_nothing_else() {
-        List<Figure> told = new ArrayList<>();
-        Claims.Plan plan = new Claims.Plan(Set.of(Claims.Part.SPREAD), 128, List.of(), 48, 1, 1);
-        Findings findings = Claims.run(plan, Progress.NONE, told::add);
-        assertThat(findings.figures()).isEqualTo(told).hasSize(5).allMatch(Figure::holds);
+        List<Measurement> told = new ArrayList<>();
+        SrpClaims.Plan plan = new SrpClaims.Plan(Set.of(SrpClaims.Part.SPREAD), 128, List.of(), 48, 1, 1);
+        ClaimsReport findings = SrpClaims.run(plan, Progress.NONE, told::add);
+        assertThat(findings.figures()).isEqualTo(told).hasSize(5).allMatch(Measurement::holds);
         assertThat(findings.html(plan))
                 .contains("<svg", "128 peers", "--only spread --peers 128 --sizes 128 --runs 1 --seed 1")
                 .doesNotContain("absence", "http", "src=", "DOES NOT HOLD");
@@ -27,11 +27,11 @@ class ClaimsTest {
     @Test
     @Tag("slow")
     void peers_that_know_two_of_several_seeds_are_one_network() {
-        Town town = new Town(1, SrpConfig.DEFAULT, 6);
+        SimulatedSrpNetwork town = new SimulatedSrpNetwork(1, SrpConfig.DEFAULT, 6);
         town.populate(48);
         town.run(20);
         assertThat(town.seeds).allMatch(seed -> seed.machine.linkCount() > 5 && seed.machine.linkCount() < 48);
-        Spread.Sent message = Spread.Sent.by(town, town.subscribers().getFirst());
+        SpreadExperiment.Sent message = SpreadExperiment.Sent.by(town, town.subscribers().getFirst());
         town.run(3);
         assertThat(message.delaysS(town.subscribers(), town.nowNs())).allMatch(delay -> delay <= 2.5);
     }
@@ -39,7 +39,7 @@ class ClaimsTest {
     @Test
     @Tag("slow")
     void on_slow_lines_a_large_message_arrives_with_little_overflow_and_a_word_passes_it() {
-        LargeMessage.Result result = LargeMessage.run(6, /* slow= */ true, 1);
+        LargeMessageExperiment.Result result = LargeMessageExperiment.run(6, /* slow= */ true, 1);
         assertThat(result.reached()).isEqualTo(1);
         assertThat(result.overflow()).isLessThan(0.05);
         assertThat(result.wordLastS()).isLessThan(1);
@@ -48,15 +48,15 @@ class ClaimsTest {
     @Test
     void a_figure_beyond_its_aim_or_without_a_value_does_not_hold() {
         for (double value : new double[] {3.01, Double.NaN}) {
-            Figure figure = new Figure("a", "b", "c", value, "", Figure.Aim.atMost(3), 1);
-            assertThat(new Findings(List.of(figure), List.of()).hold()).isFalse();
+            Measurement figure = new Measurement("a", "b", "c", value, "", Measurement.Target.atMost(3), 1);
+            assertThat(new ClaimsReport(List.of(figure), List.of()).hold()).isFalse();
         }
     }
 
     @Test
     @Tag("slow")
     void who_comes_a_day_after_the_publisher_has_left_finds_what_was_to_last_and_nothing_else() {
-        Absence.Day day = Absence.run(24, 6, 0, 1);
+        StoreAndForwardExperiment.Day day = StoreAndForwardExperiment.run(24, 6, 0, 1);
         assertThat(day.found()).isEqualTo(6);
         assertThat(day.outlived()).isZero();
     }
@@ -65,7 +65,7 @@ class ClaimsTest {
     @Tag("slow")
     void claiming_others_ids_and_forging_addresses_gain_attackers_nothing() {
         for (Attack attack : List.of(Attack.TAKEOVER, Attack.SPOOFING)) {
-            Siege.Result result = Siege.run(attack, 12, 0.3, 1);
+            AttackExperiment.Result result = AttackExperiment.run(attack, 12, 0.3, 1);
             assertThat(result.harms()).isZero();
             assertThat(result.delivered()).isGreaterThan(0.95);
             assertThat(result.amplification()).isLessThanOrEqualTo(3);
@@ -74,7 +74,7 @@ class ClaimsTest {
 
     @Test
     void a_hundred_differences_cost_less_than_forty_bytes_each() {
-        Negotiation.Result result = Negotiation.run(100, 1);
+        CacheSyncExperiment.Result result = CacheSyncExperiment.run(100, 1);
         assertThat(result.bytes()).isBetween(1000L, 4000L);
         assertThat(result.seconds()).isLessThan(0.5);
     }

@@ -1,10 +1,10 @@
 package dev.starling.testbed.srp;
 
-import static dev.starling.testbed.srp.Figure.Aim.NONE;
-import static dev.starling.testbed.srp.Figure.Aim.atLeast;
-import static dev.starling.testbed.srp.Figure.Aim.atMost;
-import static dev.starling.testbed.srp.Figure.DOCUMENT;
-import static dev.starling.testbed.srp.Figure.OURS;
+import static dev.starling.testbed.srp.Measurement.Target.NONE;
+import static dev.starling.testbed.srp.Measurement.Target.atLeast;
+import static dev.starling.testbed.srp.Measurement.Target.atMost;
+import static dev.starling.testbed.srp.Measurement.DOCUMENT;
+import static dev.starling.testbed.srp.Measurement.OURS;
 
 import dev.starling.testbed.Progress;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /** Runs the SRP experiments and compares their results with the claims. */
-public final class Claims {
+public final class SrpClaims {
     private static final int LARGER_RARER = 4;
     private static final int CHURN_RARER = 10;
     private static final int ATTACKS_RARER = 50;
@@ -28,7 +28,7 @@ public final class Claims {
     private static final int[] HOSTILE_PERCENT = {20, 40, 60, 80};
     private static final int ABSENT_TIMES = 8;
     private static final int FLOCK_MAX = 1_000_000;
-    private static final int LETTERS = 1000;
+    private static final int PACKETS = 1000;
 
     private static final long FLOOD_BYTES = 20_000_000;
     private static final int CURVE_STEPS = 50;
@@ -97,23 +97,23 @@ public final class Claims {
 
     private final Plan plan;
     private final Progress progress;
-    private final Consumer<Figure> told;
-    private final List<Figure> figures = new ArrayList<>();
+    private final Consumer<Measurement> listener;
+    private final List<Measurement> figures = new ArrayList<>();
     private final List<Plot> plots = new ArrayList<>();
 
-    private Claims(Plan plan, Progress progress, Consumer<Figure> told) {
+    private SrpClaims(Plan plan, Progress progress, Consumer<Measurement> listener) {
         this.plan = plan;
         this.progress = progress;
-        this.told = told;
+        this.listener = listener;
     }
 
     /**
      * Runs a plan.
      *
-     * @param told receives each measurement as soon as it is known
+     * @param listener receives each measurement as soon as it is known
      */
-    public static Findings run(Plan plan, Progress progress, Consumer<Figure> told) {
-        Claims claims = new Claims(plan, progress, told);
+    public static ClaimsReport run(Plan plan, Progress progress, Consumer<Measurement> listener) {
+        SrpClaims claims = new SrpClaims(plan, progress, listener);
         for (Part part : Part.values()) {
             if (plan.parts().contains(part)) {
                 switch (part) {
@@ -125,7 +125,7 @@ public final class Claims {
                 }
             }
         }
-        return new Findings(List.copyOf(claims.figures), List.copyOf(claims.plots));
+        return new ClaimsReport(List.copyOf(claims.figures), List.copyOf(claims.plots));
     }
 
     /**
@@ -133,18 +133,18 @@ public final class Claims {
      *
      * @throws IllegalArgumentException for fewer than 8 peers or more than a million
      */
-    public static void flock(int peers, long seed, Progress progress, Consumer<Figure> told) {
+    public static void flock(int peers, long seed, Progress progress, Consumer<Measurement> listener) {
         if (peers < Plan.PEERS_MIN || peers > FLOCK_MAX) {
             throw new IllegalArgumentException(
                     "--flock takes " + Plan.PEERS_MIN + " to " + FLOCK_MAX + ", not " + peers);
         }
-        Flock.Result result = Flock.run(peers, seed, progress);
+        LargeNetworkExperiment.Result result = LargeNetworkExperiment.run(peers, seed, progress);
         String at = among(peers);
-        told.accept(new Figure(
+        listener.accept(new Measurement(
                 "flock-in-time", at + "have a message within 2.5 s", OURS, 100 * result.inTime(), "%", atLeast(99), 1));
-        told.accept(new Figure("flock-reached", at + "within 5 s", OURS, 100 * result.reached(), "%", NONE, 1));
-        told.accept(
-                new Figure("flock-median", at + "until half of them have it", OURS, result.medianS(), "s", NONE, 1));
+        listener.accept(new Measurement("flock-reached", at + "within 5 s", OURS, 100 * result.reached(), "%", NONE, 1));
+        listener.accept(
+                new Measurement("flock-median", at + "until half of them have it", OURS, result.medianS(), "s", NONE, 1));
     }
 
     /** Runs a series in parallel. The runs are independent, so the number of threads does not affect the results. */
@@ -161,10 +161,10 @@ public final class Claims {
                 .toList();
     }
 
-    private void tell(String name, String what, String source, double value, String unit, Figure.Aim aim, int runs) {
-        Figure figure = new Figure(name, what, source, value, unit, aim, runs);
+    private void report(String name, String what, String source, double value, String unit, Measurement.Target aim, int runs) {
+        Measurement figure = new Measurement(name, what, source, value, unit, aim, runs);
         figures.add(figure);
-        told.accept(figure);
+        listener.accept(figure);
     }
 
     private static <T> double mean(List<T> runs, ToDoubleFunction<T> value) {
@@ -172,19 +172,19 @@ public final class Claims {
     }
 
     private static String among(int peers) {
-        return Figure.number(peers) + " peers: ";
+        return Measurement.number(peers) + " peers: ";
     }
 
     private void spread() {
         List<Plot.Curve> curves = new ArrayList<>();
-        List<Spread.Calm> smallest = List.of();
+        List<SpreadExperiment.StableResult> smallest = List.of();
         for (int size : plan.sizes()) {
             int runs = plan.runsAt(size);
-            List<Spread.Calm> all = series(among(size) + "spreading", runs, seed -> Spread.calm(size, seed));
+            List<SpreadExperiment.StableResult> all = series(among(size) + "spreading", runs, seed -> SpreadExperiment.runWithoutChurn(size, seed));
             String at = among(size);
             double complete = 100 * mean(all, run -> run.inTime() == 1 ? 1 : 0);
-            double idle = mean(all, Spread.Calm::idleDatagrams);
-            tell(
+            double idle = mean(all, SpreadExperiment.StableResult::idleDatagrams);
+            report(
                     "complete-" + size,
                     at + "runs in which all have all within 2.5 s",
                     DOCUMENT,
@@ -192,36 +192,36 @@ public final class Claims {
                     "%",
                     atLeast(99),
                     runs);
-            tell(
+            report(
                     "last-" + size,
                     at + "until the last subscriber has it",
                     OURS,
-                    mean(all, Spread.Calm::lastS),
+                    mean(all, SpreadExperiment.StableResult::lastS),
                     "s",
                     atMost(1),
                     runs);
-            double extra = mean(all, Spread.Calm::extraDatagrams);
-            tell("extra-" + size, at + "datagrams a peer and message, over a tree's", OURS, extra, "", atMost(3), runs);
-            tell("idle-" + size, at + "idle datagrams a peer and second", OURS, idle, "", atMost(2), runs);
-            tell(
+            double extra = mean(all, SpreadExperiment.StableResult::extraDatagrams);
+            report("extra-" + size, at + "datagrams a peer and message, over a tree's", OURS, extra, "", atMost(3), runs);
+            report("idle-" + size, at + "idle datagrams a peer and second", OURS, idle, "", atMost(2), runs);
+            report(
                     "idle-bytes-" + size,
                     at + "idle bytes a peer and second",
                     OURS,
-                    mean(all, Spread.Calm::idleBytes),
+                    mean(all, SpreadExperiment.StableResult::idleBytes),
                     "B",
                     atMost(600),
                     runs);
             if (smallest.isEmpty()) {
                 smallest = all;
             } else {
-                double ratio = idle / mean(smallest, Spread.Calm::idleDatagrams);
-                tell(
+                double ratio = idle / mean(smallest, SpreadExperiment.StableResult::idleDatagrams);
+                report(
                         "idle-ratio-" + size,
                         at + "idle cost over that of " + plan.peers(),
                         OURS,
                         ratio,
                         "",
-                        new Figure.Aim(0.8, 1.2),
+                        new Measurement.Target(0.8, 1.2),
                         runs);
             }
             curves.add(curve(size, all));
@@ -229,14 +229,14 @@ public final class Claims {
         plots.add(new Plot("Subscribers that have a message", "seconds since it was published", CURVE_S, curves));
     }
 
-    private static Plot.Curve curve(int size, List<Spread.Calm> runs) {
+    private static Plot.Curve curve(int size, List<SpreadExperiment.StableResult> runs) {
         List<Double> delays =
                 runs.stream().flatMap(run -> run.delaysS().stream()).toList();
         List<Plot.Point> points = IntStream.rangeClosed(0, CURVE_STEPS)
                 .mapToDouble(step -> CURVE_S * step / CURVE_STEPS)
                 .mapToObj(time -> new Plot.Point(time, mean(delays, delay -> delay <= time ? 1 : 0)))
                 .toList();
-        return new Plot.Curve(Figure.number(size) + " peers", points);
+        return new Plot.Curve(Measurement.number(size) + " peers", points);
     }
 
     private void churn() {
@@ -244,9 +244,9 @@ public final class Claims {
             int runs = Math.max(1, plan.runsAt(size) / CHURN_RARER);
             for (int percent : new int[] {100, 1000}) {
                 String what = among(size) + percent + " % replaced a minute, have it after 5 s";
-                List<Double> all = series(what, runs, seed -> Spread.churning(size, percent / 100.0, seed));
+                List<Double> all = series(what, runs, seed -> SpreadExperiment.runWithChurn(size, percent / 100.0, seed));
                 String source = percent == 1000 ? DOCUMENT + ": 50 %" : OURS;
-                tell(
+                report(
                         "churn-" + percent + "-" + size,
                         what,
                         source,
@@ -260,12 +260,12 @@ public final class Claims {
 
     private void absence() {
         int peers = ABSENT_TIMES * plan.peers();
-        int letters = Math.min(LETTERS, peers);
-        Plot.Curve quiet = day("absence", among(peers), letters, seed -> Absence.run(peers, letters, 0, seed));
+        int packets = Math.min(PACKETS, peers);
+        Plot.Curve quiet = day("absence", among(peers), packets, seed -> StoreAndForwardExperiment.run(peers, packets, 0, seed));
         int flooded = plan.flooded();
-        int amidFlood = Math.min(LETTERS, flooded);
-        String full = Figure.number(flooded) + " peers, caches full: ";
-        Plot.Curve crowded = day("full", full, amidFlood, seed -> Absence.run(flooded, amidFlood, FLOOD_BYTES, seed));
+        int amidFlood = Math.min(PACKETS, flooded);
+        String full = Measurement.number(flooded) + " peers, caches full: ";
+        Plot.Curve crowded = day("full", full, amidFlood, seed -> StoreAndForwardExperiment.run(flooded, amidFlood, FLOOD_BYTES, seed));
         plots.add(new Plot(
                 "Peers that hold a packet, of those that are there",
                 "hours since it was published",
@@ -273,17 +273,17 @@ public final class Claims {
                 List.of(quiet, crowded)));
     }
 
-    private Plot.Curve day(String name, String at, int letters, LongFunction<Absence.Day> run) {
-        Absence.Day day = series(at + "a day", 1, run).getFirst();
-        tell(
+    private Plot.Curve day(String name, String at, int packets, LongFunction<StoreAndForwardExperiment.Day> run) {
+        StoreAndForwardExperiment.Day day = series(at + "a day", 1, run).getFirst();
+        report(
                 name + "-found",
-                at + "of " + Figure.number(letters) + " packets for 36 h, found after 24 h",
+                at + "of " + Measurement.number(packets) + " packets for 36 h, found after 24 h",
                 DOCUMENT,
                 day.found(),
                 "",
-                atLeast(letters),
+                atLeast(packets),
                 1);
-        tell(
+        report(
                 name + "-outlived",
                 at + "copies that outlive their time",
                 DOCUMENT,
@@ -291,9 +291,9 @@ public final class Claims {
                 "",
                 atMost(0),
                 1);
-        tell(name + "-replication", at + "peers that hold a packet then", OURS, 100 * day.replication(), "%", NONE, 1);
-        tell(name + "-transmissions", at + "transmissions a packet and peer", OURS, day.transmissions(), "", NONE, 1);
-        tell(name + "-fullness", at + "of 16 MB, used then", OURS, 100 * day.fullness(), "%", NONE, 1);
+        report(name + "-replication", at + "peers that hold a packet then", OURS, 100 * day.replication(), "%", NONE, 1);
+        report(name + "-transmissions", at + "transmissions a packet and peer", OURS, day.transmissions(), "", NONE, 1);
+        report(name + "-fullness", at + "of 16 MB, used then", OURS, 100 * day.fullness(), "%", NONE, 1);
         List<Plot.Point> points = IntStream.range(0, day.copies().size())
                 .mapToObj(hour -> new Plot.Point(hour + 1, day.copies().get(hour)))
                 .toList();
@@ -302,45 +302,45 @@ public final class Claims {
 
     private void large() {
         int runs = Math.max(1, plan.runs() / ATTACKS_RARER);
-        List<LargeMessage.Result> all = series("1 MiB", runs, seed -> LargeMessage.run(50, /* slow= */ false, seed));
+        List<LargeMessageExperiment.Result> all = series("1 MiB", runs, seed -> LargeMessageExperiment.run(50, /* slow= */ false, seed));
         String at = "1 MiB to 50 subscribers: ";
-        tell(
+        report(
                 "large-reached",
                 at + "have it",
                 OURS,
-                100 * mean(all, LargeMessage.Result::reached),
+                100 * mean(all, LargeMessageExperiment.Result::reached),
                 "%",
                 atLeast(100),
                 runs);
-        tell(
+        report(
                 "large-last",
                 at + "until the last one does",
                 OURS,
-                mean(all, LargeMessage.Result::lastS),
+                mean(all, LargeMessageExperiment.Result::lastS),
                 "s",
                 NONE,
                 runs);
-        tell(
+        report(
                 "large-word",
                 at + "get a later word before it",
                 OURS,
-                100 * mean(all, LargeMessage.Result::wordFirst),
+                100 * mean(all, LargeMessageExperiment.Result::wordFirst),
                 "%",
                 atLeast(100),
                 runs);
-        tell(
+        report(
                 "large-copies",
                 at + "copies of a fragment that each gets",
                 OURS,
-                mean(all, LargeMessage.Result::copies),
+                mean(all, LargeMessageExperiment.Result::copies),
                 "",
                 atMost(4),
                 runs);
-        tell(
+        report(
                 "large-asked",
                 at + "fragments that each asks for",
                 OURS,
-                mean(all, LargeMessage.Result::asked),
+                mean(all, LargeMessageExperiment.Result::asked),
                 "",
                 NONE,
                 runs);
@@ -348,31 +348,31 @@ public final class Claims {
     }
 
     private void slowLines(int runs) {
-        List<LargeMessage.Result> all =
-                series("1 MiB, slow lines", runs, seed -> LargeMessage.run(50, /* slow= */ true, seed));
+        List<LargeMessageExperiment.Result> all =
+                series("1 MiB, slow lines", runs, seed -> LargeMessageExperiment.run(50, /* slow= */ true, seed));
         String at = "the same, 8 Mbit/s from each: ";
-        tell(
+        report(
                 "slow-reached",
                 at + "have it",
                 OURS,
-                100 * mean(all, LargeMessage.Result::reached),
+                100 * mean(all, LargeMessageExperiment.Result::reached),
                 "%",
                 atLeast(100),
                 runs);
-        tell("slow-last", at + "until the last one does", OURS, mean(all, LargeMessage.Result::lastS), "s", NONE, runs);
-        tell(
+        report("slow-last", at + "until the last one does", OURS, mean(all, LargeMessageExperiment.Result::lastS), "s", NONE, runs);
+        report(
                 "slow-word",
                 at + "a word meanwhile, to the last",
                 OURS,
-                mean(all, LargeMessage.Result::wordLastS),
+                mean(all, LargeMessageExperiment.Result::wordLastS),
                 "s",
                 atMost(1),
                 runs);
-        tell(
+        report(
                 "slow-overflow",
                 at + "dropped by full queues",
                 OURS,
-                100 * mean(all, LargeMessage.Result::overflow),
+                100 * mean(all, LargeMessageExperiment.Result::overflow),
                 "%",
                 atMost(5),
                 runs);
@@ -381,14 +381,14 @@ public final class Claims {
     private void attacks() {
         int runs = Math.max(1, plan.runs() / ATTACKS_RARER);
         List<Plot.Curve> curves = new ArrayList<>();
-        List<Siege.Result> every = new ArrayList<>();
+        List<AttackExperiment.Result> every = new ArrayList<>();
         for (Attack attack : Attack.values()) {
             List<Plot.Point> points = new ArrayList<>();
             for (int percent : HOSTILE_PERCENT) {
                 String what = percent + " % " + attack.word() + ": honest deliveries within 5 s";
-                List<Siege.Result> all = series(what, runs, seed -> Siege.run(attack, SIEGED, percent / 100.0, seed));
-                double delivered = mean(all, Siege.Result::delivered);
-                tell(
+                List<AttackExperiment.Result> all = series(what, runs, seed -> AttackExperiment.run(attack, SIEGED, percent / 100.0, seed));
+                double delivered = mean(all, AttackExperiment.Result::delivered);
+                report(
                         attack.word() + "-" + percent,
                         what,
                         OURS,
@@ -401,8 +401,8 @@ public final class Claims {
             }
             curves.add(new Plot.Curve(attack.what(), points));
         }
-        long harms = every.stream().mapToLong(Siege.Result::harms).sum();
-        tell(
+        long harms = every.stream().mapToLong(AttackExperiment.Result::harms).sum();
+        report(
                 "harms",
                 "all attacks: false deliveries, ids or addresses",
                 OURS,
@@ -411,8 +411,8 @@ public final class Claims {
                 atMost(0),
                 every.size());
         double worst =
-                every.stream().mapToDouble(Siege.Result::amplification).max().orElse(0);
-        tell(
+                every.stream().mapToDouble(AttackExperiment.Result::amplification).max().orElse(0);
+        report(
                 "amplification",
                 "bytes to a bystander for each forged one",
                 OURS,

@@ -30,7 +30,7 @@ import java.util.Map;
  * synchronization and peer discovery are {@value #SLOWER} times less frequent than normal. NAT mappings would expire at
  * that rate, so all peers have public addresses.
  */
-final class Absence {
+final class StoreAndForwardExperiment {
     static final int SLOWER = 40;
     static final int GROUP_MEMBERS = 8;
 
@@ -59,27 +59,27 @@ final class Absence {
             int found, double replication, double transmissions, long outlived, double fullness, List<Double> copies) {}
 
     /** A peer with persistent state. */
-    private static final class Person {
+    private static final class PersistentPeer {
         /**
          * Holds the identity and address but never runs, because a finished session would retain its cache in memory.
          */
-        final Resident home;
+        final SimulatedSrpPeer home;
 
         final ClusterKeys group;
         final Map<Bytes, SrpPacket> folder = new LinkedHashMap<>();
         boolean returns;
-        boolean isThere;
+        boolean online;
         boolean isGoneForGood;
 
-        Person(Resident home, ClusterKeys group) {
+        PersistentPeer(SimulatedSrpPeer home, ClusterKeys group) {
             this.home = home;
             this.group = group;
         }
     }
 
     private final SrpConfig config = slowed(SrpConfig.DEFAULT);
-    private final Town town;
-    private final List<Person> people = new ArrayList<>();
+    private final SimulatedSrpNetwork network;
+    private final List<PersistentPeer> peersWithState = new ArrayList<>();
     private final List<ClusterKeys> groups = new ArrayList<>();
     private final List<Bytes> lasting = new ArrayList<>();
     private final List<Bytes> ending = new ArrayList<>();
@@ -87,8 +87,8 @@ final class Absence {
     private final Map<Bytes, SrpPacket> firstCopies = new HashMap<>();
     private long transmissions;
 
-    private Absence(long seed) {
-        town = new Town(
+    private StoreAndForwardExperiment(long seed) {
+        network = new SimulatedSrpNetwork(
                 seed,
                 config.repair(config.repair().none()).limits(config.limits().cacheBytes(1)));
     }
@@ -113,7 +113,7 @@ final class Absence {
      * @param junkBytes the amount of foreign traffic, which follows Bob's packets and has the same TTL
      */
     static Day run(int peers, int packets, long junkBytes, long seed) {
-        return new Absence(seed).day(peers, packets, junkBytes);
+        return new StoreAndForwardExperiment(seed).day(peers, packets, junkBytes);
     }
 
     private Day day(int peers, int packets, long junkBytes) {
@@ -121,65 +121,65 @@ final class Absence {
             if (i % GROUP_MEMBERS == 0) {
                 groups.add(ClusterKeys.derive("absence", "group " + i));
             }
-            Resident home = town.resident(Identity.generate(town.random), config, NatKind.OPEN, null);
+            SimulatedSrpPeer home = network.createPeer(Identity.generate(network.random), config, NatKind.OPEN, null);
             home.kill();
-            Person person = new Person(home, groups.getLast());
+            PersistentPeer person = new PersistentPeer(home, groups.getLast());
             person.returns = i % 3 != 0;
-            people.add(person);
+            peersWithState.add(person);
             // Each peer has its own time of day to come online, and a third are online at the start.
-            int comesS = (int) ((i + town.random.nextDouble()) * DAY_S / peers * (GROUP_MEMBERS + 3) % DAY_S);
+            int comesS = (int) ((i + network.random.nextDouble()) * DAY_S / peers * (GROUP_MEMBERS + 3) % DAY_S);
             if (comesS + STAY_S > DAY_S) {
-                after(town.random.nextInt(60), () -> come(person, comesS + STAY_S - DAY_S + 600));
+                after(network.random.nextInt(60), () -> startSession(person, comesS + STAY_S - DAY_S + 600));
             }
-            after(comesS + 660, () -> come(person, STAY_S));
+            after(comesS + 660, () -> startSession(person, STAY_S));
         }
-        town.run(120);
+        network.run(120);
         bob(packets);
         int junk = flood(junkBytes);
         List<Double> copies = new ArrayList<>();
         for (int hour = 0; hour < 24; hour++) {
-            town.run(HOUR_S);
+            network.run(HOUR_S);
             copies.add(replication());
         }
-        List<Person> there = there();
+        List<PersistentPeer> there = onlinePeers();
         long outlived = there.stream()
                 .mapToLong(person ->
                         ending.stream().filter(person.folder::containsKey).count())
                 .sum();
-        double fullness = town.residents.stream()
+        double fullness = network.residents.stream()
                 .mapToDouble(each ->
                         each.machine.cacheBytes() / (double) config.limits().cacheBytes())
                 .average()
                 .orElse(0);
-        town.residents.forEach(each -> transmissions += each.count("out.publish"));
+        network.residents.forEach(each -> transmissions += each.count("out.publish"));
         double cost = transmissions / (double) (packets + 2 * ENDING + junk) / peers;
         return new Day(alice(), copies.getLast(), cost, outlived, fullness, copies);
     }
 
     private void after(int seconds, Runnable task) {
-        town.simulator.at(town.nowNs() + seconds * Town.SECOND, task);
+        network.simulator.at(network.nowNs() + seconds * SimulatedSrpNetwork.SECOND, task);
     }
 
-    private void come(Person person, int forS) {
-        if (person.isThere || person.isGoneForGood) {
+    private void startSession(PersistentPeer person, int forS) {
+        if (person.online || person.isGoneForGood) {
             return;
         }
-        Resident life = town.resident(person.home.identity, config, NatKind.OPEN, person.home);
-        life.watcher = event -> {
+        SimulatedSrpPeer session = network.createPeer(person.home.identity, config, NatKind.OPEN, person.home);
+        session.watcher = event -> {
             if (event instanceof SrpEvent.Stored stored) {
-                SrpPacket kept = sharingBytes(life.machine.forStore(stored.packet()));
+                SrpPacket kept = sharingBytes(session.machine.forStore(stored.packet()));
                 person.folder.put(kept.packetId(), kept);
             } else if (event instanceof SrpEvent.Removed removed) {
                 removed.packetIds().forEach(person.folder::remove);
             }
         };
-        person.isThere = true;
-        town.start(life, new SrpState(List.of(), List.copyOf(person.folder.values()), 0), person.group);
+        person.online = true;
+        network.start(session, new SrpState(List.of(), List.copyOf(person.folder.values()), 0), person.group);
         after(forS, () -> {
-            transmissions += life.count("out.publish");
-            town.residents.remove(life);
-            life.kill();
-            person.isThere = false;
+            transmissions += session.count("out.publish");
+            network.residents.remove(session);
+            session.kill();
+            person.online = false;
             if (!person.returns) {
                 person.isGoneForGood = true;
                 person.folder.clear();
@@ -200,25 +200,25 @@ final class Absence {
                 .build();
     }
 
-    private Resident visitor() {
-        return town.start(
-                town.resident(Identity.generate(town.random), config, NatKind.OPEN, null),
+    private SimulatedSrpPeer visitor() {
+        return network.start(
+                network.createPeer(Identity.generate(network.random), config, NatKind.OPEN, null),
                 SrpState.EMPTY,
                 groups.getFirst());
     }
 
     private void bob(int packets) {
-        Resident bob = visitor();
-        town.run(10);
+        SimulatedSrpPeer bob = visitor();
+        network.run(10);
         for (int i = 0; i < packets + 2 * ENDING; i++) {
             bob.group = groups.get(i % groups.size());
             long ttlMs = i < packets ? ASKED_MS : ENDING_MS[i % ENDING_MS.length];
             (i < packets ? lasting : ending).add(bob.publish(Bytes.utf8("letter " + i), ttlMs));
-            town.simulator.run(Duration.ofMillis(20));
+            network.simulator.run(Duration.ofMillis(20));
         }
-        town.run(10);
+        network.run(10);
         transmissions += bob.count("out.publish");
-        town.residents.remove(bob);
+        network.residents.remove(bob);
         bob.kill();
     }
 
@@ -226,23 +226,23 @@ final class Absence {
         int packets = 0;
         for (long sent = 0; sent < bytes; packets++) {
             byte[] data =
-                    SrpCodec.encode(Junk.packet(town.random, Junk.group(packets % JUNK_CLUSTERS), SrpPacket.MESSAGE_MAX)
+                    SrpCodec.encode(JunkPackets.packet(network.random, JunkPackets.group(packets % JUNK_CLUSTERS), SrpPacket.MESSAGE_MAX)
                             .ttlMs(ASKED_MS)
                             .build());
-            Endpoint stranger = new Endpoint(IpAddress.parse("198.18.0.1"), 9000);
-            town.any(town.residents).give(new DatagramInput.Received<>(SrpMachine.MAIN, stranger, data));
-            town.simulator.run(Duration.ofSeconds(1).dividedBy(JUNK_A_SECOND));
+            Endpoint junkSource = new Endpoint(IpAddress.parse("198.18.0.1"), 9000);
+            network.pickRandom(network.residents).feed(new DatagramInput.Received<>(SrpMachine.MAIN, junkSource, data));
+            network.simulator.run(Duration.ofSeconds(1).dividedBy(JUNK_A_SECOND));
             sent += data.length;
         }
         return packets;
     }
 
-    private List<Person> there() {
-        return people.stream().filter(person -> person.isThere).toList();
+    private List<PersistentPeer> onlinePeers() {
+        return peersWithState.stream().filter(person -> person.online).toList();
     }
 
     private double replication() {
-        return there().stream()
+        return onlinePeers().stream()
                 .mapToDouble(person ->
                         lasting.stream().filter(person.folder::containsKey).count() / (double) lasting.size())
                 .average()
@@ -250,9 +250,9 @@ final class Absence {
     }
 
     private int alice() {
-        Resident alice = visitor();
+        SimulatedSrpPeer alice = visitor();
         groups.forEach(group -> alice.command(new SrpCommand.Join(group)));
-        town.run(120);
+        network.run(120);
         return (int) lasting.stream().filter(alice.delivered::containsKey).count();
     }
 }

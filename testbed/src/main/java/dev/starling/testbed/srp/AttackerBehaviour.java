@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  * The behaviour of a simulated attacker. An honest machine maintains the connections, and its input and output are
  * tampered with.
  */
-final class Hostile implements Resident.Conduct {
+final class AttackerBehaviour implements SimulatedSrpPeer.Behaviour {
     private static final int OVERHEARD_MAX = 16;
     private static final int JUNK_BYTES = 200;
 
     private final Attack attack;
-    private final Resident self;
+    private final SimulatedSrpPeer self;
     private final Map<Bytes, SrpPacket> messages = new LinkedHashMap<>();
     /** The most recent control datagrams from honest peers, with their sources. */
     final List<DatagramInput.Received<SrpCommand>> overheard = new ArrayList<>();
@@ -39,7 +39,7 @@ final class Hostile implements Resident.Conduct {
 
     private long nextNs;
 
-    Hostile(Attack attack, Resident self) {
+    AttackerBehaviour(Attack attack, SimulatedSrpPeer self) {
         this.attack = attack;
         this.self = self;
     }
@@ -59,7 +59,7 @@ final class Hostile implements Resident.Conduct {
         }
         machine.handle(input, new Tampering(env));
         if (env.nowNs() >= nextNs) {
-            nextNs = env.nowNs() + Town.SECOND;
+            nextNs = env.nowNs() + SimulatedSrpNetwork.SECOND;
             everySecond(machine, env);
         }
     }
@@ -73,8 +73,8 @@ final class Hostile implements Resident.Conduct {
     }
 
     private static SrpPacket.Builder junk(RandomGenerator random) {
-        return Junk.packet(random, Town.SUBSCRIBERS.clusterId(), JUNK_BYTES)
-                .subclusterId(Town.SUBSCRIBERS.subclusterId());
+        return JunkPackets.packet(random, SimulatedSrpNetwork.SUBSCRIBERS.clusterId(), JUNK_BYTES)
+                .subclusterId(SimulatedSrpNetwork.SUBSCRIBERS.subclusterId());
     }
 
     private void everySecond(SrpMachine machine, Env<? super DatagramOutput<SrpEvent>> env) {
@@ -105,7 +105,7 @@ final class Hostile implements Resident.Conduct {
             text = text.replace(self.identity.srpId().hex(), victim.hex());
             packet.usr1(SrpPacket.UNSET).usr2(SrpPacket.UNSET).sig(SrpPacket.UNSET);
         } else if (attack == Attack.LYING_REFLECTORS) {
-            text = text.replaceAll("\"address\":\"[^\"]*\"", "\"address\":\"" + Siege.BYSTANDER.ip() + "\"");
+            text = text.replaceAll("\"address\":\"[^\"]*\"", "\"address\":\"" + AttackExperiment.BYSTANDER.ip() + "\"");
         }
         return SrpCodec.encode(packet.message(Bytes.utf8(text)).build());
     }

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** Sends a message of 1 MiB to a group, followed by a small message from the same peer. */
-final class LargeMessage {
+final class LargeMessageExperiment {
     private static final int BYTES = 1 << 20;
     private static final int WAIT_S = 15;
     private static final int SLOW_WAIT_S = 60;
@@ -38,7 +38,7 @@ final class LargeMessage {
             double asked,
             double overflow) {}
 
-    private LargeMessage() {}
+    private LargeMessageExperiment() {}
 
     /**
      * Executes one run.
@@ -46,46 +46,46 @@ final class LargeMessage {
      * @param slow whether every host has an uplink of 8 Mbit/s with a queue of 256 kB
      */
     static Result run(int subscribers, boolean slow, long seed) {
-        Town town = new Town(seed, SrpConfig.DEFAULT);
+        SimulatedSrpNetwork network = new SimulatedSrpNetwork(seed, SrpConfig.DEFAULT);
         for (int i = 0; i <= subscribers; i++) {
-            town.add(Town.SUBSCRIBERS);
-            town.simulator.run(Duration.ofMillis(100));
+            network.add(SimulatedSrpNetwork.SUBSCRIBERS);
+            network.simulator.run(Duration.ofMillis(100));
         }
-        town.run(WAIT_S);
+        network.run(WAIT_S);
         if (slow) {
-            town.simulator.links(town.simulator.links().bandwidth(SLOW_BITS, SLOW_QUEUE_BYTES));
+            network.simulator.links(network.simulator.links().bandwidth(SLOW_BITS, SLOW_QUEUE_BYTES));
         }
-        long before = town.simulator.sent();
-        Resident publisher = town.any(town.residents);
+        long before = network.simulator.sent();
+        SimulatedSrpPeer publisher = network.pickRandom(network.residents);
         int[] packets = new int[1];
         publisher.watcher = event -> packets[0] += event instanceof SrpEvent.Stored ? 1 : 0;
         byte[] content = new byte[BYTES];
-        town.random.nextBytes(content);
-        Spread.Sent large = new Spread.Sent(publisher.publish(Bytes.wrap(content), 0), publisher, town.nowNs());
-        town.run(slow ? SLOW_WORD_S : 0);
-        Spread.Sent word = Spread.Sent.by(town, publisher);
-        town.run(slow ? SLOW_WAIT_S : WAIT_S);
-        List<Double> larges = large.delaysS(town.residents, town.nowNs());
-        List<Double> words = word.delaysS(town.residents, town.nowNs());
+        network.random.nextBytes(content);
+        SpreadExperiment.Sent large = new SpreadExperiment.Sent(publisher.publish(Bytes.wrap(content), 0), publisher, network.nowNs());
+        network.run(slow ? SLOW_WORD_S : 0);
+        SpreadExperiment.Sent word = SpreadExperiment.Sent.by(network, publisher);
+        network.run(slow ? SLOW_WAIT_S : WAIT_S);
+        List<Double> larges = large.delaysS(network.residents, network.nowNs());
+        List<Double> words = word.delaysS(network.residents, network.nowNs());
         int wordFirst = 0;
         for (int i = 0; i < subscribers; i++) {
             wordFirst += words.get(i) < larges.get(i) ? 1 : 0;
         }
-        long reached = town.residents.stream()
-                .filter(each -> each.has(large.id(), town.nowNs()))
+        long reached = network.residents.stream()
+                .filter(each -> each.has(large.id(), network.nowNs()))
                 .count();
         return new Result(
                 reached / (double) subscribers,
                 larges.stream().mapToDouble(delay -> delay).max().orElse(0),
                 words.stream().mapToDouble(delay -> delay).max().orElse(0),
                 wordFirst / (double) subscribers,
-                mean(town, "in.publish") / packets[0],
-                mean(town, "in.query") / 2,
-                town.simulator.drops(Drop.QUEUE) / (double) (town.simulator.sent() - before));
+                mean(network, "in.publish") / packets[0],
+                mean(network, "in.query") / 2,
+                network.simulator.drops(Drop.QUEUE) / (double) (network.simulator.sent() - before));
     }
 
-    private static double mean(Town town, String counter) {
-        return town.residents.stream()
+    private static double mean(SimulatedSrpNetwork network, String counter) {
+        return network.residents.stream()
                 .mapToLong(each -> each.count(counter))
                 .average()
                 .orElse(0);

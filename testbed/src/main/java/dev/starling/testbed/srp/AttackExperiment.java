@@ -22,7 +22,7 @@ import java.util.Map;
  * Measures delivery under attack. Honest peers and attackers join together, and then the honest ones publish. The
  * bootstrap nodes are honest.
  */
-final class Siege {
+final class AttackExperiment {
     private static final int MESSAGES = 5;
     private static final int APART_S = 2;
     private static final int IN_TIME_S = 5;
@@ -44,16 +44,16 @@ final class Siege {
     record Result(double delivered, long harms, double amplification) {}
 
     private final Attack attack;
-    private final Town town;
-    private final List<Resident> honest = new ArrayList<>();
-    private final Map<Resident, Hostile> attackers = new LinkedHashMap<>();
+    private final SimulatedSrpNetwork network;
+    private final List<SimulatedSrpPeer> honest = new ArrayList<>();
+    private final Map<SimulatedSrpPeer, AttackerBehaviour> attackers = new LinkedHashMap<>();
     private long misled;
     private long forgedBytes;
     private long reflectedBytes;
 
-    private Siege(Attack attack, long seed) {
+    private AttackExperiment(Attack attack, long seed) {
         this.attack = attack;
-        town = new Town(seed, SrpConfig.DEFAULT);
+        network = new SimulatedSrpNetwork(seed, SrpConfig.DEFAULT);
     }
 
     /**
@@ -62,15 +62,15 @@ final class Siege {
      * @param share the fraction of all peers that are attackers
      */
     static Result run(Attack attack, int honestPeers, double share, long seed) {
-        return new Siege(attack, seed).run(honestPeers, (int) Math.round(honestPeers * share / (1 - share)));
+        return new AttackExperiment(attack, seed).run(honestPeers, (int) Math.round(honestPeers * share / (1 - share)));
     }
 
     private Result run(int honestPeers, int hostilePeers) {
-        Resident bystander = town.resident(Identity.generate(town.random), SrpConfig.DEFAULT, NatKind.OPEN, null);
-        bystander.conduct = (machine, input, env) -> {};
+        SimulatedSrpPeer bystander = network.createPeer(Identity.generate(network.random), SrpConfig.DEFAULT, NatKind.OPEN, null);
+        bystander.behaviour = (machine, input, env) -> {};
         bystander.open();
         Endpoint victim = bystander.local();
-        town.simulator.add(passing -> {
+        network.simulator.add(passing -> {
             reflectedBytes += passing.to().ip().equals(victim.ip()) ? passing.data().length : 0;
             return Rule.Verdict.PASS;
         });
@@ -79,23 +79,23 @@ final class Siege {
             while (attackers.size() < hostilePeers * (i + 1) / honestPeers) {
                 addHostile();
             }
-            town.simulator.run(Duration.ofMillis(100));
+            network.simulator.run(Duration.ofMillis(100));
         }
-        town.run(SETTLING_S);
+        network.run(SETTLING_S);
         if (attack == Attack.TAKEOVER) {
             attackers.keySet().forEach(this::claimAnId);
         } else if (attack == Attack.SPOOFING) {
             forgeFromNowOn(victim);
         }
-        town.run(SETTLING_S);
-        List<Spread.Sent> sent = new ArrayList<>();
+        network.run(SETTLING_S);
+        List<SpreadExperiment.Sent> sent = new ArrayList<>();
         for (int i = 0; i < MESSAGES; i++) {
-            sent.add(Spread.Sent.by(town, town.any(honest)));
-            town.run(APART_S);
+            sent.add(SpreadExperiment.Sent.by(network, network.pickRandom(honest)));
+            network.run(APART_S);
         }
-        town.run(IN_TIME_S);
+        network.run(IN_TIME_S);
         double delivered = sent.stream()
-                .flatMap(message -> message.delaysS(honest, town.nowNs()).stream())
+                .flatMap(message -> message.delaysS(honest, network.nowNs()).stream())
                 .mapToInt(delay -> delay <= IN_TIME_S ? 1 : 0)
                 .average()
                 .orElse(0);
@@ -103,7 +103,7 @@ final class Siege {
     }
 
     private void addHonest() {
-        Resident resident = town.add(Town.SUBSCRIBERS);
+        SimulatedSrpPeer resident = network.add(SimulatedSrpNetwork.SUBSCRIBERS);
         resident.watcher = event -> misled += event instanceof SrpEvent.Ready ready
                         && ready.publicEndpoint().ip().equals(BYSTANDER.ip())
                 ? 1
@@ -113,23 +113,23 @@ final class Siege {
 
     private void addHostile() {
         boolean shares = attack == Attack.SYBILS && attackers.size() % SYBILS_AN_ADDRESS != 0;
-        Resident beside = shares ? List.copyOf(attackers.keySet()).getLast() : null;
+        SimulatedSrpPeer beside = shares ? List.copyOf(attackers.keySet()).getLast() : null;
         SrpConfig greedy = SrpConfig.DEFAULT.limits(SrpConfig.DEFAULT.limits().degree(GREED, GREED));
-        Resident resident = town.resident(Identity.generate(town.random), greedy, NatKind.OPEN, beside);
-        Hostile hostile = new Hostile(attack, resident);
-        resident.conduct = hostile;
-        attackers.put(town.start(resident, SrpState.EMPTY, Town.SUBSCRIBERS), hostile);
+        SimulatedSrpPeer resident = network.createPeer(Identity.generate(network.random), greedy, NatKind.OPEN, beside);
+        AttackerBehaviour hostile = new AttackerBehaviour(attack, resident);
+        resident.behaviour = hostile;
+        attackers.put(network.start(resident, SrpState.EMPTY, SimulatedSrpNetwork.SUBSCRIBERS), hostile);
     }
 
     /** Makes an attacker contact all honest peers again under the ID of one of them. */
-    private void claimAnId(Resident attacker) {
+    private void claimAnId(SimulatedSrpPeer attacker) {
         attackers.computeIfPresent(attacker, (key, hostile) -> {
-            hostile.claimed = town.any(honest).identity.srpId();
+            hostile.claimed = network.pickRandom(honest).identity.srpId();
             return hostile;
         });
-        for (Resident each : honest) {
-            if (each.seenAt != null) {
-                attacker.command(new SrpCommand.AddBootstrap(each.seenAt));
+        for (SimulatedSrpPeer each : honest) {
+            if (each.observedAddress != null) {
+                attacker.command(new SrpCommand.AddBootstrap(each.observedAddress));
             }
         }
     }
@@ -139,12 +139,12 @@ final class Siege {
      * bystander's.
      */
     private void forgeFromNowOn(Endpoint bystander) {
-        town.simulator.at(town.nowNs() + Town.SECOND / 4, () -> {
-            for (Hostile hostile : attackers.values()) {
+        network.simulator.at(network.nowNs() + SimulatedSrpNetwork.SECOND / 4, () -> {
+            for (AttackerBehaviour hostile : attackers.values()) {
                 if (!hostile.overheard.isEmpty()) {
-                    DatagramInput.Received<SrpCommand> copy = town.any(hostile.overheard);
-                    town.any(honest).give(new DatagramInput.Received<>(SrpMachine.MAIN, copy.from(), copy.data()));
-                    town.any(honest).give(new DatagramInput.Received<>(SrpMachine.MAIN, bystander, copy.data()));
+                    DatagramInput.Received<SrpCommand> copy = network.pickRandom(hostile.overheard);
+                    network.pickRandom(honest).feed(new DatagramInput.Received<>(SrpMachine.MAIN, copy.from(), copy.data()));
+                    network.pickRandom(honest).feed(new DatagramInput.Received<>(SrpMachine.MAIN, bystander, copy.data()));
                     forgedBytes += copy.data().length;
                 }
             }
@@ -152,15 +152,15 @@ final class Siege {
         });
     }
 
-    private long harms(List<Spread.Sent> sent) {
-        List<Bytes> published = sent.stream().map(Spread.Sent::id).toList();
+    private long harms(List<SpreadExperiment.Sent> sent) {
+        List<Bytes> published = sent.stream().map(SpreadExperiment.Sent::id).toList();
         long harms = misled;
-        for (Resident each : honest) {
+        for (SimulatedSrpPeer each : honest) {
             harms += each.deliveredTwice
                     + each.delivered.keySet().stream()
                             .filter(id -> !published.contains(id))
                             .count();
-            for (Resident neighbour : honest) {
+            for (SimulatedSrpPeer neighbour : honest) {
                 harms += isTakenOver(each, neighbour) ? 1 : 0;
             }
         }
@@ -168,7 +168,7 @@ final class Siege {
     }
 
     /** Returns whether the owner is connected to a neighbour that maps the owner's ID to an attacker. */
-    private boolean isTakenOver(Resident owner, Resident neighbour) {
+    private boolean isTakenOver(SimulatedSrpPeer owner, SimulatedSrpPeer neighbour) {
         boolean connected = owner.machine
                 .link(neighbour.identity.srpId())
                 .filter(link -> link.path() == SrpEvent.Path.DIRECT && owner.machine.isProven(link.peerId()))

@@ -7,8 +7,8 @@ import dev.starling.srp.SrpType;
 import java.util.random.RandomGenerator;
 
 /** Creates packets that every peer accepts and relays, but none can decrypt. They are cheap to generate. */
-final class Junk {
-    private Junk() {}
+final class JunkPackets {
+    private JunkPackets() {}
 
     /** Returns the ID of a cluster and group that no peer has joined. */
     static Bytes group(int number) {

@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /** A load test of a relay of any implementation on loopback, with one source peer and four sinks. */
-final class RelayLoad implements AutoCloseable {
+final class RelayLoadTest implements AutoCloseable {
     static final int BODY_BYTES = 500;
     private static final int SINKS = 4;
     private static final int PRELOAD_PER_SECOND = 500;
@@ -28,7 +28,7 @@ final class RelayLoad implements AutoCloseable {
     /** The configuration of the source and sinks: no cache synchronization, feeders, peer discovery or rate limits. */
     private static final SrpConfig PLAIN = SrpConfig.DEFAULT
             .repair(SrpConfig.DEFAULT.repair().none())
-            .limits(Bench.unlimited().limits().degree(0, 0));
+            .limits(SrpBenchmark.unlimited().limits().degree(0, 0));
 
     /** The packets offered, the copies received by the sinks, and the relay's CPU seconds, each per second. */
     record Rates(double offered, double arrived, double cpu) {}
@@ -42,11 +42,11 @@ final class RelayLoad implements AutoCloseable {
 
     private final World world;
     private final Endpoint relay;
-    private final Neighbour source;
-    private final List<Neighbour> sinks = new ArrayList<>();
+    private final BenchmarkPeer source;
+    private final List<BenchmarkPeer> sinks = new ArrayList<>();
     private final SplittableRandom random;
 
-    RelayLoad(World world, Endpoint relay) {
+    RelayLoadTest(World world, Endpoint relay) {
         this.world = world;
         this.relay = relay;
         // Use new packets for each test, because a relay would treat those of an earlier test as duplicates.
@@ -55,8 +55,8 @@ final class RelayLoad implements AutoCloseable {
         source.awaitReady(relay);
     }
 
-    private Neighbour plain() {
-        Neighbour neighbour = new Neighbour(world, PLAIN, /* indexed= */ false, /* counting= */ true);
+    private BenchmarkPeer plain() {
+        BenchmarkPeer neighbour = new BenchmarkPeer(world, PLAIN, /* indexed= */ false, /* counting= */ true);
         neighbour.command(new SrpCommand.AddBootstrap(relay));
         return neighbour;
     }
@@ -65,17 +65,17 @@ final class RelayLoad implements AutoCloseable {
      * Fills the relay's empty cache and synchronizes it with a new peer. Each side has half of the differing packets.
      */
     Compared compare(int differences) {
-        List<SrpPacket> all = Negotiation.packets(random, Negotiation.PACKETS + differences / 2);
+        List<SrpPacket> all = CacheSyncExperiment.packets(random, CacheSyncExperiment.PACKETS + differences / 2);
         world.sleep(Duration.ofSeconds(1));
         source.offer(
-                all.stream().limit(Negotiation.PACKETS).map(SrpCodec::encode).iterator(), relay, PRELOAD_PER_SECOND);
-        world.sleep(Duration.ofSeconds(Negotiation.PACKETS / PRELOAD_PER_SECOND + 2));
-        try (Neighbour late = new Neighbour(world, SrpConfig.DEFAULT, /* indexed= */ false, /* counting= */ false)) {
+                all.stream().limit(CacheSyncExperiment.PACKETS).map(SrpCodec::encode).iterator(), relay, PRELOAD_PER_SECOND);
+        world.sleep(Duration.ofSeconds(CacheSyncExperiment.PACKETS / PRELOAD_PER_SECOND + 2));
+        try (BenchmarkPeer late = new BenchmarkPeer(world, SrpConfig.DEFAULT, /* indexed= */ false, /* counting= */ false)) {
             late.command(new SrpCommand.Restore(new SrpState(List.of(), all.subList(differences / 2, all.size()), 0)));
             late.command(new SrpCommand.AddBootstrap(relay));
             late.awaitReady(relay);
             Duration began = world.elapsed();
-            while (late.look(late.machine::cachePackets) < all.size() || late.count("out.publish") < differences / 2) {
+            while (late.queryOnLoop(late.machine::cachePackets) < all.size() || late.count("out.publish") < differences / 2) {
                 if (world.elapsed().minus(began).compareTo(SYNC_WAIT) > 0) {
                     return new Compared(late.count("in.sync") + late.count("out.sync"), Double.POSITIVE_INFINITY);
                 }
@@ -88,7 +88,7 @@ final class RelayLoad implements AutoCloseable {
     }
 
     private static double seconds(Duration time) {
-        return time.toNanos() / (double) Town.SECOND;
+        return time.toNanos() / (double) SimulatedSrpNetwork.SECOND;
     }
 
     /**
@@ -101,11 +101,11 @@ final class RelayLoad implements AutoCloseable {
             sinks.add(plain());
         }
         sinks.forEach(sink -> sink.awaitReady(relay));
-        Bytes group = Junk.group(1);
+        Bytes group = JunkPackets.group(1);
         SplittableRandom own = random.split();
         source.offer(
                 Stream.generate(() -> SrpCodec.encode(
-                                Junk.packet(own, group, BODY_BYTES).build()))
+                                JunkPackets.packet(own, group, BODY_BYTES).build()))
                         .iterator(),
                 relay,
                 perSecond);
@@ -124,13 +124,13 @@ final class RelayLoad implements AutoCloseable {
 
     private Rates totals(LongSupplier cpuNs) {
         long arrived =
-                sinks.stream().mapToLong(sink -> sink.look(() -> sink.counted)).sum();
-        return new Rates(source.look(() -> source.offered), (double) arrived, cpuNs.getAsLong() / (double) Town.SECOND);
+                sinks.stream().mapToLong(sink -> sink.queryOnLoop(() -> sink.counted)).sum();
+        return new Rates(source.queryOnLoop(() -> source.offered), (double) arrived, cpuNs.getAsLong() / (double) SimulatedSrpNetwork.SECOND);
     }
 
     @Override
     public void close() {
         source.close();
-        sinks.forEach(Neighbour::close);
+        sinks.forEach(BenchmarkPeer::close);
     }
 }

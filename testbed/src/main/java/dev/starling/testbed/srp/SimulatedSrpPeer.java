@@ -21,12 +21,12 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One session of a peer in a {@link Town}: its state machine and the messages delivered to it. */
-final class Resident {
+/** One session of a peer in a {@link SimulatedSrpNetwork}: its state machine and the messages delivered to it. */
+final class SimulatedSrpPeer {
     /** Drives a peer's machine. An honest behaviour passes every input through unchanged. */
     @FunctionalInterface
-    interface Conduct {
-        Conduct HONEST = SrpMachine::handle;
+    interface Behaviour {
+        Behaviour HONEST = SrpMachine::handle;
 
         void handle(SrpMachine machine, DatagramInput<SrpCommand> input, Env<? super DatagramOutput<SrpEvent>> env);
     }
@@ -45,7 +45,7 @@ final class Resident {
                     new DatagramInput.SocketFailed<>(socket, reason);
                 case DatagramInput.Tick<?>() -> new DatagramInput.Tick<>();
             };
-            conduct.handle(machine, inner, env);
+            behaviour.handle(machine, inner, env);
         }
 
         @Override
@@ -62,7 +62,7 @@ final class Resident {
 
     private final Simulator simulator;
     private final SimNode<DatagramInput<SrpCommand>, SrpEvent> node;
-    Conduct conduct = Conduct.HONEST;
+    Behaviour behaviour = Behaviour.HONEST;
     Consumer<SrpEvent> watcher = event -> {};
     long goneNs = Long.MAX_VALUE;
     int deliveredTwice;
@@ -72,7 +72,7 @@ final class Resident {
     ClusterKeys group;
 
     @Nullable
-    Endpoint seenAt;
+    Endpoint observedAddress;
 
     private List<Bytes> published = List.of();
 
@@ -81,7 +81,7 @@ final class Resident {
      *
      * @param beside the peer whose router it shares, or null for its own router of type {@code nat}
      */
-    Resident(Simulator simulator, Identity identity, SrpMachine machine, NatKind nat, @Nullable Resident beside) {
+    SimulatedSrpPeer(Simulator simulator, Identity identity, SrpMachine machine, NatKind nat, @Nullable SimulatedSrpPeer beside) {
         this.simulator = simulator;
         this.identity = identity;
         this.machine = machine;
@@ -102,7 +102,7 @@ final class Resident {
         } else if (event instanceof SrpEvent.Published own) {
             published = own.packetIds();
         } else if (event instanceof SrpEvent.Ready ready) {
-            seenAt = ready.publicEndpoint();
+            observedAddress = ready.publicEndpoint();
         }
         watcher.accept(event);
     }
@@ -111,12 +111,12 @@ final class Resident {
         return Objects.requireNonNull(node.local(SrpMachine.MAIN));
     }
 
-    void give(DatagramInput<SrpCommand> input) {
+    void feed(DatagramInput<SrpCommand> input) {
         node.command(input);
     }
 
     void command(SrpCommand command) {
-        give(new DatagramInput.Command<>(command));
+        feed(new DatagramInput.Command<>(command));
     }
 
     void join(ClusterKeys keys) {

@@ -10,7 +10,7 @@ import java.util.Objects;
  * The experiment of SRP's original description: the latency and cost of delivering messages to subscribers, and the
  * idle traffic.
  */
-final class Spread {
+final class SpreadExperiment {
     static final int MESSAGES = 5;
     /** The interval between messages, long enough that no message benefits from the repair of another. */
     static final int APART_S = 4;
@@ -37,7 +37,7 @@ final class Spread {
      * @param extraDatagrams the datagrams of all types per peer and message, beyond the idle rate and one copy per peer
      * @param delaysS the delays of all deliveries
      */
-    record Calm(
+    record StableResult(
             double inTime,
             double lastS,
             double extraDatagrams,
@@ -45,50 +45,50 @@ final class Spread {
             double idleBytes,
             List<Double> delaysS) {}
 
-    private Spread() {}
+    private SpreadExperiment() {}
 
-    static Calm calm(int peers, long seed) {
-        Town town = new Town(seed, SrpConfig.DEFAULT);
-        town.populate(peers);
-        town.run(peers < FEW ? FEW_SETTLING_S : SETTLING_S);
-        long datagrams = town.simulator.sent();
-        long bytes = town.simulator.sentBytes();
-        town.run(IDLE_S);
-        double idle = (town.simulator.sent() - datagrams) / (double) IDLE_S;
-        double idleBytes = (town.simulator.sentBytes() - bytes) / (double) IDLE_S;
-        datagrams = town.simulator.sent();
+    static StableResult runWithoutChurn(int peers, long seed) {
+        SimulatedSrpNetwork network = new SimulatedSrpNetwork(seed, SrpConfig.DEFAULT);
+        network.populate(peers);
+        network.run(peers < FEW ? FEW_SETTLING_S : SETTLING_S);
+        long datagrams = network.simulator.sent();
+        long bytes = network.simulator.sentBytes();
+        network.run(IDLE_S);
+        double idle = (network.simulator.sent() - datagrams) / (double) IDLE_S;
+        double idleBytes = (network.simulator.sentBytes() - bytes) / (double) IDLE_S;
+        datagrams = network.simulator.sent();
         List<Sent> sent = new ArrayList<>();
         for (int i = 0; i < MESSAGES; i++) {
-            sent.add(Sent.by(town, town.any(town.subscribers())));
-            town.run(APART_S);
+            sent.add(Sent.by(network, network.pickRandom(network.subscribers())));
+            network.run(APART_S);
         }
-        town.run(TAIL_S);
-        double cost = town.simulator.sent() - datagrams - idle * (MESSAGES * APART_S + TAIL_S);
+        network.run(TAIL_S);
+        double cost = network.simulator.sent() - datagrams - idle * (MESSAGES * APART_S + TAIL_S);
         List<Double> delays = new ArrayList<>();
         double last = 0;
         for (Sent message : sent) {
-            List<Double> own = message.delaysS(town.subscribers(), town.nowNs());
+            List<Double> own = message.delaysS(network.subscribers(), network.nowNs());
             delays.addAll(own);
             last += own.stream().mapToDouble(delay -> delay).max().orElse(0) / MESSAGES;
         }
         double inTime = delays.stream()
-                        .filter(delay -> delay * Town.SECOND <= IN_TIME_NS)
+                        .filter(delay -> delay * SimulatedSrpNetwork.SECOND <= IN_TIME_NS)
                         .count()
                 / (double) delays.size();
-        return new Calm(inTime, last, cost / MESSAGES / peers - 1, idle / peers, idleBytes / peers, delays);
+        return new StableResult(inTime, last, cost / MESSAGES / peers - 1, idle / peers, idleBytes / peers, delays);
     }
 
     /** A published message. */
-    record Sent(Bytes id, Resident by, long atNs) {
-        static Sent by(Town town, Resident publisher) {
-            return new Sent(publisher.publish(Bytes.utf8("at " + town.nowNs()), 0), publisher, town.nowNs());
+    record Sent(Bytes id, SimulatedSrpPeer by, long atNs) {
+        static Sent by(SimulatedSrpNetwork network, SimulatedSrpPeer publisher) {
+            return new Sent(publisher.publish(Bytes.utf8("at " + network.nowNs()), 0), publisher, network.nowNs());
         }
 
         /** Returns each subscriber's delay. A missing delivery counts as occurring just after the end. */
-        List<Double> delaysS(List<Resident> subscribers, long endNs) {
+        List<Double> delaysS(List<SimulatedSrpPeer> subscribers, long endNs) {
             return subscribers.stream()
                     .filter(subscriber -> subscriber != by)
-                    .map(subscriber -> (subscriber.delivered.getOrDefault(id, endNs + 1) - atNs) / (double) Town.SECOND)
+                    .map(subscriber -> (subscriber.delivered.getOrDefault(id, endNs + 1) - atNs) / (double) SimulatedSrpNetwork.SECOND)
                     .toList();
         }
     }
@@ -100,40 +100,40 @@ final class Spread {
      * @return the fraction of subscribers that have a message 5 s after its publication, among those online for at
      *     least 2 s by then
      */
-    static double churning(int peers, double perMinute, long seed) {
-        Town town = new Town(seed, SrpConfig.DEFAULT);
-        town.populate(peers);
-        town.run(TAIL_S);
-        replaceFromNowOn(town, perMinute * peers / 60);
-        town.run(CHURNING_S);
+    static double runWithChurn(int peers, double perMinute, long seed) {
+        SimulatedSrpNetwork network = new SimulatedSrpNetwork(seed, SrpConfig.DEFAULT);
+        network.populate(peers);
+        network.run(TAIL_S);
+        replaceFromNowOn(network, perMinute * peers / 60);
+        network.run(CHURNING_S);
         long there = 0;
         long have = 0;
         for (int i = 0; i < MESSAGES; i++) {
-            List<Resident> online = online(town);
-            Sent message = Sent.by(town, town.any(online.isEmpty() ? town.subscribers() : online));
-            town.run(AFTER_CHURN_S);
-            for (Resident subscriber : online(town)) {
+            List<SimulatedSrpPeer> online = online(network);
+            Sent message = Sent.by(network, network.pickRandom(online.isEmpty() ? network.subscribers() : online));
+            network.run(AFTER_CHURN_S);
+            for (SimulatedSrpPeer subscriber : online(network)) {
                 if (subscriber != message.by()) {
                     there++;
-                    have += subscriber.has(message.id(), town.nowNs()) ? 1 : 0;
+                    have += subscriber.has(message.id(), network.nowNs()) ? 1 : 0;
                 }
             }
         }
         return have / (double) there;
     }
 
-    private static List<Resident> online(Town town) {
-        return town.subscribers().stream()
-                .filter(subscriber -> town.nowNs() - subscriber.bornNs >= ONLINE_S * Town.SECOND)
+    private static List<SimulatedSrpPeer> online(SimulatedSrpNetwork network) {
+        return network.subscribers().stream()
+                .filter(subscriber -> network.nowNs() - subscriber.bornNs >= ONLINE_S * SimulatedSrpNetwork.SECOND)
                 .toList();
     }
 
-    private static void replaceFromNowOn(Town town, double perSecond) {
-        town.simulator.at(town.nowNs() + town.gapNs(perSecond), () -> {
-            Resident gone = town.residents.remove(town.random.nextInt(town.residents.size()));
+    private static void replaceFromNowOn(SimulatedSrpNetwork network, double perSecond) {
+        network.simulator.at(network.nowNs() + network.gapNs(perSecond), () -> {
+            SimulatedSrpPeer gone = network.residents.remove(network.random.nextInt(network.residents.size()));
             gone.vanish();
-            town.add(Objects.requireNonNull(gone.group));
-            replaceFromNowOn(town, perSecond);
+            network.add(Objects.requireNonNull(gone.group));
+            replaceFromNowOn(network, perSecond);
         });
     }
 }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * Measures one cache synchronization between two peers that are 20 ms apart. Each peer has half of the differing
  * packets.
  */
-final class Negotiation {
+final class CacheSyncExperiment {
     static final int PACKETS = 6000;
     private static final int BODY_BYTES = 200;
 
@@ -43,24 +43,24 @@ final class Negotiation {
         }
     }
 
-    private Negotiation() {}
+    private CacheSyncExperiment() {}
 
     static List<SrpPacket> packets(RandomGenerator random, int count) {
-        Bytes group = Junk.group(0);
-        return Stream.generate(() -> Junk.packet(random, group, BODY_BYTES).build())
+        Bytes group = JunkPackets.group(0);
+        return Stream.generate(() -> JunkPackets.packet(random, group, BODY_BYTES).build())
                 .limit(count)
                 .toList();
     }
 
     static Result run(int differences, long seed) {
-        Town town = new Town(seed, SrpConfig.DEFAULT);
-        town.simulator.links(LinkModel.DEFAULT.latency(new Latency.Fixed(Duration.ofMillis(20))));
-        List<SrpPacket> common = packets(town.random, PACKETS - differences / 2);
-        town.seeds.forEach(each -> restore(each, common));
-        town.run(2);
-        town.seeds.forEach(each -> restore(each, packets(town.random, differences / 2)));
+        SimulatedSrpNetwork network = new SimulatedSrpNetwork(seed, SrpConfig.DEFAULT);
+        network.simulator.links(LinkModel.DEFAULT.latency(new Latency.Fixed(Duration.ofMillis(20))));
+        List<SrpPacket> common = packets(network.random, PACKETS - differences / 2);
+        network.seeds.forEach(each -> restore(each, common));
+        network.run(2);
+        network.seeds.forEach(each -> restore(each, packets(network.random, differences / 2)));
         List<Sync> syncs = new ArrayList<>();
-        town.simulator.add(passing -> {
+        network.simulator.add(passing -> {
             if (SrpCodec.decode(passing.data()) instanceof SrpCodec.Decoded.Ok ok
                     && ok.packet().type() == SrpType.SYNC) {
                 syncs.add(new Sync(
@@ -69,15 +69,15 @@ final class Negotiation {
             return Rule.Verdict.PASS;
         });
         Duration limit = Duration.ofSeconds(30);
-        town.simulator.runUntil(() -> !syncs.isEmpty(), limit);
-        boolean equal = town.simulator.runUntil(
-                () -> town.seeds.stream().allMatch(each -> each.machine.cachePackets() == PACKETS + differences / 2),
+        network.simulator.runUntil(() -> !syncs.isEmpty(), limit);
+        boolean equal = network.simulator.runUntil(
+                () -> network.seeds.stream().allMatch(each -> each.machine.cachePackets() == PACKETS + differences / 2),
                 limit);
         Sync first = syncs.getFirst();
-        double seconds = equal ? (town.nowNs() - first.atNs()) / (double) Town.SECOND : Double.POSITIVE_INFINITY;
+        double seconds = equal ? (network.nowNs() - first.atNs()) / (double) SimulatedSrpNetwork.SECOND : Double.POSITIVE_INFINITY;
         if (differences == 0) {
             // Wait long enough for a response to arrive.
-            town.simulator.run(Duration.ofMillis(100));
+            network.simulator.run(Duration.ofMillis(100));
         }
         int roundTrips = 1 + (int) syncs.stream().filter(Sync::asksForMore).count();
         return new Result(
@@ -85,7 +85,7 @@ final class Negotiation {
     }
 
     /** Inserts packets as if restored from disk, so that no other peer is notified. */
-    private static void restore(Resident resident, List<SrpPacket> packets) {
+    private static void restore(SimulatedSrpPeer resident, List<SrpPacket> packets) {
         resident.command(new SrpCommand.Restore(new SrpState(List.of(), packets, 0)));
     }
 }

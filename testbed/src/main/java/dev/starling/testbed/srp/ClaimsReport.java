@@ -2,8 +2,8 @@ package dev.starling.testbed.srp;
 
 import java.util.List;
 
-/** The measurements and plots of a run of {@link Claims}. */
-public record Findings(List<Figure> figures, List<Plot> plots) {
+/** The measurements and plots of a run of {@link SrpClaims}. */
+public record ClaimsReport(List<Measurement> figures, List<Plot> plots) {
     private static final String HEAD = """
             <!DOCTYPE html>
             <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width">
@@ -26,16 +26,16 @@ public record Findings(List<Figure> figures, List<Plot> plots) {
 
     /** Returns whether every target is met. */
     public boolean hold() {
-        return figures.stream().allMatch(Figure::holds);
+        return figures.stream().allMatch(Measurement::holds);
     }
 
     /** Returns the report as one self-contained HTML page. */
-    public String html(Claims.Plan plan) {
+    public String html(SrpClaims.Plan plan) {
         StringBuilder page = new StringBuilder(HEAD);
         page.append("<p>The runs of a claim are seeded by the numbers from " + plan.firstSeed()
                 + " on. To repeat them: <code>starling simulate srp-claims " + plan.options() + "</code></p>\n");
-        page.append(plan.parts().contains(Claims.Part.ABSENCE) ? ABSENCE : "").append(COLUMNS);
-        for (Figure figure : figures) {
+        page.append(plan.parts().contains(SrpClaims.Part.ABSENCE) ? ABSENCE : "").append(COLUMNS);
+        for (Measurement figure : figures) {
             page.append("<tr><td>" + figure.what() + "<td>" + figure.source().replace(" %", "&nbsp;%") + "<td class=n>"
                     + figure.measured()
                     + "<td class=n>" + figure.aim() + "<td class=n>" + figure.runs() + "<td class="

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * A benchmark peer on real loopback sockets. It can send datagrams at a fixed rate, and count PUBLISH datagrams instead
  * of processing them.
  */
-final class Neighbour implements Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>>, Triage, AutoCloseable {
+final class BenchmarkPeer implements Machine<DatagramInput<SrpCommand>, DatagramOutput<SrpEvent>>, Triage, AutoCloseable {
     private static final int TYPE_AT = 4;
     private static final long PACE_NS = 1_000_000;
     private static final int BURST_MAX = 256;
@@ -56,7 +56,7 @@ final class Neighbour implements Machine<DatagramInput<SrpCommand>, DatagramOutp
      *
      * @param counting whether PUBLISH datagrams are only counted
      */
-    Neighbour(World world, SrpConfig config, boolean indexed, boolean counting) {
+    BenchmarkPeer(World world, SrpConfig config, boolean indexed, boolean counting) {
         this.world = world;
         this.counting = counting;
         machine = new SrpMachine(new SrpMachine.Setup(world.newIdentity(), SrpPacket.UNSET, indexed), config);
@@ -95,7 +95,7 @@ final class Neighbour implements Machine<DatagramInput<SrpCommand>, DatagramOutp
     }
 
     /** Evaluates a query on the event loop and waits for the result. */
-    <T> T look(Supplier<T> question) {
+    <T> T queryOnLoop(Supplier<T> question) {
         Pending<T> answer = world.pending();
         run.onLoop(() -> answer.complete(question.get()));
         return answer.await(WAIT)
@@ -104,7 +104,7 @@ final class Neighbour implements Machine<DatagramInput<SrpCommand>, DatagramOutp
     }
 
     long count(String counter) {
-        return look(() -> machine.counters().getOrDefault(counter, 0L));
+        return queryOnLoop(() -> machine.counters().getOrDefault(counter, 0L));
     }
 
     /** Starts sending these datagrams at the given rate, as far as this machine can sustain it. */
@@ -112,7 +112,7 @@ final class Neighbour implements Machine<DatagramInput<SrpCommand>, DatagramOutp
         run.onLoop(() -> {
             load = datagrams;
             target = to;
-            perNs = perSecond / (double) Town.SECOND;
+            perNs = perSecond / (double) SimulatedSrpNetwork.SECOND;
         });
         // Any input makes the driver read the deadline again.
         command(new SrpCommand.Moved());

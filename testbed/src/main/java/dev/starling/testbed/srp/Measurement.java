@@ -9,7 +9,7 @@ import java.util.Locale;
  * @param source the origin of the claim or target
  * @param runs the number of seeds or rounds measured
  */
-public record Figure(String name, String what, String source, double value, String unit, Aim aim, int runs) {
+public record Measurement(String name, String what, String source, double value, String unit, Target aim, int runs) {
     /** The source of targets from the protocol's original description. */
     static final String DOCUMENT = "the document";
 
@@ -17,16 +17,16 @@ public record Figure(String name, String what, String source, double value, Stri
     static final String OURS = "Starling";
 
     /** The acceptable range of a measurement. */
-    public record Aim(double least, double most) {
+    public record Target(double least, double most) {
         /** No target: the measurement is only reported. */
-        static final Aim NONE = new Aim(Double.NEGATIVE_INFINITY, Double.POSITIVE_INFINITY);
+        static final Target NONE = new Target(Double.NEGATIVE_INFINITY, Double.POSITIVE_INFINITY);
 
-        static Aim atLeast(double value) {
-            return new Aim(value, Double.POSITIVE_INFINITY);
+        static Target atLeast(double value) {
+            return new Target(value, Double.POSITIVE_INFINITY);
         }
 
-        static Aim atMost(double value) {
-            return new Aim(Double.NEGATIVE_INFINITY, value);
+        static Target atMost(double value) {
+            return new Target(Double.NEGATIVE_INFINITY, value);
         }
 
         /** Returns whether there is a target. */

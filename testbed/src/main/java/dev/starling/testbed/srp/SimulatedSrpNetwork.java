@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The simulated network of SRP's original description: two bootstrap nodes and peers that initially know only them,
  * with latencies of 20 to 120 ms and 1 % loss.
  */
-final class Town {
+final class SimulatedSrpNetwork {
     static final long SECOND = 1_000_000_000L;
     static final ClusterKeys SUBSCRIBERS = ClusterKeys.derive("claims", "subscribers");
     /** A group of the same application with a different secret. */
@@ -35,18 +35,18 @@ final class Town {
 
     final Simulator simulator;
     final RandomGenerator random;
-    final List<Resident> seeds = new ArrayList<>();
+    final List<SimulatedSrpPeer> seeds = new ArrayList<>();
     /** The online peers, excluding the bootstrap nodes. */
-    final List<Resident> residents = new ArrayList<>();
+    final List<SimulatedSrpPeer> residents = new ArrayList<>();
 
     private final SrpConfig config;
 
-    Town(long seed, SrpConfig config) {
+    SimulatedSrpNetwork(long seed, SrpConfig config) {
         this(seed, config, SEEDS_KNOWN);
     }
 
     /** Creates a network with more bootstrap nodes, of which each peer knows two. */
-    Town(long seed, SrpConfig config, int seedCount) {
+    SimulatedSrpNetwork(long seed, SrpConfig config, int seedCount) {
         this.config = config;
         simulator = new Simulator(seed, LinkModel.DEFAULT.loss(LOSS));
         random = simulator.random("town", 0);
@@ -54,7 +54,7 @@ final class Town {
             Identity identity = Identity.generate(random);
             SrpMachine machine =
                     new SrpMachine(new SrpMachine.Setup(identity, SrpPacket.UNSET, /* indexed= */ true), config);
-            Resident resident = new Resident(simulator, identity, machine, NatKind.OPEN, null);
+            SimulatedSrpPeer resident = new SimulatedSrpPeer(simulator, identity, machine, NatKind.OPEN, null);
             resident.open();
             seeds.forEach(other -> resident.command(new SrpCommand.AddBootstrap(other.local())));
             seeds.add(resident);
@@ -73,19 +73,19 @@ final class Town {
      * Adds a peer. 30 % are behind symmetric NATs; of the rest, half are behind port-restricted NATs, a quarter are
      * behind address-restricted ones, and a quarter are public.
      */
-    Resident add(ClusterKeys group) {
+    SimulatedSrpPeer add(ClusterKeys group) {
         double at = (random.nextDouble() - HARD) / (1 - HARD);
         NatKind nat = at < 0 ? NatKind.SYM : at < 0.5 ? NatKind.PRC : at < 0.75 ? NatKind.ARC : NatKind.OPEN;
-        return start(resident(Identity.generate(random), config, nat, null), SrpState.EMPTY, group);
+        return start(createPeer(Identity.generate(random), config, nat, null), SrpState.EMPTY, group);
     }
 
     /** Creates a peer without starting it. */
-    Resident resident(Identity identity, SrpConfig own, NatKind nat, @Nullable Resident beside) {
+    SimulatedSrpPeer createPeer(Identity identity, SrpConfig own, NatKind nat, @Nullable SimulatedSrpPeer beside) {
         SrpMachine machine = new SrpMachine(new SrpMachine.Setup(identity, SrpPacket.UNSET, /* indexed= */ false), own);
-        return new Resident(simulator, identity, machine, nat, beside);
+        return new SimulatedSrpPeer(simulator, identity, machine, nat, beside);
     }
 
-    Resident start(Resident resident, SrpState state, ClusterKeys group) {
+    SimulatedSrpPeer start(SimulatedSrpPeer resident, SrpState state, ClusterKeys group) {
         resident.open();
         resident.command(new SrpCommand.Restore(state));
         int first = seeds.size() == SEEDS_KNOWN ? 0 : random.nextInt(seeds.size());
@@ -106,13 +106,13 @@ final class Town {
         simulator.run(Duration.ofSeconds(seconds));
     }
 
-    List<Resident> subscribers() {
+    List<SimulatedSrpPeer> subscribers() {
         return residents.stream()
                 .filter(resident -> Objects.equals(resident.group, SUBSCRIBERS))
                 .toList();
     }
 
-    <T> T any(List<T> of) {
+    <T> T pickRandom(List<T> of) {
         return of.get(random.nextInt(of.size()));
     }
 
