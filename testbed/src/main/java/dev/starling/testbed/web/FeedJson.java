@@ -29,10 +29,10 @@ final class FeedJson {
      * @param missed the number of observations overwritten before they were read
      * @param sinceNs the time of the oldest observation in the log
      */
-    record Read(int generation, long next, long missed, long sinceNs) {}
+    record LogPosition(int generation, long next, long missed, long sinceNs) {}
 
     /** Encodes the full state. */
-    static byte[] everything(Read read, Shown shown, Overview now, Ledger ledger) {
+    static byte[] fullState(LogPosition read, Shown shown, Overview now, ObservationTotals ledger) {
         return JsonBytes.object(json -> {
             json.writeStringProperty("type", "all");
             head(json, read, now);
@@ -61,7 +61,7 @@ final class FeedJson {
 
     /** Encodes the changes since the previous overview. */
     static byte[] changes(
-            Read read, Overview before, Overview now, Ledger ledger, MessageSamples samples, String whyNoSnapshot) {
+            LogPosition read, Overview before, Overview now, ObservationTotals ledger, MessageSamples samples, String whyNoSnapshot) {
         return JsonBytes.object(json -> {
             json.writeStringProperty("type", "changes");
             head(json, read, now);
@@ -107,7 +107,7 @@ final class FeedJson {
         }
     }
 
-    private static void head(JsonGenerator json, Read read, Overview now) {
+    private static void head(JsonGenerator json, LogPosition read, Overview now) {
         json.writeNumberProperty("generation", read.generation);
         json.writeNumberProperty("timeNs", now.timeNs());
         json.writeNumberProperty("next", read.next);
@@ -204,7 +204,7 @@ final class FeedJson {
         }
     }
 
-    private static void totals(JsonGenerator json, Ledger ledger) {
+    private static void totals(JsonGenerator json, ObservationTotals ledger) {
         array(
                 json,
                 "traffic",
@@ -231,7 +231,7 @@ final class FeedJson {
         }
     }
 
-    private static void item(JsonGenerator json, Items.Item item) {
+    private static void item(JsonGenerator json, DeliveryTracker.Item item) {
         row(
                 json,
                 item.id,

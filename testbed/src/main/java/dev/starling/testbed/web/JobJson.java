@@ -71,7 +71,7 @@ final class JobJson {
         };
     }
 
-    static byte[] closely(JobPicture.Closely unit, String name) {
+    static byte[] unitDetails(JobPicture.Closely unit, String name) {
         return JsonBytes.object(json -> {
             json.writeNumberProperty("unit", unit.unit());
             json.writeStringProperty("name", JsonBytes.text(name));
@@ -79,11 +79,11 @@ final class JobJson {
             json.writeStringProperty("problem", JsonBytes.text(unit.problem()));
             JsonBytes.array(json, "holders", () -> unit.holders().forEach(json::writeString));
             JsonBytes.array(json, "answers", () -> {
-                for (JobPicture.Said said : unit.answers()) {
+                for (JobPicture.Said answer : unit.answers()) {
                     JsonBytes.row(
                             json,
-                            said.worker(),
-                            said.accepted()
+                            answer.worker(),
+                            answer.accepted()
                                     .map(same -> same ? "accepted" : "another")
                                     .orElse("open"));
                 }

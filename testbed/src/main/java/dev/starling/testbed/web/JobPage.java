@@ -24,7 +24,7 @@ public final class JobPage implements AutoCloseable {
 
     private static final long PERIOD_MS = 500;
     /** The time allowed for the final event to reach the clients. */
-    private static final long LAST_WORD_MS = 1_000;
+    private static final long FINAL_EVENT_MS = 1_000;
 
     private static final Pattern UNIT = Pattern.compile("/api/unit/([0-9]{1,9})");
 
@@ -67,29 +67,29 @@ public final class JobPage implements AutoCloseable {
 
     private WebAnswer answer(WebRequest request) {
         if (request.method().equals("POST")) {
-            return notThere();
+            return notFound();
         }
         Matcher unit = UNIT.matcher(request.path());
         if (unit.matches()) {
-            return closely(Integer.parseInt(unit.group(1)));
+            return unitDetails(Integer.parseInt(unit.group(1)));
         }
         return request.path().equals("/api/events")
                 ? new WebAnswer.Events(this::join)
                 : files.file(request.path().equals("/") ? "/job.html" : request.path())
-                        .orElseGet(JobPage::notThere);
+                        .orElseGet(JobPage::notFound);
     }
 
-    private static WebAnswer notThere() {
+    private static WebAnswer notFound() {
         return WebAnswer.refusal(404, "there is no such page");
     }
 
-    private WebAnswer closely(int unit) {
+    private WebAnswer unitDetails(int unit) {
         if (unit >= shown.count()) {
             return WebAnswer.refusal(404, "there is no input " + unit + "; there are " + shown.count());
         }
         return shown.job()
                 .closely(unit)
-                .map(seen -> WebAnswer.json(JobJson.closely(seen, shown.names().apply(unit))))
+                .map(seen -> WebAnswer.json(JobJson.unitDetails(seen, shown.names().apply(unit))))
                 .orElseGet(() -> WebAnswer.refusal(503, "the job has ended"));
     }
 
@@ -107,14 +107,14 @@ public final class JobPage implements AutoCloseable {
     private void run() {
         try {
             while (!closing.await(PERIOD_MS, TimeUnit.MILLISECONDS)) {
-                tell(false);
+                broadcast(false);
             }
         } catch (InterruptedException ending) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private synchronized void tell(boolean over) {
+    private synchronized void broadcast(boolean over) {
         readers.removeIf(EventStream::closed);
         if (!readers.isEmpty()) {
             picture(over).ifPresent(event -> readers.removeIf(reader -> !reader.send(event)));
@@ -125,9 +125,9 @@ public final class JobPage implements AutoCloseable {
     @Override
     public void close() {
         closing.countDown();
-        tell(true);
+        broadcast(true);
         readers.forEach(EventStream::end);
-        long endMs = System.currentTimeMillis() + LAST_WORD_MS;
+        long endMs = System.currentTimeMillis() + FINAL_EVENT_MS;
         while (System.currentTimeMillis() < endMs && !readers.stream().allMatch(EventStream::closed)) {
             pause();
         }

@@ -75,18 +75,18 @@ public final class OverlayPage implements Onlooker, AutoCloseable {
     private WebAnswer answer(WebRequest request) {
         boolean post = request.method().equals("POST");
         return switch (request.path()) {
-            case "/api/events" -> post ? notThere() : new WebAnswer.Events(stage::join);
-            case "/api/rounds" -> post ? notThere() : stage.rounds(request);
-            case "/api/control" -> post ? stage.control(request) : notThere();
-            default -> post ? notThere() : file(request.path());
+            case "/api/events" -> post ? notFound() : new WebAnswer.Events(stage::join);
+            case "/api/rounds" -> post ? notFound() : stage.rounds(request);
+            case "/api/control" -> post ? stage.control(request) : notFound();
+            default -> post ? notFound() : file(request.path());
         };
     }
 
     private WebAnswer file(String path) {
-        return files.file(path.equals("/") ? "/overlay.html" : path).orElseGet(OverlayPage::notThere);
+        return files.file(path.equals("/") ? "/overlay.html" : path).orElseGet(OverlayPage::notFound);
     }
 
-    private static WebAnswer notThere() {
+    private static WebAnswer notFound() {
         return WebAnswer.refusal(404, "there is no such page");
     }
 

@@ -32,7 +32,7 @@ public final class OverlayStage implements Onlooker, AutoCloseable {
     private final Optional<OverlayScenario> scenario;
     private final List<EventStream> readers = new CopyOnWriteArrayList<>();
     private final List<String> done = new CopyOnWriteArrayList<>();
-    private final KeptRounds kept = new KeptRounds();
+    private final RoundHistory history = new RoundHistory();
     private final Map<String, Verdict> undone = new ConcurrentSkipListMap<>();
     private volatile List<OverlayRound> rounds = List.of();
     private volatile @Nullable OverlayPicture latest;
@@ -68,13 +68,13 @@ public final class OverlayStage implements Onlooker, AutoCloseable {
     @Override
     public void roundIsOver(double beganMs, OverlayPicture picture) {
         rounds = picture.rounds();
-        kept.keep(picture.rounds().getLast().number(), OverlayJson.round(beganMs, picture));
+        history.add(picture.rounds().getLast().number(), OverlayJson.round(beganMs, picture));
     }
 
     /** Returns the completed rounds, starting at the requested one. */
     WebAnswer rounds(WebRequest request) {
         try {
-            return WebAnswer.json(kept.from(request.number("from", 0, Integer.MAX_VALUE, 0)));
+            return WebAnswer.json(history.from(request.number("from", 0, Integer.MAX_VALUE, 0)));
         } catch (IllegalArgumentException e) {
             return WebAnswer.refusal(400, String.valueOf(e.getMessage()));
         }
@@ -148,12 +148,12 @@ public final class OverlayStage implements Onlooker, AutoCloseable {
             if (done.size() < DONE_MAX) {
                 done.add(line);
             }
-            return said(true, answer);
+            return result(true, answer);
         } catch (IllegalArgumentException e) {
             return WebAnswer.refusal(400, String.valueOf(e.getMessage()));
         } catch (ExecutionException e) {
             Throwable why = e.getCause() == null ? e : e.getCause();
-            return said(false, String.valueOf(why.getMessage()));
+            return result(false, String.valueOf(why.getMessage()));
         } catch (TimeoutException e) {
             return WebAnswer.refusal(504, "not done within " + CONTROL_SECONDS_MAX + " s");
         } catch (InterruptedException e) {
@@ -162,7 +162,7 @@ public final class OverlayStage implements Onlooker, AutoCloseable {
         }
     }
 
-    private static WebAnswer said(boolean ok, String text) {
+    private static WebAnswer result(boolean ok, String text) {
         return WebAnswer.json(JsonBytes.object(json -> {
             json.writeBooleanProperty("ok", ok);
             json.writeStringProperty("text", text);

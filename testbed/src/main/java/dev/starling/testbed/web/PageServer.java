@@ -14,11 +14,11 @@ public final class PageServer implements AutoCloseable {
 
     private static final int BODY_BYTES_MAX = 1 << 20;
 
-    private final Feed feed;
+    private final EventFeed feed;
     private final LocalServer server;
     private final String token;
 
-    private PageServer(Feed feed, LocalServer server, String token) {
+    private PageServer(EventFeed feed, LocalServer server, String token) {
         this.feed = feed;
         this.server = server;
         this.token = token;
@@ -35,9 +35,9 @@ public final class PageServer implements AutoCloseable {
     public static PageServer open(String host, int port, Shown shown) throws IOException {
         String token = Token.random();
         LocalServer.Settings settings = new LocalServer.Settings(host, port, token, BODY_BYTES_MAX);
-        Feed feed = new Feed(shown);
+        EventFeed feed = new EventFeed(shown);
         try {
-            return new PageServer(feed, LocalServer.open(settings, new PageSite(feed)), token);
+            return new PageServer(feed, LocalServer.open(settings, new TestbedRoutes(feed)), token);
         } catch (IOException e) {
             feed.close();
             throw e;
@@ -50,11 +50,11 @@ public final class PageServer implements AutoCloseable {
     }
 
     /** Opens a server on a port. */
-    interface Opening<T> {
+    interface PortBinder<T> {
         T at(int port) throws IOException;
     }
 
-    static <T> T atUsualPort(Opening<T> opening) throws IOException {
+    static <T> T atUsualPort(PortBinder<T> opening) throws IOException {
         for (int port = PORT; ; port++) {
             try {
                 return opening.at(port);

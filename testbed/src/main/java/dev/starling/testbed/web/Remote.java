@@ -31,7 +31,7 @@ public final class Remote {
      */
     public Answer control(String command) throws IOException {
         byte[] body = JsonBytes.object(json -> json.writeStringProperty("command", command));
-        return said(call.post("/api/control", new String(body, StandardCharsets.UTF_8)));
+        return toAnswer(call.post("/api/control", new String(body, StandardCharsets.UTF_8)));
     }
 
     /**
@@ -40,7 +40,7 @@ public final class Remote {
      * @throws IOException if the testbed does not respond
      */
     public Answer traces() throws IOException {
-        return said(call.get("/api/traces"));
+        return toAnswer(call.get("/api/traces"));
     }
 
     /**
@@ -50,10 +50,10 @@ public final class Remote {
      * @throws IOException if the testbed does not respond
      */
     public Answer trace(String id) throws IOException {
-        return said(call.get("/api/trace/" + id));
+        return toAnswer(call.get("/api/trace/" + id));
     }
 
-    private static Answer said(LocalCall.Answer answer) {
+    private static Answer toAnswer(LocalCall.Answer answer) {
         return new Answer(answer.status(), answer.body());
     }
 

@@ -63,14 +63,14 @@ final class ScenariosJson {
                 () -> scenario.events().forEach(event -> {
                     json.writeStartObject();
                     json.writeNumberProperty("round", event.round());
-                    said(json, event.line(), event.say(), event.see(), event.press());
+                    writeStepTexts(json, event.line(), event.say(), event.see(), event.press());
                     json.writeEndObject();
                 }));
         array(json, "checks", () -> scenario.checks().keySet().forEach(json::writeString));
         json.writeEndObject();
     }
 
-    private static void said(JsonGenerator json, String line, String say, String see, String press) {
+    private static void writeStepTexts(JsonGenerator json, String line, String say, String see, String press) {
         json.writeStringProperty("do", line);
         json.writeStringProperty("say", say);
         json.writeStringProperty("see", see);
@@ -90,7 +90,7 @@ final class ScenariosJson {
                 () -> scenario.events().forEach(event -> {
                     json.writeStartObject();
                     json.writeNumberProperty("atMs", event.at().toMillis());
-                    said(json, ControlText.format(event.control()), event.say(), event.see(), event.press());
+                    writeStepTexts(json, ControlText.format(event.control()), event.say(), event.see(), event.press());
                     json.writeStringProperty("show", event.show());
                     json.writeBooleanProperty(
                             "refused", "false".equals(event.expect().get("ok")));

@@ -7,18 +7,18 @@ import dev.starling.testbed.observe.Observation.Published;
 import org.junit.jupiter.api.Test;
 
 /** Who has which item. */
-class ItemsTest {
+class DeliveryTrackerTest {
     private static final long MS = 1_000_000;
 
-    private final Items items = new Items();
+    private final DeliveryTracker items = new DeliveryTracker();
 
-    ItemsTest() {
+    DeliveryTrackerTest() {
         for (int peer = 0; peer < 4; peer++) {
             items.joined(peer);
         }
     }
 
-    private Items.Item only() {
+    private DeliveryTracker.Item only() {
         assertThat(items.latest()).hasSize(1);
         return items.latest().getFirst();
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The event stream for web clients. A client first receives the full state, then changes up to ten times per second.
  * Updates are built once for all clients and only while a client is connected. The feed never blocks the testbed.
  */
-final class Feed implements AutoCloseable {
+final class EventFeed implements AutoCloseable {
     private static final long PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /**
      * The ratio of idle time to update time, which limits updates to 5 % of the time so that they do not slow the run.
@@ -27,22 +27,22 @@ final class Feed implements AutoCloseable {
     private final List<EventStream> readers = new ArrayList<>();
     private Shown shown;
     private @Nullable OverlayStage stage;
-    private Ledger ledger;
-    private News news;
-    private MessageTrees trees;
+    private ObservationTotals ledger;
+    private LifecycleEventBuffer lifecycleEvents;
+    private PropagationTrees trees;
     private MessageSamples samples = new MessageSamples();
-    private Overview told;
+    private Overview lastSent;
     private long next;
     private long missed;
     private int generation;
     private volatile boolean closed;
 
-    Feed(Shown shown) {
+    EventFeed(Shown shown) {
         this.shown = shown;
-        told = shown.testbed().overview();
-        news = new News(shown.testbed().log());
-        trees = new MessageTrees(shown.testbed().log());
-        ledger = new Ledger(told, shown.testbed().log().seeds());
+        lastSent = shown.testbed().overview();
+        lifecycleEvents = new LifecycleEventBuffer(shown.testbed().log());
+        trees = new PropagationTrees(shown.testbed().log());
+        ledger = new ObservationTotals(lastSent, shown.testbed().log().seeds());
         thread = Thread.ofVirtual().name("page feed").start(this::run);
     }
 
@@ -71,10 +71,10 @@ final class Feed implements AutoCloseable {
         takeBack();
         shown = other;
         samples = new MessageSamples();
-        told = other.testbed().overview();
-        news = new News(other.testbed().log());
-        trees = new MessageTrees(shown.testbed().log());
-        ledger = new Ledger(told, shown.testbed().log().seeds());
+        lastSent = other.testbed().overview();
+        lifecycleEvents = new LifecycleEventBuffer(other.testbed().log());
+        trees = new PropagationTrees(shown.testbed().log());
+        ledger = new ObservationTotals(lastSent, shown.testbed().log().seeds());
         next = 0;
         missed = 0;
         generation++;
@@ -94,10 +94,10 @@ final class Feed implements AutoCloseable {
     /** Adds a client and sends it the full state. */
     synchronized void join(EventStream reader) {
         // All clients share one baseline for changes, so first bring the existing clients up to date.
-        if (!tell()) {
+        if (!sendChanges()) {
             gather();
             samples.clear();
-            told = shown.testbed().overview();
+            lastSent = shown.testbed().overview();
         }
         readers.add(reader);
         begin(List.of(reader));
@@ -105,27 +105,27 @@ final class Feed implements AutoCloseable {
     }
 
     /** Returns the full state for a single request. */
-    synchronized byte[] everything() {
+    synchronized byte[] fullState() {
         gather();
-        return FeedJson.everything(read(), shown, shown.testbed().overview(), ledger);
+        return FeedJson.fullState(read(), shown, shown.testbed().overview(), ledger);
     }
 
     synchronized int readers() {
         return readers.size();
     }
 
-    private FeedJson.Read read() {
+    private FeedJson.LogPosition read() {
         ObservationLog log = shown.testbed().log();
         long sinceNs = log.since(log.oldest(), 1).observations().stream()
                 .mapToLong(Observation::timeNs)
                 .findFirst()
                 .orElse(0);
-        return new FeedJson.Read(generation, next, missed + news.missed(), sinceNs);
+        return new FeedJson.LogPosition(generation, next, missed + lifecycleEvents.missed(), sinceNs);
     }
 
     private void begin(List<EventStream> some) {
         if (!some.isEmpty()) {
-            byte[] all = FeedJson.everything(read(), shown, told, ledger);
+            byte[] all = FeedJson.fullState(read(), shown, lastSent, ledger);
             some.forEach(reader -> reader.send(all));
         }
     }
@@ -135,7 +135,7 @@ final class Feed implements AutoCloseable {
         try {
             while (!closed) {
                 long beganNs = System.nanoTime();
-                if (!tell()) {
+                if (!sendChanges()) {
                     awaitReader();
                     continue;
                 }
@@ -156,7 +156,7 @@ final class Feed implements AutoCloseable {
     }
 
     /** Sends the changes to all clients, and returns false if there are no clients. */
-    private synchronized boolean tell() {
+    private synchronized boolean sendChanges() {
         readers.removeIf(EventStream::closed);
         if (readers.isEmpty()) {
             return false;
@@ -164,8 +164,8 @@ final class Feed implements AutoCloseable {
         gather();
         Overview now = shown.testbed().overview();
         byte[] batch = FeedJson.changes(
-                read(), told, now, ledger, samples, shown.testbed().whyNoSnapshot());
-        told = now;
+                read(), lastSent, now, ledger, samples, shown.testbed().whyNoSnapshot());
+        lastSent = now;
         samples.clear();
         readers.removeIf(reader -> !reader.send(batch));
         return true;
@@ -180,13 +180,13 @@ final class Feed implements AutoCloseable {
             missed += batch.missed();
             long number = batch.first();
             for (Observation observation : batch.observations()) {
-                if (!news.tells(number++, observation)) {
+                if (!lifecycleEvents.covers(number++, observation)) {
                     take(observation);
                 }
             }
             next = batch.next();
         }
-        news.take().forEach(this::take);
+        lifecycleEvents.take().forEach(this::take);
     }
 
     private void take(Observation observation) {

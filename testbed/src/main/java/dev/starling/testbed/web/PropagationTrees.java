@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * subscribes to the log, because in a large run the log overwrites a message before it has reached all peers. It is
  * thread-safe.
  */
-final class MessageTrees implements TraceSource {
+final class PropagationTrees implements TraceSource {
     private static final List<String> CARRIERS = List.of("PUBLISH", "MESSAGE");
 
     /** The number of items per peer whose first copy is retained until delivery. */
@@ -39,7 +39,7 @@ final class MessageTrees implements TraceSource {
 
     private static final int TREES_MAX = 100;
     private static final int HOPS_MAX = 200_000;
-    private static final int UNDER_WAY_MAX = 1 << 16;
+    private static final int IN_FLIGHT_MAX = 1 << 16;
     private static final int EARLY_MAX = 1 << 12;
 
     private final LinkedHashMap<String, Tree> trees = new LinkedHashMap<>();
@@ -49,15 +49,15 @@ final class MessageTrees implements TraceSource {
 
     private final ObservationLog log;
     private final Map<Integer, Long> upNs = new HashMap<>();
-    private final Map<Integer, Deque<Came>> latest = new HashMap<>();
-    private final Map<Integer, SequencedMap<String, Came>> firsts = new HashMap<>();
+    private final Map<Integer, Deque<ReceivedMessage>> latest = new HashMap<>();
+    private final Map<Integer, SequencedMap<String, ReceivedMessage>> firsts = new HashMap<>();
     /** On real sockets, a delivery can be observed before the publication. */
-    private final Deque<Early> early = new ArrayDeque<>();
+    private final Deque<EarlyDelivery> early = new ArrayDeque<>();
 
     private int hopsKept;
 
     /** Processes the log's current content and subscribes to future observations. */
-    MessageTrees(ObservationLog log) {
+    PropagationTrees(ObservationLog log) {
         this.log = log;
         synchronized (log) {
             log.since(log.oldest(), Integer.MAX_VALUE).observations().forEach(this::saw);
@@ -70,14 +70,14 @@ final class MessageTrees implements TraceSource {
      *
      * @param item the item that it carried, or an empty string if unknown
      */
-    private record Came(int from, String kind, long sentNs, long timeNs, String item) {}
+    private record ReceivedMessage(int from, String kind, long sentNs, long timeNs, String item) {}
 
     /**
      * A delivery observed before its publication.
      *
      * @param before the messages that the peer had received by then
      */
-    private record Early(Observation.Delivered delivered, List<Came> before) {}
+    private record EarlyDelivery(Observation.Delivered delivered, List<ReceivedMessage> before) {}
 
     /** A hop: the message, and the time of delivery to the application. */
     private record Hop(int from, String kind, long sentNs, long receivedNs, long deliveredNs) {}
@@ -123,7 +123,7 @@ final class MessageTrees implements TraceSource {
 
     @Override
     public Optional<List<Span>> spans(String id) {
-        return copy(id).map(MessageTrees::spans);
+        return copy(id).map(PropagationTrees::spans);
     }
 
     /** Copies a tree, so that log writers do not wait while its spans are built. */
@@ -188,7 +188,7 @@ final class MessageTrees implements TraceSource {
         if (observation instanceof Observation.Sent sent && CARRIERS.contains(sent.kind())) {
             sentNs.put(sent.message(), sent.timeNs());
             log.itemOf(sent.message()).ifPresent(item -> copiesOf(item).sent++);
-            if (sentNs.size() > UNDER_WAY_MAX) {
+            if (sentNs.size() > IN_FLIGHT_MAX) {
                 sentNs.pollFirstEntry();
             }
         } else if (observation instanceof Observation.Received each && CARRIERS.contains(each.kind())) {
@@ -219,15 +219,15 @@ final class MessageTrees implements TraceSource {
     private void received(Observation.Received each) {
         long leftNs = Objects.requireNonNullElse(sentNs.remove(each.message()), each.timeNs());
         String item = log.itemOf(each.message()).orElse("");
-        Came came = new Came(each.from(), each.kind(), leftNs, each.timeNs(), item);
-        Deque<Came> last = cameTo(each.to());
+        ReceivedMessage came = new ReceivedMessage(each.from(), each.kind(), leftNs, each.timeNs(), item);
+        Deque<ReceivedMessage> last = cameTo(each.to());
         if (last.size() == REMEMBERED) {
             last.removeLast();
         }
         last.addFirst(came);
         Tree tree = trees.get(item);
         if (!item.isEmpty() && (tree == null || !tree.hops.containsKey(each.to()))) {
-            SequencedMap<String, Came> its = firstsOf(each.to());
+            SequencedMap<String, ReceivedMessage> its = firstsOf(each.to());
             its.putIfAbsent(item, came);
             if (its.size() > FIRSTS_MAX) {
                 its.pollFirstEntry();
@@ -235,11 +235,11 @@ final class MessageTrees implements TraceSource {
         }
     }
 
-    private SequencedMap<String, Came> firstsOf(int peer) {
+    private SequencedMap<String, ReceivedMessage> firstsOf(int peer) {
         return firsts.computeIfAbsent(peer, to -> new LinkedHashMap<>());
     }
 
-    private Deque<Came> cameTo(int peer) {
+    private Deque<ReceivedMessage> cameTo(int peer) {
         return latest.computeIfAbsent(peer, to -> new ArrayDeque<>(REMEMBERED));
     }
 
@@ -248,20 +248,20 @@ final class MessageTrees implements TraceSource {
             forgetOldest();
         }
         trees.putIfAbsent(published.item(), new Tree(published));
-        List<Early> its = early.stream()
+        List<EarlyDelivery> its = early.stream()
                 .filter(each -> each.delivered.item().equals(published.item()))
                 .toList();
         early.removeIf(each -> each.delivered.item().equals(published.item()));
         its.forEach(each -> delivered(each.delivered, each.before));
     }
 
-    private void delivered(Observation.Delivered delivered, Collection<Came> before) {
+    private void delivered(Observation.Delivered delivered, Collection<ReceivedMessage> before) {
         Tree tree = trees.get(delivered.item());
         if (tree == null) {
             if (early.size() == EARLY_MAX) {
                 early.removeFirst();
             }
-            early.addLast(new Early(delivered, List.copyOf(before)));
+            early.addLast(new EarlyDelivery(delivered, List.copyOf(before)));
         } else if (delivered.peer() != tree.published.peer()) {
             hop(tree, delivered.peer(), delivered.timeNs(), before);
             while (hopsKept > HOPS_MAX && trees.size() > 1) {
@@ -277,12 +277,12 @@ final class MessageTrees implements TraceSource {
     /**
      * Records the hop that brought an item to a peer, and the hop to its sender if that is a relaying bootstrap node.
      */
-    private void hop(Tree tree, int peer, long timeNs, Collection<Came> before) {
-        Came seen = carrier(tree, peer, timeNs, before);
+    private void hop(Tree tree, int peer, long timeNs, Collection<ReceivedMessage> before) {
+        ReceivedMessage seen = carrier(tree, peer, timeNs, before);
         if (tree.hops.containsKey(peer) || (seen == null && peer < 0)) {
             return;
         }
-        Came came = seen != null ? seen : new Came(tree.published.peer(), UNSEEN, tree.published.timeNs(), timeNs, "");
+        ReceivedMessage came = seen != null ? seen : new ReceivedMessage(tree.published.peer(), UNSEEN, tree.published.timeNs(), timeNs, "");
         tree.hops.put(peer, new Hop(came.from, came.kind, came.sentNs, came.timeNs, timeNs));
         hopsKept++;
         firstsOf(peer).remove(tree.published.item());
@@ -292,7 +292,7 @@ final class MessageTrees implements TraceSource {
             tree.lastNs = Math.max(tree.lastNs, timeNs);
         }
         if (came.from < 0) {
-            Came relayed = carrier(tree, came.from, came.sentNs, cameTo(came.from));
+            ReceivedMessage relayed = carrier(tree, came.from, came.sentNs, cameTo(came.from));
             hop(tree, came.from, relayed == null ? came.sentNs : relayed.timeNs, cameTo(came.from));
         }
     }
@@ -303,18 +303,18 @@ final class MessageTrees implements TraceSource {
      *
      * @param before the peer's recent messages, newest first
      */
-    private @Nullable Came carrier(Tree tree, int peer, long timeNs, Collection<Came> before) {
-        Came first = firstsOf(peer).get(tree.published.item());
+    private @Nullable ReceivedMessage carrier(Tree tree, int peer, long timeNs, Collection<ReceivedMessage> before) {
+        ReceivedMessage first = firstsOf(peer).get(tree.published.item());
         if (first != null && first.timeNs <= timeNs && !hasItFrom(tree, first.from, peer)) {
             return first;
         }
-        List<Came> possible = before.stream()
+        List<ReceivedMessage> possible = before.stream()
                 .filter(each -> each.timeNs <= timeNs && each.timeNs >= tree.published.timeNs())
                 .filter(each -> each.item.equals(tree.published.item()) || !trees.containsKey(each.item))
                 .filter(each -> !hasItFrom(tree, each.from, peer))
                 .toList();
-        Came other = null;
-        for (Came each : possible) {
+        ReceivedMessage other = null;
+        for (ReceivedMessage each : possible) {
             if (each.from == tree.published.peer() || tree.hops.containsKey(each.from)) {
                 return each;
             }

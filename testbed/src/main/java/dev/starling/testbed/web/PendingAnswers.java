@@ -9,13 +9,13 @@ import java.util.concurrent.CompletableFuture;
  * The results of commands that clients poll by number. A browser opens at most six connections per server, so blocking
  * requests could leave none for the command that unblocks them. It is thread-safe.
  */
-final class UnderWay {
+final class PendingAnswers {
     private static final int KEPT_MAX = 1024;
 
     private final LinkedHashMap<Long, CompletableFuture<ControlAnswer>> answers = new LinkedHashMap<>();
     private long last;
 
-    synchronized long keep(CompletableFuture<ControlAnswer> answer) {
+    synchronized long add(CompletableFuture<ControlAnswer> answer) {
         answers.put(++last, answer);
         if (answers.size() > KEPT_MAX) {
             answers.pollFirstEntry();

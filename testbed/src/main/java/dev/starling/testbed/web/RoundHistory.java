@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /** Retains the final state of an overlay's most recent rounds, for the timeline of the web UI. It is thread-safe. */
-final class KeptRounds {
+final class RoundHistory {
     private static final int ROUNDS_MAX = 300;
     private static final int BYTES_MAX = 8 << 20;
 
@@ -16,7 +16,7 @@ final class KeptRounds {
     private long bytes;
 
     /** Adds a round, and evicts the oldest ones if necessary. */
-    synchronized void keep(int number, byte[] json) {
+    synchronized void add(int number, byte[] json) {
         rounds.addLast(new Round(number, json));
         bytes += json.length;
         while (rounds.size() > ROUNDS_MAX || (bytes > BYTES_MAX && rounds.size() > 1)) {

@@ -3,14 +3,14 @@ package dev.starling.testbed.web;
 import java.util.Arrays;
 
 /** Collects delays and computes their quantiles. The capacity exceeds the number of peers of any testbed. */
-final class Delays {
+final class DelayQuantiles {
     private static final int MAX = 1 << 17;
 
     private long[] delaysNs = new long[8];
     private int size;
     private boolean sorted = true;
 
-    Delays() {}
+    DelayQuantiles() {}
 
     void add(long delayNs) {
         if (size == MAX) {

@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * Tracks the delivery of published items. An item's recipients are the peers that were running at its publication.
  * Peers that join later are counted separately, and killed peers are no longer expected. It is not thread-safe.
  */
-final class Items {
+final class DeliveryTracker {
     private static final int SHOWN_MAX = 64;
     private static final int KEPT_MAX = 2048;
     /** On real sockets, a delivery can be observed before the publication. */
@@ -24,7 +24,7 @@ final class Items {
         final int from;
         final String text;
         final long publishedNs;
-        final Delays delays = new Delays();
+        final DelayQuantiles delays = new DelayQuantiles();
         /** The recipients that have not received the item. */
         final BitSet waiting;
 
@@ -61,7 +61,7 @@ final class Items {
         }
     };
 
-    Items() {}
+    DeliveryTracker() {}
 
     /** Returns the most recent items, oldest first. */
     List<Item> latest() {

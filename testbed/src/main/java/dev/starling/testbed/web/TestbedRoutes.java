@@ -25,7 +25,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The HTTP routes: {@code /api/…} for data and commands, and static files for all other paths. */
-final class PageSite implements Site {
+final class TestbedRoutes implements Site {
     private static final Pattern PEER = Pattern.compile("/api/peer/([0-9]{1,6})");
     private static final Pattern TRACE = Pattern.compile("/api/trace/([A-Za-z0-9_-]{1,64})");
     private static final int HISTORY_MAX = 20_000;
@@ -35,11 +35,11 @@ final class PageSite implements Site {
     private static final long ASK_SECONDS_MAX = 10;
     private static final Duration BRIEFLY = Duration.ofMillis(100);
 
-    private final Feed feed;
-    private final UnderWay underWay = new UnderWay();
+    private final EventFeed feed;
+    private final PendingAnswers pendingAnswers = new PendingAnswers();
     private final StaticFiles files = new StaticFiles();
 
-    PageSite(Feed feed) {
+    TestbedRoutes(EventFeed feed) {
         this.feed = feed;
     }
 
@@ -48,7 +48,7 @@ final class PageSite implements Site {
         Optional<OverlayStage> stage = feed.stage();
         if (!request.path().startsWith("/api/")) {
             String path = stage.isPresent() && request.path().equals("/") ? "/overlay.html" : request.path();
-            return request.method().equals("GET") ? file(path) : notThere();
+            return request.method().equals("GET") ? file(path) : notFound();
         }
         try {
             if (stage.isPresent()) {
@@ -79,10 +79,10 @@ final class PageSite implements Site {
     }
 
     private WebAnswer file(String path) {
-        return files.file(path).orElseGet(PageSite::notThere);
+        return files.file(path).orElseGet(TestbedRoutes::notFound);
     }
 
-    private static WebAnswer notThere() {
+    private static WebAnswer notFound() {
         return WebAnswer.refusal(404, "there is no such page");
     }
 
@@ -90,7 +90,7 @@ final class PageSite implements Site {
         Shown shown = feed.shown();
         return switch (request.path()) {
             case "/api/events" -> new WebAnswer.Events(feed::join);
-            case "/api/overview" -> WebAnswer.json(feed.everything());
+            case "/api/overview" -> WebAnswer.json(feed.fullState());
             case "/api/history" ->
                 WebAnswer.json(HistoryJson.of(shown.testbed().log(), request.number("from", 0, Long.MAX_VALUE, 0), (int)
                         request.number("most", 1, HISTORY_MAX, HISTORY_MAX)));
@@ -107,7 +107,7 @@ final class PageSite implements Site {
             case "/api/share" ->
                 shown.runs()
                         .file()
-                        .map(PageSite::share)
+                        .map(TestbedRoutes::share)
                         .orElseGet(() -> WebAnswer.refusal(404, "this run is not recorded"));
             default -> readOne(shown, request.path());
         };
@@ -127,7 +127,7 @@ final class PageSite implements Site {
                     .map(spans -> WebAnswer.json(SourcesJson.spans(id, spans)))
                     .orElseGet(() -> WebAnswer.refusal(404, "there is no trace " + id + " any more"));
         }
-        return notThere();
+        return notFound();
     }
 
     /**
@@ -178,14 +178,14 @@ final class PageSite implements Site {
             case "/api/control" -> {
                 String command = JsonBytes.field(request.body(), "command");
                 yield within(shown.testbed().now(command), CONTROL_SECONDS_MAX)
-                        .map(PageSite::answered)
+                        .map(TestbedRoutes::answered)
                         .orElseGet(() -> WebAnswer.refusal(
                                 504,
                                 "not done within " + CONTROL_SECONDS_MAX
                                         + " s; a paused testbed does it when time goes on"));
             }
             case "/api/begin" ->
-                answerOf(underWay.keep(shown.testbed().now(JsonBytes.field(request.body(), "command"))));
+                answerOf(pendingAnswers.add(shown.testbed().now(JsonBytes.field(request.body(), "command"))));
             case "/api/pace" -> pace(shown, JsonBytes.field(request.body(), "speed"));
             case "/api/give-up" -> answered(shown.testbed().giveUp(JsonBytes.field(request.body(), "command")));
             case "/api/replay" -> begun(shown.runs().replay(JsonBytes.field(request.body(), "file")));
@@ -197,14 +197,14 @@ final class PageSite implements Site {
                         ? begun(shown.runs().again(Long.parseLong(seed)))
                         : WebAnswer.refusal(400, "a seed is a whole number of at most 18 digits, not " + seed);
             }
-            default -> notThere();
+            default -> notFound();
         };
     }
 
     private WebAnswer answerOf(long number) {
-        return underWay.of(number)
+        return pendingAnswers.of(number)
                 .map(answer -> within(answer, BRIEFLY)
-                        .map(PageSite::answered)
+                        .map(TestbedRoutes::answered)
                         .orElseGet(() ->
                                 WebAnswer.json(JsonBytes.object(json -> json.writeNumberProperty("underWay", number)))))
                 .orElseGet(() -> WebAnswer.refusal(404, "there is no command " + number + " any more"));
@@ -220,7 +220,7 @@ final class PageSite implements Site {
     private static WebAnswer pace(Shown shown, String speed) {
         return ControlText.parse("speed " + speed) instanceof Control.Speed(double factor)
                 ? within(shown.testbed().pace(factor), ASK_SECONDS_MAX)
-                        .map(PageSite::answered)
+                        .map(TestbedRoutes::answered)
                         .orElseGet(() -> WebAnswer.refusal(503, "the testbed is busy; try again"))
                 : WebAnswer.refusal(400, "invalid speed: " + speed);
     }

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-final class MessageTreesTest {
+final class PropagationTreesTest {
     private final ObservationLog log = new ObservationLog(100);
     private long message;
 
@@ -27,7 +27,7 @@ final class MessageTreesTest {
     }
 
     private Map<String, String> parents() {
-        return new MessageTrees(log)
+        return new PropagationTrees(log)
                 .spans("x").orElseThrow().stream()
                         .collect(Collectors.toMap(TraceSource.Span::id, TraceSource.Span::parent));
     }
@@ -79,7 +79,7 @@ final class MessageTreesTest {
         passes("w", 4, 2, 13, 21);
         log.saw(new Observation.Delivered(22, 2, "x"));
         assertThat(parents()).isEqualTo(Map.of("p3", "", "p2", "p3"));
-        assertThat(new MessageTrees(log).spans("x").orElseThrow().getLast().name())
+        assertThat(new PropagationTrees(log).spans("x").orElseThrow().getLast().name())
                 .isEqualTo("PUBLISH 3 → 2");
     }
 
@@ -91,7 +91,7 @@ final class MessageTreesTest {
         log.saw(new Observation.Delivered(12, 2, "w"));
         log.saw(new Observation.Published(0, 0, "w", "before"));
         log.saw(new Observation.Published(0, 1, "x", "hello"));
-        MessageTrees trees = new MessageTrees(log);
+        PropagationTrees trees = new PropagationTrees(log);
         assertThat(trees.spans("w").orElseThrow().getLast().name()).isEqualTo("PUBLISH 0 → 2");
         assertThat(trees.spans("x").orElseThrow().getLast().name()).isEqualTo("PUBLISH 1 → 2");
     }
@@ -107,7 +107,7 @@ final class MessageTreesTest {
         log.saw(new Observation.PeerUp(500, 2, "id", "address", "peer"));
         passes(1, 2, 900, 910);
         log.saw(new Observation.Delivered(910, 2, "x"));
-        List<TraceSource.Span> spans = new MessageTrees(log).spans("x").orElseThrow();
+        List<TraceSource.Span> spans = new PropagationTrees(log).spans("x").orElseThrow();
         assertThat(spans.getFirst().durationNs()).isEqualTo(10);
         assertThat(spans.getFirst().attributes())
                 .containsEntry("copies sent", "3")
@@ -162,7 +162,7 @@ final class MessageTreesTest {
         };
         try (Bed bed = Bed.simulated(4, 1)) {
             Shown shown = new Shown(bed.live(), bed.shown().info(), SnapshotSource.NONE, pings, Runs.NONE);
-            assertThat(PageSite.traces(new MessageTrees(bed.live().log()), shown, ""))
+            assertThat(TestbedRoutes.traces(new PropagationTrees(bed.live().log()), shown, ""))
                     .hasSize(200)
                     .last()
                     .extracting(TraceSource.Trace::name)
@@ -172,7 +172,7 @@ final class MessageTreesTest {
 
     @Test
     void a_way_is_whole_though_the_log_has_forgotten_its_beginning() {
-        MessageTrees trees = new MessageTrees(log);
+        PropagationTrees trees = new PropagationTrees(log);
         log.saw(new Observation.Published(0, 0, "x", "hello"));
         for (int peer = 1; peer <= 200; peer++) {
             passes(peer - 1, peer, peer, peer + 1);
@@ -186,14 +186,14 @@ final class MessageTreesTest {
     void who_has_it_by_a_message_that_was_not_seen_is_there_and_says_so() {
         log.saw(new Observation.Published(0, 0, "x", "hello"));
         log.saw(new Observation.Delivered(20, 3, "x"));
-        assertThat(new MessageTrees(log).spans("x").orElseThrow())
+        assertThat(new PropagationTrees(log).spans("x").orElseThrow())
                 .extracting(TraceSource.Span::name)
                 .containsExactly("publish", "not seen → 3");
     }
 
     @Test
     void many_that_spread_at_once_keep_to_the_bound_on_hops() {
-        MessageTrees trees = new MessageTrees(log);
+        PropagationTrees trees = new PropagationTrees(log);
         for (int item = 0; item < 21; item++) {
             log.saw(new Observation.Published(0, 0, "x" + item, "hello"));
         }
@@ -208,7 +208,7 @@ final class MessageTreesTest {
 
     @Test
     void the_latest_hundred_are_kept() {
-        MessageTrees trees = new MessageTrees(log);
+        PropagationTrees trees = new PropagationTrees(log);
         for (int item = 0; item <= 100; item++) {
             log.saw(new Observation.Published(item, 0, "x" + item, "hello"));
         }

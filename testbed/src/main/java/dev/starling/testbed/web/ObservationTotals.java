@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Aggregates observations into messages by kind, losses by reason and recent commands. It is not thread-safe. */
-final class Ledger {
+final class ObservationTotals {
     private static final int KINDS_MAX = 64;
     private static final int ASKED_MAX = 60;
     private static final int DEAD_MAX = 2000;
@@ -30,7 +30,7 @@ final class Ledger {
     final SortedMap<String, Long> lostByReason = new TreeMap<>();
     final SortedMap<Integer, Observation.PeerUp> seeds = new TreeMap<>();
     final SortedSet<Topology.Edge> seedLinks = new TreeSet<>();
-    final Items items = new Items();
+    final DeliveryTracker items = new DeliveryTracker();
     /** The stopped peers and the times at which they stopped. */
     final Map<Integer, Long> dead = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1;
@@ -47,7 +47,7 @@ final class Ledger {
      * Starts with the current peers, bootstrap nodes and their links, because the log may no longer contain their start
      * events.
      */
-    Ledger(Overview now, List<Observation> ofSeeds) {
+    ObservationTotals(Overview now, List<Observation> ofSeeds) {
         ofSeeds.forEach(this::take);
         now.peers().forEach(peer -> items.joined(peer.number()));
     }

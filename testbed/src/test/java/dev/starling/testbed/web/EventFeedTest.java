@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What several open pages are told. */
 @Timeout(120)
-final class FeedTest {
+final class EventFeedTest {
     /** A page that has been told everything, and reads on. */
     private static BufferedReader page(Bed bed) throws IOException {
         String[] address = bed.page().url().split("#token=", 2);
@@ -46,8 +46,8 @@ final class FeedTest {
             for (long end = log.count(); log.oldest() < end; ) {
                 log.saw(new Observation.Sent(1, -1, 0, 1, "PING", 10));
             }
-            try (Feed feed = new Feed(bed.shown())) {
-                assertThat(new String(feed.everything(), UTF_8))
+            try (EventFeed feed = new EventFeed(bed.shown())) {
+                assertThat(new String(feed.fullState(), UTF_8))
                         .containsPattern("\"seeds\":\\[\\[-1,[^]]*]]")
                         .contains("[-1,0],[-1,1],[-1,2],[-1,3]");
             }

@@ -10,7 +10,7 @@ import java.util.List;
  * and commands. The log has a hundred traffic observations for each of these, and overwrites both kinds while no client
  * reads. It is thread-safe.
  */
-final class News {
+final class LifecycleEventBuffer {
     private static final int WAITING_MAX = 1 << 18;
 
     private final long from;
@@ -18,7 +18,7 @@ final class News {
     private long missed;
 
     /** Subscribes to a log. */
-    News(ObservationLog log) {
+    LifecycleEventBuffer(ObservationLog log) {
         synchronized (log) {
             from = log.count();
             log.follow(this::saw);
@@ -26,7 +26,7 @@ final class News {
     }
 
     /** Returns whether this buffer delivers the observation with this number in the log. */
-    boolean tells(long number, Observation observation) {
+    boolean covers(long number, Observation observation) {
         return number >= from && !isTraffic(observation);
     }
 
@@ -38,11 +38,11 @@ final class News {
 
     private void saw(Observation observation) {
         if (!isTraffic(observation)) {
-            keep(observation);
+            add(observation);
         }
     }
 
-    private synchronized void keep(Observation observation) {
+    private synchronized void add(Observation observation) {
         if (waiting.size() < WAITING_MAX) {
             waiting.add(observation);
         } else {
