@@ -12,9 +12,9 @@ public final class Shares {
      * @throws IllegalArgumentException if the text is invalid; the message quotes it and shows a valid form
      */
     public static double parse(String text) {
-        Numbers share = Numbers.parse(text, "fraction", EXAMPLES);
+        Quantity share = Quantity.parse(text, "fraction", EXAMPLES);
         if (!share.unit().isEmpty() && !share.unit().equals("%")) {
-            throw Numbers.unknown(text, "fraction", EXAMPLES);
+            throw Quantity.invalid(text, "fraction", EXAMPLES);
         }
         double value =
                 share.number().movePointLeft(share.unit().isEmpty() ? 0 : 2).doubleValue();

@@ -17,10 +17,10 @@ public final class Sizes {
      * @throws IllegalArgumentException if the text is invalid; the message quotes it and shows a valid form
      */
     public static long parse(String text) {
-        Numbers size = Numbers.parse(text, "size", EXAMPLES);
+        Quantity size = Quantity.parse(text, "size", EXAMPLES);
         String unit = size.unit().toLowerCase(Locale.ROOT);
         if (!unit.matches("[kmgt]i?b?|b|bytes?|")) {
-            throw Numbers.unknown(text, "size", EXAMPLES);
+            throw Quantity.invalid(text, "size", EXAMPLES);
         }
         int power = unit.isEmpty() ? 0 : "bkmgt".indexOf(unit.charAt(0));
         if (power == 0 && size.number().scale() > 0) {

@@ -64,10 +64,10 @@ public final class Texts {
     public static String stripped(String text) {
         int from = 0;
         int to = text.length();
-        while (from < to && isAround(text.charAt(from))) {
+        while (from < to && isStrippable(text.charAt(from))) {
             from++;
         }
-        while (from < to && isAround(text.charAt(to - 1))) {
+        while (from < to && isStrippable(text.charAt(to - 1))) {
             to--;
         }
         return text.substring(from, to);
@@ -79,10 +79,10 @@ public final class Texts {
      * character counts.
      */
     public static String pasted(String text) {
-        return Pasted.clean(text);
+        return PastedText.clean(text);
     }
 
-    private static boolean isAround(char c) {
+    private static boolean isStrippable(char c) {
         // Character.isWhitespace excludes non-breaking and zero-width spaces.
         return Character.isWhitespace(c) || Character.isSpaceChar(c) || c == MARK || c == '\u200b';
     }

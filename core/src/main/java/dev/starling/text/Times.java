@@ -31,10 +31,10 @@ public final class Times {
         String stripped = Texts.stripped(text);
         if (PARTS.matcher(stripped).matches()) {
             return PART.splitAsStream(stripped)
-                    .map(part -> of(Numbers.parse(part, "duration", EXAMPLES), text))
+                    .map(part -> of(Quantity.parse(part, "duration", EXAMPLES), text))
                     .reduce(Duration.ZERO, Duration::plus);
         }
-        Numbers time = Numbers.parse(text, "duration", EXAMPLES);
+        Quantity time = Quantity.parse(text, "duration", EXAMPLES);
         if (time.unit().isEmpty()) {
             throw new IllegalArgumentException('"' + text + "\" has no unit; write e.g. "
                     + time.number().toPlainString() + "s or " + time.number().toPlainString() + "ms");
@@ -45,7 +45,7 @@ public final class Times {
     /** Parses a duration like {@link #parse}, but treats a number without a unit as seconds. */
     public static Duration parseSeconds(String text) {
         return Texts.stripped(text).matches("[0-9.]+")
-                ? of(new Numbers(Numbers.parse(text, "duration", EXAMPLES).number(), "s"), text)
+                ? of(new Quantity(Quantity.parse(text, "duration", EXAMPLES).number(), "s"), text)
                 : parse(text);
     }
 
@@ -68,7 +68,7 @@ public final class Times {
         return ends;
     }
 
-    private static Duration of(Numbers time, String text) {
+    private static Duration of(Quantity time, String text) {
         long unitNs = switch (time.unit().toLowerCase(Locale.ROOT)) {
             // Unicode has two characters for the micro prefix.
             case "ns" -> 1L;
@@ -77,7 +77,7 @@ public final class Times {
             case "s", "sec", "secs", "second", "seconds" -> 1_000_000_000L;
             case "m", "min", "mins", "minute", "minutes" -> 60_000_000_000L;
             case "h", "hr", "hrs", "hour", "hours" -> 3_600_000_000_000L;
-            default -> throw Numbers.unknown(text, "duration", EXAMPLES);
+            default -> throw Quantity.invalid(text, "duration", EXAMPLES);
         };
         BigDecimal ns = time.number().multiply(BigDecimal.valueOf(unitNs));
         if (ns.compareTo(BigDecimal.valueOf(MAX.toNanos())) > 0) {

@@ -3,7 +3,7 @@ package dev.starling.text;
 import java.util.regex.Pattern;
 
 /** Cleans codes, addresses, links and IDs that a person has copied from a message, a web page or a terminal. */
-final class Pasted {
+final class PastedText {
     /** Soft hyphens, zero-width spaces, byte-order marks and marks of the writing direction. */
     private static final Pattern INVISIBLE = Pattern.compile("\\p{Cf}");
 
@@ -11,7 +11,7 @@ final class Pasted {
     private static final String CLOSING = "\"'`>)*\u201c\u201d\u2018\u2019\u00ab\u00bb\u2039\u203a";
     private static final String END_OF_CLAUSE = ".,;!\u3002";
 
-    private Pasted() {}
+    private PastedText() {}
 
     static String clean(String text) {
         StringBuilder joined = new StringBuilder();

@@ -5,7 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A decimal number followed by a unit, with an optional space between them. */
-record Numbers(BigDecimal number, String unit) {
+record Quantity(BigDecimal number, String unit) {
     private static final Pattern FORM =
             Pattern.compile("([0-9]{1,30}(?:\\.[0-9]{1,30})?)[ \\u00a0\\u202f]?([\\p{L}%]*)");
     private static final Pattern COMMA = Pattern.compile("[0-9]+,[0-9]+.*");
@@ -17,20 +17,20 @@ record Numbers(BigDecimal number, String unit) {
      * @param example valid forms for error messages, such as "500ms or 15s"
      * @throws IllegalArgumentException if the text is malformed
      */
-    static Numbers parse(String text, String what, String example) {
+    static Quantity parse(String text, String what, String example) {
         String stripped = Texts.stripped(text);
         Matcher form = FORM.matcher(stripped);
         if (form.matches()) {
-            return new Numbers(new BigDecimal(form.group(1)), form.group(2));
+            return new Quantity(new BigDecimal(form.group(1)), form.group(2));
         }
         if (COMMA.matcher(stripped).matches()) {
             throw new IllegalArgumentException('"' + text + "\" has a comma, which is ambiguous;"
                     + " write a decimal point, as in 1.5, and no thousands separator");
         }
-        throw unknown(text, what, example);
+        throw invalid(text, what, example);
     }
 
-    static IllegalArgumentException unknown(String text, String what, String example) {
+    static IllegalArgumentException invalid(String text, String what, String example) {
         return new IllegalArgumentException('"' + text + "\" is not a valid " + what + "; expected e.g. " + example);
     }
 }
