@@ -15,9 +15,9 @@ import java.util.function.Consumer;
  * not block unless stated.
  */
 public final class Gossip implements AutoCloseable {
-    private final GossipHost host;
+    private final GossipService host;
 
-    private Gossip(GossipHost host) {
+    private Gossip(GossipService host) {
         this.host = host;
     }
 
@@ -38,26 +38,26 @@ public final class Gossip implements AutoCloseable {
      */
     public static Gossip on(Peer peer, GossipConfig config) {
         ProtocolHost protocols = ProtocolHost.of(peer);
-        Optional<GossipHost> present = protocols.joined(GossipHost.class);
+        Optional<GossipService> present = protocols.joined(GossipService.class);
         if (present.isPresent()) {
             return new Gossip(present.get());
         }
-        GossipHost made = new GossipHost(protocols, config);
+        GossipService made = new GossipService(protocols, config);
         try {
             made.joined(protocols.add(made));
         } catch (PeerException served) {
             // The ids are already handled, either by a concurrent call or by the application.
-            return new Gossip(protocols.joined(GossipHost.class).orElseThrow(() -> served));
+            return new Gossip(protocols.joined(GossipService.class).orElseThrow(() -> served));
         }
-        RendezvousClient rendezvous = new RendezvousClient(protocols, made::teller, made::lookSoon);
+        RendezvousClient rendezvous = new RendezvousClient(protocols, made::addressSource, made::rediscover);
         made.joined(protocols.add(rendezvous));
         made.discovery(rendezvous);
         return new Gossip(made);
     }
 
     /** Adds a source of topic peers, such as {@code dht.discovery()}. Connected rendezvous points are always used. */
-    public void discovery(Discovery way) {
-        host.discovery(way);
+    public void discovery(Discovery source) {
+        host.discovery(source);
     }
 
     /**

@@ -34,10 +34,10 @@ final class RendezvousClient implements HostProtocol, Discovery {
 
     private final ProtocolHost host;
     /** Returns the source that is assumed for the addresses in records received on a connection. */
-    private final Function<HostConnection, Optional<IpAddress>> teller;
+    private final Function<HostConnection, Optional<IpAddress>> addressSource;
 
     /** Called when there is a reason to run discovery again, such as a new rendezvous point. */
-    private final Runnable more;
+    private final Runnable onChange;
 
     private final Map<PeerId, Point> points = new LinkedHashMap<>();
 
@@ -45,7 +45,7 @@ final class RendezvousClient implements HostProtocol, Discovery {
     private static final class Point {
         final HostConnection connection;
         final Map<String, Bytes> cookies = new HashMap<>();
-        final Map<String, Standing> registered = new HashMap<>();
+        final Map<String, Registration> registered = new HashMap<>();
 
         Point(HostConnection connection) {
             this.connection = connection;
@@ -53,30 +53,30 @@ final class RendezvousClient implements HostProtocol, Discovery {
     }
 
     /** The registered addresses and the time at which the registration must be renewed. */
-    private record Standing(List<Multiaddr> addresses, long againNs) {}
+    private record Registration(List<Multiaddr> addresses, long renewAtNs) {}
 
-    RendezvousClient(ProtocolHost host, Function<HostConnection, Optional<IpAddress>> teller, Runnable more) {
+    RendezvousClient(ProtocolHost host, Function<HostConnection, Optional<IpAddress>> addressSource, Runnable onChange) {
         this.host = host;
-        this.teller = teller;
-        this.more = more;
+        this.addressSource = addressSource;
+        this.onChange = onChange;
     }
 
     @Override
     public void connected(PeerId peer) {
         for (HostConnection connection : host.connections()) {
             if (connection.remote().equals(peer)) {
-                connection.identified().onValue(said -> host.home().execute(() -> identified(connection, said)));
+                connection.identified().onValue(identified -> host.home().execute(() -> identified(connection, identified)));
             }
         }
     }
 
     @Override
-    public void identified(HostConnection connection, Identified said) {
+    public void identified(HostConnection connection, Identified identified) {
         if (connection.isOpen()
                 && connection.speaks(RendezvousCodec.PROTOCOL)
                 && points.size() < POINTS_MAX
                 && points.putIfAbsent(connection.remote(), new Point(connection)) == null) {
-            more.run();
+            onChange.run();
         }
     }
 
@@ -88,7 +88,7 @@ final class RendezvousClient implements HostProtocol, Discovery {
     @Override
     public void hostChanged() {
         if (!points.isEmpty()) {
-            more.run();
+            onChange.run();
         }
     }
 
@@ -99,7 +99,7 @@ final class RendezvousClient implements HostProtocol, Discovery {
         replaceClosed();
         points.values().forEach(point -> {
             register(point, name);
-            ask(
+            sendRequest(
                     point,
                     new RendezvousMessage.Discover(name, 0, point.cookies.getOrDefault(name, Bytes.EMPTY)),
                     answer -> {
@@ -137,7 +137,7 @@ final class RendezvousClient implements HostProtocol, Discovery {
                     book.certified(
                             envelope,
                             opened,
-                            teller.apply(point.connection),
+                            addressSource.apply(point.connection),
                             host.home().nowNs());
                     found.accept(opened.peerId());
                 });
@@ -151,18 +151,18 @@ final class RendezvousClient implements HostProtocol, Discovery {
     private void register(Point point, String name) {
         List<Multiaddr> addresses = host.addressesFor(point.connection.remoteAddress());
         long nowNs = host.home().nowNs();
-        Standing before = point.registered.get(name);
-        if (addresses.isEmpty() || (before != null && before.addresses.equals(addresses) && nowNs < before.againNs)) {
+        Registration before = point.registered.get(name);
+        if (addresses.isEmpty() || (before != null && before.addresses.equals(addresses) && nowNs < before.renewAtNs)) {
             return;
         }
         // This entry prevents a duplicate request while the response is pending.
-        point.registered.put(name, new Standing(addresses, nowNs + 60 * SECOND));
+        point.registered.put(name, new Registration(addresses, nowNs + 60 * SECOND));
         Bytes record = PeerRecord.seal(host.identity(), host.home().epochMs(), addresses)
                 .encoded();
-        ask(point, new RendezvousMessage.Register(name, record, 0), answer -> {
+        sendRequest(point, new RendezvousMessage.Register(name, record, 0), answer -> {
             if (answer instanceof RendezvousMessage.Registered(RendezvousStatus status, long seconds)) {
                 if (status == RendezvousStatus.OK) {
-                    point.registered.put(name, new Standing(addresses, nowNs + seconds * SECOND / 2));
+                    point.registered.put(name, new Registration(addresses, nowNs + seconds * SECOND / 2));
                 } else {
                     host.count("rendezvous-" + status.code());
                 }
@@ -175,27 +175,27 @@ final class RendezvousClient implements HostProtocol, Discovery {
         points.values().forEach(point -> {
             point.cookies.remove(name);
             if (point.registered.remove(name) != null) {
-                ask(point, new RendezvousMessage.Unregister(name), answer -> {});
+                sendRequest(point, new RendezvousMessage.Unregister(name), answer -> {});
             }
         });
     }
 
     // ---- streams
 
-    private void ask(Point point, RendezvousMessage question, Consumer<RendezvousMessage> answered) {
+    private void sendRequest(Point point, RendezvousMessage request, Consumer<RendezvousMessage> answered) {
         HostConnection connection = point.connection;
         connection
                 .loop()
                 .execute(() -> connection.open(
                         List.of(RendezvousCodec.PROTOCOL),
-                        new StreamUse<>(RendezvousTalk.asking(question), new Answer(answered))));
+                        new StreamUse<>(RendezvousTalk.asking(request), new ResponseHandler(answered))));
     }
 
     /** Receives one response. Runs on the connection's event loop. */
-    private final class Answer implements StreamUse.Result<Boolean> {
+    private final class ResponseHandler implements StreamUse.Result<Boolean> {
         private final Consumer<RendezvousMessage> answered;
 
-        Answer(Consumer<RendezvousMessage> answered) {
+        ResponseHandler(Consumer<RendezvousMessage> answered) {
             this.answered = answered;
         }
 

@@ -38,7 +38,7 @@ public final class RendezvousPoint implements HostProtocol {
     public Map<String, StreamService> serves() {
         return Map.of(
                 RendezvousCodec.PROTOCOL,
-                connection -> new StreamUse<>(RendezvousTalk.answering(), new Asker(connection)));
+                connection -> new StreamUse<>(RendezvousTalk.answering(), new ClientStream(connection)));
     }
 
     @Override
@@ -48,11 +48,11 @@ public final class RendezvousPoint implements HostProtocol {
     }
 
     /** One client stream. Runs on its connection's event loop. */
-    private final class Asker implements StreamUse.Result<Boolean> {
+    private final class ClientStream implements StreamUse.Result<Boolean> {
         private final HostConnection connection;
         private @Nullable OpenedStream stream;
 
-        Asker(HostConnection connection) {
+        ClientStream(HostConnection connection) {
             this.connection = connection;
         }
 
@@ -73,25 +73,25 @@ public final class RendezvousPoint implements HostProtocol {
             if (present == null || open == null) {
                 return;
             }
-            RendezvousMessage asked;
+            RendezvousMessage request;
             try {
                 byte[] copy = new byte[data.remaining()];
                 data.get(copy);
-                asked = RendezvousCodec.decode(Bytes.wrap(copy));
+                request = RendezvousCodec.decode(Bytes.wrap(copy));
             } catch (IllegalArgumentException malformed) {
                 present.count("rendezvous-malformed");
                 open.reset();
                 return;
             }
-            present.home().execute(() -> answer(present, asked, open));
+            present.home().execute(() -> answer(present, request, open));
         }
 
-        private void answer(ProtocolHost present, RendezvousMessage asked, OpenedStream open) {
-            RendezvousBook kept = book;
-            if (kept != null) {
-                RendezvousMessage answer = kept.answer(
+        private void answer(ProtocolHost present, RendezvousMessage request, OpenedStream open) {
+            RendezvousBook registrations = book;
+            if (registrations != null) {
+                RendezvousMessage answer = registrations.answer(
                         connection.remote(),
-                        asked,
+                        request,
                         present.home().nowNs(),
                         present.home().random());
                 if (answer != null) {

@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * until this object is closed. This class is thread-safe, and its methods do not block unless stated.
  */
 public final class Topic implements AutoCloseable {
-    private final GossipHost host;
+    private final GossipService host;
     private final String name;
     private final int messageBytesMax;
-    private final List<Inbox<TopicMessage>> readers = new CopyOnWriteArrayList<>();
-    private final @Nullable Inbox<TopicMessage> judge;
+    private final List<Inbox<TopicMessage>> subscriptions = new CopyOnWriteArrayList<>();
+    private final @Nullable Inbox<TopicMessage> validatorInbox;
 
     /** Guards the following fields. */
     private final Object lock = new Object();
@@ -37,14 +37,14 @@ public final class Topic implements AutoCloseable {
 
     private record Awaited(int count, Pending<Boolean> there) {}
 
-    Topic(GossipHost host, String name, TopicOptions options, int messageBytesMax) {
+    Topic(GossipService host, String name, TopicOptions options, int messageBytesMax) {
         this.host = host;
         this.name = name;
         this.messageBytesMax = messageBytesMax;
         Function<? super TopicMessage, Verdict> validator = options.validator();
-        judge = validator == null
+        validatorInbox = validator == null
                 ? null
-                : host.inbox("validator of " + name, message -> judge(validator, message), ended -> {});
+                : host.inbox("validator of " + name, message -> validate(validator, message), ended -> {});
     }
 
     /** Returns the name of this topic. */
@@ -88,8 +88,8 @@ public final class Topic implements AutoCloseable {
      * counted in {@link Subscription#dropped()}.
      */
     public Subscription subscribe(Consumer<? super TopicMessage> handler) {
-        Inbox<TopicMessage> inbox = host.inbox("messages of " + name, handler, readers::remove);
-        readers.add(inbox);
+        Inbox<TopicMessage> inbox = host.inbox("messages of " + name, handler, subscriptions::remove);
+        subscriptions.add(inbox);
         return inbox;
     }
 
@@ -149,10 +149,10 @@ public final class Topic implements AutoCloseable {
             left = List.copyOf(awaited);
         }
         left.forEach(one -> one.there.complete(false));
-        readers.forEach(Inbox::close);
-        Inbox<TopicMessage> judging = judge;
-        if (judging != null) {
-            judging.close();
+        subscriptions.forEach(Inbox::close);
+        Inbox<TopicMessage> inbox = validatorInbox;
+        if (inbox != null) {
+            inbox.close();
         }
         host.leave(this);
     }
@@ -176,17 +176,17 @@ public final class Topic implements AutoCloseable {
     }
 
     void delivered(TopicMessage message) {
-        readers.forEach(reader -> reader.put(message));
+        subscriptions.forEach(reader -> reader.put(message));
     }
 
-    void judge(TopicMessage message) {
-        Inbox<TopicMessage> judging = judge;
-        if (judging != null) {
-            judging.put(message);
+    void validate(TopicMessage message) {
+        Inbox<TopicMessage> inbox = validatorInbox;
+        if (inbox != null) {
+            inbox.put(message);
         }
     }
 
-    private void judge(Function<? super TopicMessage, Verdict> validator, TopicMessage message) {
+    private void validate(Function<? super TopicMessage, Verdict> validator, TopicMessage message) {
         Verdict verdict = Verdict.IGNORE;
         try {
             verdict = validator.apply(message);

@@ -10,31 +10,31 @@ import java.util.Set;
  * Tracks a published message until each neighbour has accepted it or has disconnected. Stalled neighbours are awaited
  * only while no neighbour has accepted the message. This class is thread-safe.
  */
-final class Leaving {
-    private final Sent meant;
+final class PublishTracker {
+    private final Sent intended;
     private final Pending<Sent> result;
     private final Set<PeerId> open = new HashSet<>();
     private final Set<PeerId> stalled = new HashSet<>();
     private final Set<PeerId> taken = new HashSet<>();
 
-    private Leaving(Sent meant, Pending<Sent> result) {
-        this.meant = meant;
+    private PublishTracker(Sent intended, Pending<Sent> result) {
+        this.intended = intended;
         this.result = result;
     }
 
     /** Tracks the message that has just been queued on these streams. */
-    static void follow(Sent meant, List<Speaking> streams, Pending<Sent> result) {
-        Leaving leaving = new Leaving(meant, result);
-        streams.forEach(stream -> leaving.open.add(stream.connection.remote()));
-        leaving.look();
-        streams.forEach(stream -> stream.follow(leaving));
+    static void track(Sent intended, List<OutboundStream> streams, Pending<Sent> result) {
+        PublishTracker tracker = new PublishTracker(intended, result);
+        streams.forEach(stream -> tracker.open.add(stream.connection.remote()));
+        tracker.completeIfDone();
+        streams.forEach(stream -> stream.track(tracker));
     }
 
     void stalled(PeerId peer) {
         synchronized (this) {
             stalled.add(peer);
         }
-        look();
+        completeIfDone();
     }
 
     void ended(PeerId peer, boolean hasTaken) {
@@ -44,17 +44,17 @@ final class Leaving {
                 taken.add(peer);
             }
         }
-        look();
+        completeIfDone();
     }
 
-    private void look() {
+    private void completeIfDone() {
         List<PeerId> to;
         synchronized (this) {
             if (!open.isEmpty() && (taken.isEmpty() || !stalled.containsAll(open))) {
                 return;
             }
-            to = meant.to().stream().filter(taken::contains).toList();
+            to = intended.to().stream().filter(taken::contains).toList();
         }
-        result.complete(new Sent(meant.id(), to));
+        result.complete(new Sent(intended.id(), to));
     }
 }

@@ -14,34 +14,34 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** The inbound stream from one neighbour. If this host falls behind, back-pressure applies to that neighbour only. */
-final class Hearing implements StreamUse.Result<GossipVersion> {
+final class InboundStream implements StreamUse.Result<GossipVersion> {
     private static final long WAITING_BYTES_MAX = 1 << 20;
 
     /** Receives the stream's events, on the host's event loop except for {@link #opened}. */
-    interface Owner {
+    interface Listener {
         /** Called on the connection's event loop. */
-        void opened(Hearing hearing);
+        void opened(InboundStream inbound);
 
-        void heard(Hearing hearing, Bytes rpc);
+        void onRpc(InboundStream inbound, Bytes rpc);
 
-        void over(Hearing hearing);
+        void over(InboundStream inbound);
     }
 
     final HostConnection connection;
     private final LinkLoop home;
-    private final Owner owner;
-    private final Queue<Bytes> heard = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean awake = new AtomicBoolean();
+    private final Listener listener;
+    private final Queue<Bytes> rpcs = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean drainScheduled = new AtomicBoolean();
     private final AtomicLong waiting = new AtomicLong();
-    private volatile boolean held = true;
+    private volatile boolean suspended = true;
 
     /** Accessed on the connection's event loop. */
     private @Nullable OpenedStream stream;
 
-    Hearing(HostConnection connection, LinkLoop home, Owner owner) {
+    InboundStream(HostConnection connection, LinkLoop home, Listener listener) {
         this.connection = connection;
         this.home = home;
-        this.owner = owner;
+        this.listener = listener;
     }
 
     @Override
@@ -49,13 +49,13 @@ final class Hearing implements StreamUse.Result<GossipVersion> {
         stream = opened;
         // Suspend reading until the outbound stream to this neighbour is ready.
         opened.reading(false);
-        owner.opened(this);
+        listener.opened(this);
     }
 
     /** Resumes reading. May be called from any thread. */
-    void listen() {
+    void resume() {
         connection.loop().execute(() -> {
-            held = false;
+            suspended = false;
             OpenedStream open = stream;
             if (open != null) {
                 open.reading(true);
@@ -80,30 +80,30 @@ final class Hearing implements StreamUse.Result<GossipVersion> {
     public void received(ByteBuffer data) {
         byte[] rpc = new byte[data.remaining()];
         data.get(rpc);
-        heard.add(Bytes.wrap(rpc));
+        rpcs.add(Bytes.wrap(rpc));
         OpenedStream open = stream;
         if (waiting.addAndGet(rpc.length) > WAITING_BYTES_MAX && open != null) {
-            held = true;
+            suspended = true;
             open.reading(false);
         }
-        if (awake.compareAndSet(false, true)) {
-            home.execute(this::hear);
+        if (drainScheduled.compareAndSet(false, true)) {
+            home.execute(this::drain);
         }
     }
 
-    private void hear() {
-        awake.set(false);
-        for (Bytes rpc = heard.poll(); rpc != null; rpc = heard.poll()) {
+    private void drain() {
+        drainScheduled.set(false);
+        for (Bytes rpc = rpcs.poll(); rpc != null; rpc = rpcs.poll()) {
             waiting.addAndGet(-rpc.length());
-            owner.heard(this, rpc);
+            listener.onRpc(this, rpc);
         }
-        if (held) {
-            listen();
+        if (suspended) {
+            resume();
         }
     }
 
     @Override
     public void ended(String code, String reason) {
-        home.execute(() -> owner.over(this));
+        home.execute(() -> listener.over(this));
     }
 }

@@ -20,66 +20,66 @@ import org.jspecify.annotations.Nullable;
  * Finds peers for topics that have too few. It queries every {@link Discovery} with exponential backoff and dials the
  * results. Runs on the host's event loop.
  */
-final class Companions {
+final class TopicPeerFinder {
     private static final long SECOND = 1_000_000_000L;
-    private static final long LONGEST_NS = 60 * SECOND;
-    private static final Duration DIAL_WITHIN = Duration.ofSeconds(30);
+    private static final long MAX_BACKOFF_NS = 60 * SECOND;
+    private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(30);
     private static final int DIALS_MAX = 16;
     /** The prefix of discovery names, as in go-libp2p, so that its peers and Starling's find each other. */
     private static final String PREFIX = "floodsub:";
 
     private final ProtocolHost host;
-    private final int enough;
-    private final ToIntFunction<String> present;
-    private final List<Discovery> ways = new ArrayList<>();
+    private final int targetPeers;
+    private final ToIntFunction<String> peerCount;
+    private final List<Discovery> sources = new ArrayList<>();
     /** The fallback for topics without any peer. The peers that it returns may not be in the topic. */
-    private final Discovery strangers;
+    private final Discovery knownPeers;
 
     /** The next lookup time and the following backoff of each topic. */
-    private final Map<String, Next> topics = new LinkedHashMap<>();
+    private final Map<String, Schedule> topics = new LinkedHashMap<>();
 
     private final Set<PeerId> dialed = new HashSet<>();
     private LinkLoop.@Nullable Timer timer;
 
-    private record Next(long atNs, long thenNs) {}
+    private record Schedule(long atNs, long backoffNs) {}
 
     /**
      * Creates the finder for one host.
      *
-     * @param enough the number of neighbours in a topic at which no more are dialed
-     * @param present returns the number of neighbours in a topic
+     * @param targetPeers the number of neighbours in a topic at which no more are dialed
+     * @param peerCount returns the number of neighbours in a topic
      */
-    Companions(ProtocolHost host, int enough, ToIntFunction<String> present) {
-        strangers = new KnownPeers(host);
+    TopicPeerFinder(ProtocolHost host, int targetPeers, ToIntFunction<String> peerCount) {
+        knownPeers = new PeerStoreDiscovery(host);
         this.host = host;
-        this.enough = enough;
-        this.present = present;
+        this.targetPeers = targetPeers;
+        this.peerCount = peerCount;
     }
 
     void begin() {
-        timer = host.home().timer(this::look);
+        timer = host.home().timer(this::runDueLookups);
     }
 
-    void by(Discovery way) {
-        ways.add(way);
-        soon();
+    void addSource(Discovery source) {
+        sources.add(source);
+        resetBackoff();
     }
 
     void join(String topic) {
-        topics.put(topic, new Next(host.home().nowNs(), SECOND));
+        topics.put(topic, new Schedule(host.home().nowNs(), SECOND));
         schedule();
     }
 
     void leave(String topic) {
         if (topics.remove(topic) != null) {
-            ways.forEach(way -> way.leave(PREFIX + topic));
+            sources.forEach(source -> source.leave(PREFIX + topic));
         }
     }
 
     /** Resets all backoffs, because a new lookup may now find more peers. */
-    void soon() {
+    void resetBackoff() {
         long nowNs = host.home().nowNs();
-        topics.replaceAll((topic, next) -> new Next(nowNs, SECOND));
+        topics.replaceAll((topic, next) -> new Schedule(nowNs, SECOND));
         schedule();
     }
 
@@ -91,28 +91,28 @@ final class Companions {
     private void schedule() {
         LinkLoop.Timer next = timer;
         if (next != null) {
-            next.at(topics.values().stream().mapToLong(Next::atNs).min().orElse(Env.NEVER));
+            next.at(topics.values().stream().mapToLong(Schedule::atNs).min().orElse(Env.NEVER));
         }
     }
 
-    private void look() {
+    private void runDueLookups() {
         long nowNs = host.home().nowNs();
         topics.replaceAll((topic, next) -> {
             if (next.atNs > nowNs) {
                 return next;
             }
             // Run discovery even with enough neighbours, so that later peers can find this one.
-            ways.forEach(way -> way.look(PREFIX + topic, peer -> found(topic, peer)));
-            if (present.applyAsInt(topic) == 0) {
-                strangers.look(PREFIX + topic, peer -> found(topic, peer));
+            sources.forEach(source -> source.look(PREFIX + topic, peer -> found(topic, peer)));
+            if (peerCount.applyAsInt(topic) == 0) {
+                knownPeers.look(PREFIX + topic, peer -> found(topic, peer));
             }
-            return new Next(nowNs + next.thenNs, Math.min(2 * next.thenNs, LONGEST_NS));
+            return new Schedule(nowNs + next.backoffNs, Math.min(2 * next.backoffNs, MAX_BACKOFF_NS));
         });
         schedule();
     }
 
     private void found(String topic, PeerId peer) {
-        if (topics.containsKey(topic) && present.applyAsInt(topic) < enough) {
+        if (topics.containsKey(topic) && peerCount.applyAsInt(topic) < targetPeers) {
             dial(peer);
         }
     }
@@ -122,7 +122,7 @@ final class Companions {
         if (dialed.size() >= DIALS_MAX) {
             host.count("gossip-peers-not-dialed");
         } else if (!peer.equals(host.identity().peerId()) && dialed.add(peer)) {
-            host.connect(peer, List.of(), DIAL_WITHIN, new ProtocolHost.Answer() {
+            host.connect(peer, List.of(), DIAL_TIMEOUT, new ProtocolHost.Answer() {
                 @Override
                 public void connected(HostConnection connection) {
                     dialed.remove(peer);

@@ -12,13 +12,13 @@ import java.util.function.Consumer;
  * Discovers peers from the peer store, which includes bootstrap peers, mDNS peers and peers from earlier runs. They are
  * known to support gossipsub, but their topics are unknown.
  */
-final class KnownPeers implements Discovery {
+final class PeerStoreDiscovery implements Discovery {
     /** The maximum number of peers returned by one lookup. */
-    private static final int MOST = 4;
+    private static final int PEERS_MAX = 4;
 
     private final ProtocolHost host;
 
-    KnownPeers(ProtocolHost host) {
+    PeerStoreDiscovery(ProtocolHost host) {
         this.host = host;
     }
 
@@ -28,11 +28,11 @@ final class KnownPeers implements Discovery {
             long nowNs = host.home().nowNs();
             List<PeerId> all = new ArrayList<>();
             for (PeerId peer : book.peers()) {
-                if (book.peer(peer, nowNs).filter(KnownPeers::fits).isPresent()) {
+                if (book.peer(peer, nowNs).filter(PeerStoreDiscovery::fits).isPresent()) {
                     all.add(peer);
                 }
             }
-            for (int i = 0; i < MOST && !all.isEmpty(); i++) {
+            for (int i = 0; i < PEERS_MAX && !all.isEmpty(); i++) {
                 found.accept(all.remove(host.home().random().nextInt(all.size())));
             }
         });

@@ -50,13 +50,13 @@ import org.jspecify.annotations.Nullable;
  * Runs the gossipsub state machine on a host, with its streams, its heartbeat timer and the pending publications. Runs
  * on the host's event loop unless a method states otherwise.
  */
-final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
+final class GossipService implements HostProtocol, OutboundStream.Listener, InboundStream.Listener {
     private static final String TAG = "gossipsub";
     /** The connection manager weight of a mesh peer, which equals that of a relay reservation. */
     private static final int WEIGHT = 10;
 
-    private static final long AGAIN_NS = 5_000_000_000L;
-    private static final Duration LOOK_WITHIN = Duration.ofSeconds(5);
+    private static final long REOPEN_DELAY_NS = 5_000_000_000L;
+    private static final Duration INSPECT_TIMEOUT = Duration.ofSeconds(5);
 
     private final ProtocolHost host;
     private final LinkLoop home;
@@ -64,36 +64,36 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
     private final GossipMachine machine;
     private final Deque<GossipOutput> outputs = new ArrayDeque<>();
     private final LoopEnv<GossipOutput> env;
-    private final Map<PeerId, Speaking> speaking = new LinkedHashMap<>();
+    private final Map<PeerId, OutboundStream> outbound = new LinkedHashMap<>();
     /** The outbound streams that are ready, whose peers the machine knows as neighbours. */
-    private final Map<PeerId, Speaking> up = new HashMap<>();
+    private final Map<PeerId, OutboundStream> up = new HashMap<>();
 
-    private final Map<PeerId, Hearing> hearing = new HashMap<>();
-    private final Map<PeerId, Identified> said = new HashMap<>();
+    private final Map<PeerId, InboundStream> inbound = new HashMap<>();
+    private final Map<PeerId, Identified> identifyByPeer = new HashMap<>();
     private final Map<String, Topic> topics = new ConcurrentHashMap<>();
     private final Map<Long, Pending<Sent>> publishing = new HashMap<>();
     private final AtomicLong tokens = new AtomicLong();
-    private final Companions companions;
+    private final TopicPeerFinder peerFinder;
     private LinkLoop.@Nullable Timer timer;
     private volatile boolean nearby;
-    private final List<Subscription> memberships = new CopyOnWriteArrayList<>();
+    private final List<Subscription> registrations = new CopyOnWriteArrayList<>();
 
-    GossipHost(ProtocolHost host, GossipConfig config) {
+    GossipService(ProtocolHost host, GossipConfig config) {
         this.host = host;
         this.config = config;
         home = host.home();
         machine = new GossipMachine(host.identity(), config);
         env = new LoopEnv<>(home, outputs::add);
-        companions = new Companions(
+        peerFinder = new TopicPeerFinder(
                 host, config.mesh().wanted(), topic -> machine.present(topic).size());
     }
 
     /** Remembers a protocol registration to close later. May be called from any thread. */
-    void joined(Subscription membership) {
-        memberships.add(membership);
+    void joined(Subscription registration) {
+        registrations.add(registration);
     }
 
-    private void give(GossipInput input) {
+    private void feed(GossipInput input) {
         machine.handle(input, env.now());
         for (GossipOutput output = outputs.poll(); output != null; output = outputs.poll()) {
             perform(output);
@@ -114,15 +114,15 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
                     version.protocol(),
                     connection -> new StreamUse<>(
                             Frames.reading(version, config.limits().rpcBytesMax(), () -> host.count("gossip-too-long")),
-                            new Hearing(connection, home, this)));
+                            new InboundStream(connection, home, this)));
         }
         return all;
     }
 
     @Override
     public void begin(ProtocolHost same) {
-        timer = home.timer(() -> give(new GossipInput.Tick()));
-        companions.begin();
+        timer = home.timer(() -> feed(new GossipInput.Tick()));
+        peerFinder.begin();
     }
 
     /** Replays the identify information of peers that connected before this protocol was added. */
@@ -141,21 +141,21 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
         if (!connection.isOpen()) {
             return;
         }
-        said.put(peer, now);
-        Speaking present = speaking.get(peer);
+        identifyByPeer.put(peer, now);
+        OutboundStream present = outbound.get(peer);
         boolean better = present != null && present.connection.relayed() && !connection.relayed();
         if (present == null || better) {
-            speak(connection);
+            openOutbound(connection);
         } else if (up.containsKey(peer)) {
-            tellRecord(peer);
+            passRecord(peer);
         }
     }
 
     @Override
     public void disconnected(PeerId peer) {
-        said.remove(peer);
-        hearing.remove(peer);
-        over(speaking.remove(peer), peer);
+        identifyByPeer.remove(peer);
+        inbound.remove(peer);
+        over(outbound.remove(peer), peer);
     }
 
     @Override
@@ -164,9 +164,9 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
         if (heartbeat != null) {
             heartbeat.at(Env.NEVER);
         }
-        companions.end();
-        speaking.values().forEach(Speaking::finish);
-        speaking.clear();
+        peerFinder.end();
+        outbound.values().forEach(OutboundStream::finish);
+        outbound.clear();
         up.clear();
         publishing.values().forEach(sent -> sent.fail(closed()));
         publishing.clear();
@@ -178,11 +178,11 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
 
     // ---- outbound streams
 
-    private void speak(HostConnection connection) {
+    private void openOutbound(HostConnection connection) {
         for (GossipVersion version : GossipVersion.newestFirst()) {
             if (connection.speaks(version.protocol())) {
-                Speaking begun = new Speaking(connection, version, this);
-                Speaking before = speaking.put(connection.remote(), begun);
+                OutboundStream begun = new OutboundStream(connection, version, this);
+                OutboundStream before = outbound.put(connection.remote(), begun);
                 if (before != null) {
                     over(before, connection.remote());
                     before.finish();
@@ -198,15 +198,15 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
 
     /** Runs on the connection's event loop. */
     @Override
-    public void ready(Speaking begun) {
+    public void ready(OutboundStream begun) {
         home.execute(() -> {
             PeerId peer = begun.connection.remote();
-            if (speaking.get(peer) != begun) {
+            if (outbound.get(peer) != begun) {
                 return;
             }
             up.put(peer, begun);
-            Identified known = said.get(peer);
-            give(new GossipInput.PeerUp(
+            Identified known = identifyByPeer.get(peer);
+            feed(new GossipInput.PeerUp(
                     peer,
                     begun.version,
                     begun.connection.outbound(),
@@ -215,10 +215,10 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
                             ? IdForm.PEER_ID
                             : IdForm.ofAgent(known.message().agentVersion().orElse("")),
                     host.beginsWith(peer)));
-            tellRecord(peer);
-            Hearing waiting = hearing.get(peer);
+            passRecord(peer);
+            InboundStream waiting = inbound.get(peer);
             if (waiting != null) {
-                waiting.listen();
+                waiting.resume();
             }
         });
     }
@@ -233,45 +233,45 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
                 : connection.remoteAddress().endpoint().map(Endpoint::ip);
     }
 
-    private void tellRecord(PeerId peer) {
-        Identified known = said.get(peer);
+    private void passRecord(PeerId peer) {
+        Identified known = identifyByPeer.get(peer);
         if (known != null && known.recordVerified()) {
-            known.message().record().ifPresent(record -> give(new GossipInput.Recorded(peer, record.encoded())));
+            known.message().record().ifPresent(record -> feed(new GossipInput.Recorded(peer, record.encoded())));
         }
     }
 
     /** Runs on the connection's event loop. */
     @Override
-    public void over(Speaking ended) {
+    public void over(OutboundStream ended) {
         home.execute(() -> {
             PeerId peer = ended.connection.remote();
-            if (speaking.remove(peer, ended)) {
+            if (outbound.remove(peer, ended)) {
                 over(ended, peer);
                 // The peer may have another connection. If it refused the stream on an open connection, retry after a
                 // delay.
-                LinkLoop.Timer again = home.timer(() -> speakAgain(peer));
-                again.at(home.nowNs() + (ended.connection.isOpen() ? AGAIN_NS : 0));
+                LinkLoop.Timer again = home.timer(() -> reopenOutbound(peer));
+                again.at(home.nowNs() + (ended.connection.isOpen() ? REOPEN_DELAY_NS : 0));
             }
         });
     }
 
-    private void over(@Nullable Speaking ended, PeerId peer) {
+    private void over(@Nullable OutboundStream ended, PeerId peer) {
         if (ended != null && up.remove(peer, ended)) {
-            give(new GossipInput.PeerDown(peer));
+            feed(new GossipInput.PeerDown(peer));
         }
     }
 
-    private void speakAgain(PeerId peer) {
-        if (!speaking.containsKey(peer) && said.containsKey(peer)) {
+    private void reopenOutbound(PeerId peer) {
+        if (!outbound.containsKey(peer) && identifyByPeer.containsKey(peer)) {
             host.connections().stream()
                     .filter(connection -> connection.remote().equals(peer) && connection.isOpen())
                     .findFirst()
-                    .ifPresent(this::speak);
+                    .ifPresent(this::openOutbound);
         }
     }
 
     @Override
-    public void leftOut(GossipOutput.Weight weight) {
+    public void onDropped(GossipOutput.Weight weight) {
         host.count(
                 weight == GossipOutput.Weight.MESSAGE
                         ? "gossip-messages-not-sent-to-slow-peers"
@@ -282,27 +282,27 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
 
     /** Runs on the connection's event loop. */
     @Override
-    public void opened(Hearing begun) {
+    public void opened(InboundStream begun) {
         home.execute(() -> {
             PeerId peer = begun.connection.remote();
-            Hearing before = hearing.put(peer, begun);
+            InboundStream before = inbound.put(peer, begun);
             if (before != null) {
                 before.reset();
             }
             if (up.containsKey(peer)) {
-                begun.listen();
+                begun.resume();
             }
         });
     }
 
     @Override
-    public void heard(Hearing from, Bytes rpc) {
-        give(new GossipInput.Received(from.connection.remote(), rpc));
+    public void onRpc(InboundStream from, Bytes rpc) {
+        feed(new GossipInput.Received(from.connection.remote(), rpc));
     }
 
     @Override
-    public void over(Hearing ended) {
-        hearing.remove(ended.connection.remote(), ended);
+    public void over(InboundStream ended) {
+        inbound.remove(ended.connection.remote(), ended);
     }
 
     // ---- machine outputs
@@ -311,7 +311,7 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
         switch (output) {
             case GossipOutput.Send(List<PeerId> to, Bytes frame, GossipOutput.Weight weight) -> {
                 for (PeerId peer : to) {
-                    Speaking stream = up.get(peer);
+                    OutboundStream stream = up.get(peer);
                     if (stream != null) {
                         stream.send(frame, weight);
                     }
@@ -320,7 +320,7 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
             case GossipOutput.Delivered(Bytes id, GossipMessage message, PeerId via) ->
                 topic(message, topic -> topic.delivered(message(id, message, via)));
             case GossipOutput.Judge(Bytes id, GossipMessage message, PeerId via) ->
-                topic(message, topic -> topic.judge(message(id, message, via)));
+                topic(message, topic -> topic.validate(message(id, message, via)));
             case GossipOutput.Published(long token, Bytes id, List<PeerId> to) -> published(token, new Sent(id, to));
             case GossipOutput.Present(String name, PeerId peer, boolean there) -> {
                 Topic topic = topics.get(name);
@@ -329,7 +329,7 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
                 }
             }
             case GossipOutput.Meshed(PeerId peer, boolean wanted) -> host.prefer(peer, TAG, wanted ? WEIGHT : 0);
-            case GossipOutput.Seek(PeerId peer, Bytes record, PeerId teller) -> seek(peer, record, teller);
+            case GossipOutput.Seek(PeerId peer, Bytes record, PeerId source) -> seek(peer, record, source);
             case GossipOutput.Refused(GossipCount what) -> host.count("gossip-" + what.code());
         }
     }
@@ -350,21 +350,21 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
         if (waiting == null) {
             return;
         }
-        List<Speaking> streams =
+        List<OutboundStream> streams =
                 sent.to().stream().map(up::get).filter(stream -> stream != null).toList();
-        Leaving.follow(sent, streams, waiting);
+        PublishTracker.track(sent, streams, waiting);
     }
 
     private void seek(PeerId peer, Bytes record, PeerId from) {
         if (record.isEmpty()) {
-            companions.dial(peer);
+            peerFinder.dial(peer);
             return;
         }
-        Speaking known = up.get(from);
+        OutboundStream known = up.get(from);
         if (known != null) {
             host.book(book -> {
-                book.certified(SignedEnvelope.of(record), teller(known.connection), home.nowNs());
-                companions.dial(peer);
+                book.certified(SignedEnvelope.of(record), addressSource(known.connection), home.nowNs());
+                peerFinder.dial(peer);
             });
         }
     }
@@ -373,7 +373,7 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
      * Returns the source for addresses that a peer supplies, so that it cannot direct this host to a network that is
      * more private than its own.
      */
-    Optional<IpAddress> teller(HostConnection connection) {
+    Optional<IpAddress> addressSource(HostConnection connection) {
         return nearby ? Optional.of(IpAddress.LOOPBACK) : ip(connection).or(() -> PeerBook.ANYBODY);
     }
 
@@ -397,9 +397,9 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
         return topics.computeIfAbsent(name, key -> {
             Topic topic = new Topic(this, key, options, messageBytesMax);
             home.execute(() -> {
-                give(new GossipInput.Join(key, options.rules()));
+                feed(new GossipInput.Join(key, options.rules()));
                 machine.present(key).forEach(peer -> topic.present(peer, true));
-                companions.join(key);
+                peerFinder.join(key);
             });
             return topic;
         });
@@ -408,8 +408,8 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
     void leave(Topic topic) {
         if (topics.remove(topic.name(), topic)) {
             home.execute(() -> {
-                give(new GossipInput.Leave(topic.name()));
-                companions.leave(topic.name());
+                feed(new GossipInput.Leave(topic.name()));
+                peerFinder.leave(topic.name());
             });
         }
     }
@@ -419,22 +419,22 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
         long token = tokens.incrementAndGet();
         home.execute(() -> {
             publishing.put(token, sent);
-            give(new GossipInput.Publish(token, topic, message));
+            feed(new GossipInput.Publish(token, topic, message));
         });
         return sent;
     }
 
     void judged(Bytes id, Verdict verdict) {
-        home.execute(() -> give(new GossipInput.Judged(id, verdict)));
+        home.execute(() -> feed(new GossipInput.Judged(id, verdict)));
     }
 
     void explicit(PeerId peer, boolean wanted) {
         host.protect(peer, TAG + "-explicit", wanted);
-        home.execute(() -> give(new GossipInput.Explicit(peer, wanted)));
+        home.execute(() -> feed(new GossipInput.Explicit(peer, wanted)));
     }
 
     void rate(PeerId peer, double score) {
-        home.execute(() -> give(new GossipInput.Rate(peer, score)));
+        home.execute(() -> feed(new GossipInput.Rate(peer, score)));
     }
 
     Inbox<TopicMessage> inbox(
@@ -447,15 +447,15 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
     }
 
     SortedMap<String, Long> counters() {
-        return look(machine::counters, new TreeMap<>());
+        return inspect(machine::counters, new TreeMap<>());
     }
 
     Map<PeerId, Double> scores() {
-        return look(machine::scores, Map.of());
+        return inspect(machine::scores, Map.of());
     }
 
     List<PeerId> mesh(String topic) {
-        return look(() -> machine.mesh(topic), List.of());
+        return inspect(() -> machine.mesh(topic), List.of());
     }
 
     void nearby(boolean value) {
@@ -463,23 +463,23 @@ final class GossipHost implements HostProtocol, Speaking.Owner, Hearing.Owner {
     }
 
     /** Adds a source of topic peers. */
-    void discovery(Discovery way) {
-        home.execute(() -> companions.by(way));
+    void discovery(Discovery source) {
+        home.execute(() -> peerFinder.addSource(source));
     }
 
     /** Restarts discovery because a source has a new server to ask. Runs on the host's event loop. */
-    void lookSoon() {
-        companions.soon();
+    void rediscover() {
+        peerFinder.resetBackoff();
     }
 
-    private <T> T look(Supplier<T> what, T otherwise) {
+    private <T> T inspect(Supplier<T> what, T otherwise) {
         Pending<T> seen = host.pending();
         home.execute(() -> seen.complete(what.get()));
-        return seen.await(LOOK_WITHIN).orElse(otherwise);
+        return seen.await(INSPECT_TIMEOUT).orElse(otherwise);
     }
 
     void close() {
         List.copyOf(topics.values()).forEach(Topic::close);
-        memberships.forEach(Subscription::close);
+        registrations.forEach(Subscription::close);
     }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The outbound stream to one neighbour. If the neighbour reads too slowly, frames are dropped before they are written:
  * gossip first, and then messages. Methods may be called from any thread.
  */
-final class Speaking implements StreamUse.Result<GossipVersion> {
+final class OutboundStream implements StreamUse.Result<GossipVersion> {
     private static final long MESSAGES_BYTES_MAX = 4 << 20;
     private static final long GOSSIP_BYTES_MAX = 1 << 20;
     /** The stream is reset if this much data is waiting, including frames that are never dropped. */
@@ -30,30 +30,30 @@ final class Speaking implements StreamUse.Result<GossipVersion> {
     private static final long STALLED_NS = 2_000_000_000L;
 
     /** Receives the stream's events. */
-    interface Owner {
-        void ready(Speaking speaking);
+    interface Listener {
+        void ready(OutboundStream outbound);
 
-        void over(Speaking speaking);
+        void over(OutboundStream outbound);
 
-        void leftOut(Weight weight);
+        void onDropped(Weight weight);
     }
 
     /** The stream position at which a locally published message ends. */
-    private record Mark(long at, Leaving message, boolean leftOut) {}
+    private record Mark(long at, PublishTracker message, boolean dropped) {}
 
-    private sealed interface Next {
-        record Frame(Bytes bytes) implements Next {}
+    private sealed interface QueueEntry {
+        record Frame(Bytes bytes) implements QueueEntry {}
 
-        record Then(Leaving message, boolean leftOut) implements Next {}
+        record Track(PublishTracker message, boolean dropped) implements QueueEntry {}
     }
 
     final HostConnection connection;
     final GossipVersion version;
-    private final Owner owner;
-    private final Queue<Next> next = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean awake = new AtomicBoolean();
+    private final Listener listener;
+    private final Queue<QueueEntry> next = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean writeScheduled = new AtomicBoolean();
     private final AtomicLong waiting = new AtomicLong();
-    private volatile boolean lastLeftOut;
+    private volatile boolean lastDropped;
 
     // The following fields are confined to the connection's event loop.
     private final Deque<Mark> marks = new ArrayDeque<>(0);
@@ -66,10 +66,10 @@ final class Speaking implements StreamUse.Result<GossipVersion> {
     private boolean watching;
     private long takenBefore;
 
-    Speaking(HostConnection connection, GossipVersion version, Owner owner) {
+    OutboundStream(HostConnection connection, GossipVersion version, Listener listener) {
         this.connection = connection;
         this.version = version;
-        this.owner = owner;
+        this.listener = listener;
     }
 
     void send(Bytes frame, Weight weight) {
@@ -80,72 +80,72 @@ final class Speaking implements StreamUse.Result<GossipVersion> {
         };
         boolean full = waiting.get() > most;
         if (weight == Weight.MESSAGE) {
-            lastLeftOut = full;
+            lastDropped = full;
         }
         if (full) {
-            owner.leftOut(weight);
+            listener.onDropped(weight);
             return;
         }
         waiting.addAndGet(frame.length());
-        next.add(new Next.Frame(frame));
+        next.add(new QueueEntry.Frame(frame));
         wake();
     }
 
     /** Reports the outcome of the most recently queued message to a tracker. */
-    void follow(Leaving message) {
-        next.add(new Next.Then(message, lastLeftOut));
+    void track(PublishTracker message) {
+        next.add(new QueueEntry.Track(message, lastDropped));
         wake();
     }
 
     private void wake() {
-        if (awake.compareAndSet(false, true)) {
+        if (writeScheduled.compareAndSet(false, true)) {
             connection.loop().execute(this::write);
         }
     }
 
     private void write() {
-        awake.set(false);
-        for (Next one = next.poll(); one != null; one = next.poll()) {
+        writeScheduled.set(false);
+        for (QueueEntry one = next.poll(); one != null; one = next.poll()) {
             switch (one) {
-                case Next.Frame(Bytes bytes) -> {
+                case QueueEntry.Frame(Bytes bytes) -> {
                     written += bytes.length();
                     OpenedStream open = stream;
                     if (open != null && !over) {
                         open.write(ByteBuffer.wrap(bytes.shared()));
                     }
                 }
-                case Next.Then(Leaving message, boolean leftOut) -> mark(message, leftOut);
+                case QueueEntry.Track(PublishTracker message, boolean dropped) -> mark(message, dropped);
             }
         }
-        lookAtMarks();
+        checkMarks();
     }
 
-    private void mark(Leaving message, boolean leftOut) {
-        if (stalled && leftOut) {
+    private void mark(PublishTracker message, boolean dropped) {
+        if (stalled && dropped) {
             message.ended(connection.remote(), false);
             return;
         }
-        marks.add(new Mark(written, message, leftOut));
+        marks.add(new Mark(written, message, dropped));
         if (stalled) {
             message.stalled(connection.remote());
         }
     }
 
-    private void lookAtMarks() {
+    private void checkMarks() {
         for (Mark mark = marks.peek(); mark != null && (over || mark.at <= taken); mark = marks.peek()) {
             marks.remove();
-            mark.message.ended(connection.remote(), !mark.leftOut && mark.at <= taken);
+            mark.message.ended(connection.remote(), !mark.dropped && mark.at <= taken);
         }
         stalled &= taken < written;
         if (!marks.isEmpty() && !stalled && !watching) {
-            watch();
+            startStallTimer();
         }
     }
 
-    private void watch() {
+    private void startStallTimer() {
         LinkLoop.Timer timer = watch;
         if (timer == null) {
-            timer = connection.loop().timer(this::watched);
+            timer = connection.loop().timer(this::onStallTimer);
             watch = timer;
         }
         watching = true;
@@ -153,13 +153,13 @@ final class Speaking implements StreamUse.Result<GossipVersion> {
         timer.at(connection.loop().nowNs() + STALLED_NS);
     }
 
-    private void watched() {
+    private void onStallTimer() {
         watching = false;
         if (taken == takenBefore) {
             stalled = true;
             marks.forEach(mark -> mark.message.stalled(connection.remote()));
         }
-        lookAtMarks();
+        checkMarks();
     }
 
     /** Closes the stream for writing. */
@@ -184,20 +184,20 @@ final class Speaking implements StreamUse.Result<GossipVersion> {
 
     @Override
     public void ready(GossipVersion agreed) {
-        owner.ready(this);
+        listener.ready(this);
     }
 
     @Override
     public void sent(int bytes) {
         taken += bytes;
         waiting.addAndGet(-bytes);
-        lookAtMarks();
+        checkMarks();
     }
 
     @Override
     public void ended(String code, String reason) {
         over = true;
-        lookAtMarks();
-        owner.over(this);
+        checkMarks();
+        listener.over(this);
     }
 }
