@@ -8,7 +8,7 @@ import java.util.List;
 /** Writes a line of JSON for each span. */
 public final class JsonLinesExporter implements SpanSink {
     private final Writer out;
-    private final Batches batches;
+    private final BatchingSpanSink batches;
 
     /**
      * Creates an exporter.
@@ -17,7 +17,7 @@ public final class JsonLinesExporter implements SpanSink {
      */
     public JsonLinesExporter(Writer out) {
         this.out = out;
-        batches = new Batches("trace file", this::write);
+        batches = new BatchingSpanSink("trace file", this::write);
     }
 
     @Override

@@ -29,8 +29,8 @@ public final class OtlpExporter implements SpanSink {
     private static final long TIMEOUT_S = 120;
 
     private final SpanExporter exporter;
-    private final Batches batches;
-    private final SpanPost post;
+    private final BatchingSpanSink batches;
+    private final CollectorClient post;
     private byte[] answer = {};
     private String failure = "";
 
@@ -46,16 +46,16 @@ public final class OtlpExporter implements SpanSink {
      * @param headers headers for each request, such as the API key of a hosted collector
      */
     public OtlpExporter(URI collector, Map<String, String> headers) {
-        URI target = SpanPost.below(collector, PATH);
+        URI target = CollectorClient.withPath(collector, PATH);
         exporter = OtlpHttpSpanExporter.builder()
                 .setEndpoint(target.toString())
                 .setHeaders(() -> headers)
-                .setComponentLoader(new Senders())
+                .setComponentLoader(new HttpTransport())
                 .build();
         Map<String, List<String>> all = new TreeMap<>();
         headers.forEach((name, value) -> all.put(name, List.of(value)));
-        post = new SpanPost(target, "application/x-protobuf", all);
-        batches = new Batches("otlp", this::send);
+        post = new CollectorClient(target, "application/x-protobuf", all);
+        batches = new BatchingSpanSink("otlp", this::send);
     }
 
     @Override
@@ -77,12 +77,12 @@ public final class OtlpExporter implements SpanSink {
         if (!failure.isEmpty()) {
             throw new IOException(failure);
         }
-        OtlpAnswer said = OtlpAnswer.parse(answer);
-        batches.lost(Math.min(said.rejectedSpans(), batch.size()), "the collector refused them: " + said.message());
+        OtlpResponse response = OtlpResponse.parse(answer);
+        batches.lost(Math.min(response.rejectedSpans(), batch.size()), "the collector refused them: " + response.message());
     }
 
     /** The HTTP transport that is plugged into OpenTelemetry's exporter. */
-    private final class Senders implements ComponentLoader, HttpSenderProvider, HttpSender {
+    private final class HttpTransport implements ComponentLoader, HttpSenderProvider, HttpSender {
         @Override
         public <T> Iterable<T> load(Class<T> type) {
             return type.isInstance(this) ? List.of(type.cast(this)) : List.of();
@@ -107,7 +107,7 @@ public final class OtlpExporter implements SpanSink {
             }
             // Always report success, because this class reports failures itself and the exporter would log a stack
             // trace.
-            answered.accept(new Taken());
+            answered.accept(new SuccessResponse());
         }
 
         @Override
@@ -116,7 +116,7 @@ public final class OtlpExporter implements SpanSink {
         }
     }
 
-    private static final class Taken implements HttpResponse {
+    private static final class SuccessResponse implements HttpResponse {
         @Override
         public int getStatusCode() {
             return 200;
@@ -140,7 +140,7 @@ public final class OtlpExporter implements SpanSink {
 
     @Override
     public void close() {
-        post.hurry();
+        post.beginShutdown();
         batches.close();
         post.close();
         exporter.shutdown();

@@ -11,8 +11,8 @@ import java.util.Map;
 public final class ZipkinExporter implements SpanSink {
     private static final String PATH = "/api/v2/spans";
 
-    private final SpanPost post;
-    private final Batches batches;
+    private final CollectorClient post;
+    private final BatchingSpanSink batches;
 
     /**
      * Creates an exporter.
@@ -21,8 +21,8 @@ public final class ZipkinExporter implements SpanSink {
      *     OpenTelemetry's exporters accept it
      */
     public ZipkinExporter(URI server) {
-        post = new SpanPost(SpanPost.below(server, PATH), "application/json", Map.of());
-        batches = new Batches("zipkin", this::send);
+        post = new CollectorClient(CollectorClient.withPath(server, PATH), "application/json", Map.of());
+        batches = new BatchingSpanSink("zipkin", this::send);
     }
 
     @Override
@@ -46,7 +46,7 @@ public final class ZipkinExporter implements SpanSink {
 
     @Override
     public void close() {
-        post.hurry();
+        post.beginShutdown();
         batches.close();
         post.close();
     }

@@ -118,11 +118,11 @@ class ExportersTest {
     void addresses_are_taken_with_and_without_the_path_that_others_put_there() {
         String otlp = "/v1/traces";
         for (String given : List.of("http://h:4318", "http://h:4318/", "http://h:4318/v1/traces")) {
-            assertThat(SpanPost.below(URI.create(given), otlp)).hasToString("http://h:4318/v1/traces");
+            assertThat(CollectorClient.withPath(URI.create(given), otlp)).hasToString("http://h:4318/v1/traces");
         }
-        assertThat(SpanPost.below(URI.create("http://h/otlp?key=1"), otlp))
+        assertThat(CollectorClient.withPath(URI.create("http://h/otlp?key=1"), otlp))
                 .hasToString("http://h/otlp/v1/traces?key=1");
-        assertThat(SpanPost.below(URI.create("http://h:9411/api/v2/spans"), "/api/v2/spans"))
+        assertThat(CollectorClient.withPath(URI.create("http://h:9411/api/v2/spans"), "/api/v2/spans"))
                 .hasToString("http://h:9411/api/v2/spans");
     }
 

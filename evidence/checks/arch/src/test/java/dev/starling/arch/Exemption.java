@@ -62,7 +62,7 @@ record Exemption(String name, Forbidden forbidden, String reason) {
                     Forbidden.THREADS,
                     "a cipher object for each thread, which every message sets up anew: no outcome depends on the thread"),
             new Exemption(
-                    "trace.SpanPost",
+                    "trace.CollectorClient",
                     Forbidden.SOCKETS,
                     "posts spans that are over to the server that a user names; no peer speaks or waits there"),
             counts("Resources"),

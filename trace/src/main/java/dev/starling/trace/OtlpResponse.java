@@ -8,13 +8,13 @@ import dev.starling.encoding.ProtoReader;
  * @param rejectedSpans the number of rejected spans, or 0 if all were accepted
  * @param message the reason for the rejection
  */
-record OtlpAnswer(long rejectedSpans, String message) {
+record OtlpResponse(long rejectedSpans, String message) {
     private static final int MESSAGE_BYTES_MAX = 4_096;
-    private static final OtlpAnswer ALL_TAKEN = new OtlpAnswer(0, "");
+    private static final OtlpResponse ALL_ACCEPTED = new OtlpResponse(0, "");
 
-    static OtlpAnswer parse(byte[] body) {
+    static OtlpResponse parse(byte[] body) {
         try {
-            OtlpAnswer answer = ALL_TAKEN;
+            OtlpResponse answer = ALL_ACCEPTED;
             ProtoReader in = ProtoReader.of(body);
             while (in.next()) {
                 if (in.field() == 1) {
@@ -24,11 +24,11 @@ record OtlpAnswer(long rejectedSpans, String message) {
             return answer;
         } catch (IllegalArgumentException notOtlp) {
             // Proxies may respond with 200 and their own page. Nothing is known to be rejected in that case.
-            return ALL_TAKEN;
+            return ALL_ACCEPTED;
         }
     }
 
-    private static OtlpAnswer partialSuccess(ProtoReader in) {
+    private static OtlpResponse partialSuccess(ProtoReader in) {
         long rejected = 0;
         String message = "";
         while (in.next()) {
@@ -38,6 +38,6 @@ record OtlpAnswer(long rejectedSpans, String message) {
                 default -> in.skip();
             }
         }
-        return new OtlpAnswer(rejected, message);
+        return new OtlpResponse(rejected, message);
     }
 }

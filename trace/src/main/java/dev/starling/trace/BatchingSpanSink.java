@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Sends spans in batches on its own thread, and counts the lost ones with the reason. */
-final class Batches implements SpanSink {
+final class BatchingSpanSink implements SpanSink {
     /** Transmits a batch. */
     interface Sender {
         /**
@@ -32,9 +32,9 @@ final class Batches implements SpanSink {
     private volatile String problem = "";
     private boolean closed;
     /** The number of spans that the sender is transmitting. */
-    private int underWay;
+    private int inFlight;
 
-    Batches(String name, Sender sender) {
+    BatchingSpanSink(String name, Sender sender) {
         this.sender = sender;
         thread = Thread.ofVirtual().name(name).start(this::run);
     }
@@ -88,10 +88,10 @@ final class Batches implements SpanSink {
             why = e.getMessage() == null ? e.toString() : e.getMessage();
         }
         synchronized (this) {
-            if (underWay > 0 && !why.isEmpty()) {
+            if (inFlight > 0 && !why.isEmpty()) {
                 lost(batch.size(), why);
             }
-            underWay = 0;
+            inFlight = 0;
         }
     }
 
@@ -107,7 +107,7 @@ final class Batches implements SpanSink {
         while (!queue.isEmpty() && batch.size() < BATCH_MAX) {
             batch.add(queue.remove());
         }
-        underWay = batch.size();
+        inFlight = batch.size();
         return batch;
     }
 
@@ -125,9 +125,9 @@ final class Batches implements SpanSink {
         }
         if (!done) {
             synchronized (this) {
-                lost(queue.size() + underWay, "they could not be sent in time");
+                lost(queue.size() + inFlight, "they could not be sent in time");
                 queue.clear();
-                underWay = 0;
+                inFlight = 0;
             }
             thread.interrupt();
         }

@@ -16,9 +16,9 @@ import java.util.Set;
  * Posts batches to a collector. It retries connection failures and the statuses that OTLP defines as retryable (429,
  * 502, 503, 504), honouring Retry-After and otherwise using exponential backoff.
  */
-final class SpanPost implements AutoCloseable {
+final class CollectorClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final Set<Integer> AGAIN = Set.of(429, 502, 503, 504);
+    private static final Set<Integer> RETRYABLE = Set.of(429, 502, 503, 504);
     private static final int TRIES = 5;
     private static final long FIRST_MS = 500;
     private static final long LONGEST_MS = 60_000;
@@ -31,14 +31,14 @@ final class SpanPost implements AutoCloseable {
 
     private boolean ending;
 
-    SpanPost(URI target, String contentType, Map<String, List<String>> headers) {
+    CollectorClient(URI target, String contentType, Map<String, List<String>> headers) {
         this.target = target;
         this.contentType = contentType;
         this.headers = headers;
     }
 
     /** Appends a path to a server's base URL, unless the URL already ends with it. */
-    static URI below(URI server, String path) {
+    static URI withPath(URI server, String path) {
         String base = server.toString().replaceFirst("[?#].*$", "").replaceFirst("/+$", "");
         String query = server.getRawQuery() == null ? "" : "?" + server.getRawQuery();
         return URI.create((base.endsWith(path) ? base : base + path) + query);
@@ -66,7 +66,7 @@ final class SpanPost implements AutoCloseable {
                     return answer.body();
                 }
                 why = target + " answered " + answer.statusCode();
-                if (!AGAIN.contains(answer.statusCode())) {
+                if (!RETRYABLE.contains(answer.statusCode())) {
                     throw new IOException(why);
                 }
                 askedMs = 1000
@@ -103,7 +103,7 @@ final class SpanPost implements AutoCloseable {
     }
 
     /** Signals the shutdown, which cuts the backoff short. */
-    synchronized void hurry() {
+    synchronized void beginShutdown() {
         ending = true;
         notifyAll();
     }
