@@ -13,43 +13,43 @@ import java.util.concurrent.locks.ReentrantLock;
  * A pipe over a socket that was detached from its event loop. One thread moves the bytes between disk and socket, so
  * they stay in one core's cache.
  */
-final class DetachedPipe implements Carrier {
+final class DetachedPipe implements SocketPipe {
     private static final Duration LINGERS = Duration.ofSeconds(5);
     private static final int LAST_READS = 3;
     private static final int UNWANTED_BYTES = 64 << 10;
 
     private final ProtocolHost host;
-    private final PlainPipe before;
+    private final LinkPipe before;
     private final DetachedLink link;
     private final Lock writing = new ReentrantLock();
-    private final Pending<Boolean> over;
-    private volatile Duration patience = MessageQueue.FOREVER;
+    private final Pending<Boolean> closed;
+    private volatile Duration timeout = MessageQueue.FOREVER;
 
     /**
      * Creates a pipe.
      *
      * @param before the pipe that holds the data received before detaching, and that closes the link
      */
-    DetachedPipe(ProtocolHost host, PlainPipe before, DetachedLink link) {
+    DetachedPipe(ProtocolHost host, LinkPipe before, DetachedLink link) {
         this.host = host;
         this.before = before;
         this.link = link;
-        over = host.pending();
+        closed = host.pending();
     }
 
     @Override
-    public void patience(Duration each) {
-        patience = each;
+    public void readTimeout(Duration newTimeout) {
+        timeout = newTimeout;
     }
 
     @Override
-    public void signOfLife(byte[] sign, Duration every) {
+    public void keepAlive(byte[] message, Duration interval) {
         host.apart("keep-alive", () -> {
             try {
-                while (over.await(every).isEmpty()) {
+                while (closed.await(interval).isEmpty()) {
                     if (writing.tryLock()) {
                         try {
-                            link.write(sign, 0, sign.length);
+                            link.write(message, 0, message.length);
                         } finally {
                             writing.unlock();
                         }
@@ -63,7 +63,7 @@ final class DetachedPipe implements Carrier {
 
     @Override
     public int read(byte[] into, int offset, int length) {
-        return before.hasUnread() ? before.read(into, offset, length) : link.read(into, offset, length, patience);
+        return before.hasUnread() ? before.read(into, offset, length) : link.read(into, offset, length, timeout);
     }
 
     @Override
@@ -78,7 +78,7 @@ final class DetachedPipe implements Carrier {
 
     @Override
     public void close() {
-        if (over.complete(true)) {
+        if (closed.complete(true)) {
             link.finish();
             linger();
         }
@@ -99,12 +99,12 @@ final class DetachedPipe implements Carrier {
 
     @Override
     public void abort() {
-        over.complete(true);
+        closed.complete(true);
         before.abort();
     }
 
     @Override
-    public String way() {
-        return before.way();
+    public String path() {
+        return before.path();
     }
 }

@@ -27,29 +27,29 @@ public final class Getting implements AutoCloseable {
     /** The head start of the TCP connection over libp2p: the delay of RFC 8305 §5, plus time for the handshake. */
     private static final Duration HEAD_START = Duration.ofMillis(400);
 
-    private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(5);
+    private static final Duration REDIAL_TIMEOUT = Duration.ofSeconds(5);
     /** The timeout of the first libp2p dial. A busy computer can need this long. */
-    private static final Duration IN_THE_END = Duration.ofSeconds(30);
+    private static final Duration FIRST_DIAL_TIMEOUT = Duration.ofSeconds(30);
 
-    private static final Duration PLAINLY_WITHIN = Duration.ofSeconds(60);
+    private static final Duration TRANSIT_TIMEOUT = Duration.ofSeconds(60);
     /** The maximum number of reconnection attempts to a sender that was reached once. */
     private static final int ATTEMPTS = 15;
 
     /** The maximum number of consecutive meetings by the code that bring no new piece. */
     private static final int FRUITLESS_MAX = 2;
     /** The maximum backoff in seconds. Two receivers that wait for the same sender keep meeting each other. */
-    private static final long ASIDE_S_MAX = 16;
+    private static final long BACKOFF_S_MAX = 16;
 
     /**
      * The time for which a new stream is attempted before the code is used again. After a stream, both sides may need
      * to reconnect to their relay.
      */
-    private static final Duration SOUGHT_AFTER_STREAM = Duration.ofSeconds(20);
+    private static final Duration RECONNECT_AFTER_STREAM = Duration.ofSeconds(20);
 
-    private static final Duration SOUGHT_AFTER_PLAIN = Duration.ofSeconds(10);
-    private static final Duration BETWEEN = Duration.ofSeconds(1);
+    private static final Duration RECONNECT_AFTER_SOCKET = Duration.ofSeconds(10);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
     /** A file up to this size uses a limited libp2p relay, which is faster than waiting for hole punching. */
-    private static final int LITTLE_BYTES = 64 << 10;
+    private static final int SMALL_FILE_BYTES = 64 << 10;
 
     private static final int BLOCK_BYTES = 256 << 10;
 
@@ -57,12 +57,12 @@ public final class Getting implements AutoCloseable {
     private final ProtocolHost host;
     private final TransferOptions options;
     private final Code code;
-    private volatile Meeting meeting;
-    private Talk talk;
-    private Talk.@Nullable Agreed agreed;
+    private volatile MailboxSession mailbox;
+    private MailboxChannel channel;
+    private MailboxChannel.@Nullable Agreed agreed;
     private @Nullable Offered offer;
     private Map<?, ?> message = Map.of();
-    private volatile @Nullable Taking taking;
+    private volatile @Nullable PieceReceiver receiver;
 
     /** The pipe on which data is arriving, if any. */
     private volatile @Nullable Pipe inUse;
@@ -78,12 +78,12 @@ public final class Getting implements AutoCloseable {
         host = transfers.host();
         this.code = code;
         closed = host.pending();
-        meeting = meet(false);
-        talk = new Talk(meeting, options, any -> {});
+        mailbox = openMailbox(false);
+        channel = new MailboxChannel(mailbox, options, any -> {});
     }
 
-    private Meeting meet(boolean again) {
-        return new Meeting(
+    private MailboxSession openMailbox(boolean again) {
+        return new MailboxSession(
                 host,
                 options.serverAddresses(),
                 new WormholePlan(
@@ -93,28 +93,28 @@ public final class Getting implements AutoCloseable {
                         again,
                         /* shared= */ true,
                         /* lasting= */ false,
-                        Partner.own(host, false)));
+                        RemoteStarling.own(host, false)));
     }
 
     /** Waits for the sender, and skips other receivers that are waiting for it. */
-    private Talk.Agreed sender() {
-        for (long asideS = 0; ; asideS = Math.clamp(2 * asideS, 1, ASIDE_S_MAX)) {
-            Talk.Agreed met = talk.agree();
-            if (met.partner().isEmpty() || met.partner().get().gives()) {
+    private MailboxChannel.Agreed awaitSender() {
+        for (long backoffS = 0; ; backoffS = Math.clamp(2 * backoffS, 1, BACKOFF_S_MAX)) {
+            MailboxChannel.Agreed met = channel.agree();
+            if (met.partner().isEmpty() || met.partner().get().isSender()) {
                 return met;
             }
-            meeting.close();
-            closed.await(Duration.ofSeconds(asideS));
-            meetAnew();
+            mailbox.close();
+            closed.await(Duration.ofSeconds(backoffS));
+            reopenMailbox();
         }
     }
 
-    private void meetAnew() {
-        meeting = meet(true);
-        talk = talk.at(meeting);
+    private void reopenMailbox() {
+        mailbox = openMailbox(true);
+        channel = channel.withSession(mailbox);
         // A concurrent close may have closed only the previous session.
         if (closed.isDone()) {
-            meeting.close();
+            mailbox.close();
         }
     }
 
@@ -129,20 +129,20 @@ public final class Getting implements AutoCloseable {
         if (known != null) {
             return known;
         }
-        Talk.Agreed met = sender();
+        MailboxChannel.Agreed met = awaitSender();
         agreed = met;
-        talk.verify(met.keys(), reason -> meeting.say(Offer.refused(reason)));
-        message = talk.hear();
-        Offered told = Offered.of(message)
+        channel.verify(met.keys(), reason -> mailbox.send(Offer.refused(reason)));
+        message = channel.receive();
+        Offered received = Offered.of(message)
                 .orElseThrow(() ->
                         new PeerException(PeerException.Code.PROTOCOL, "the sender's offer is of an unsupported kind"));
-        offer = told;
-        if (told instanceof Offered.Files files) {
+        offer = received;
+        if (received instanceof Offered.Files files) {
             total = files.bytes();
         } else {
-            meeting.say(Offer.accepted(true));
+            mailbox.send(Offer.accepted(true));
         }
-        return told;
+        return received;
     }
 
     /**
@@ -188,7 +188,7 @@ public final class Getting implements AutoCloseable {
         }
         // The work gets a moment to close the store's files, so that the caller can resume at once.
         if (done.isEmpty()) {
-            outcome.await(BETWEEN);
+            outcome.await(RETRY_INTERVAL);
         }
         return done.orElseThrow(() -> new PeerException(
                         PeerException.Code.TIMEOUT, problem + " within " + timeout.toMillis() + " ms"))
@@ -200,8 +200,8 @@ public final class Getting implements AutoCloseable {
      * is delivered.
      */
     public void refuse(String reason) {
-        meeting.say(Offer.refused(reason));
-        meeting.close();
+        mailbox.send(Offer.refused(reason));
+        mailbox.close();
     }
 
     /**
@@ -210,10 +210,10 @@ public final class Getting implements AutoCloseable {
      * @return whether the code stays valid for another attempt, which is the case if the sender is Starling
      */
     public boolean postpone(String reason) {
-        Talk.Agreed met = agreed;
+        MailboxChannel.Agreed met = agreed;
         boolean serves = met != null && met.partner().isPresent();
-        meeting.say(serves ? Map.of("error", reason, Talk.LATER, true) : Offer.refused(reason));
-        meeting.close();
+        mailbox.send(serves ? Map.of("error", reason, MailboxChannel.LATER, true) : Offer.refused(reason));
+        mailbox.close();
         return serves;
     }
 
@@ -233,13 +233,13 @@ public final class Getting implements AutoCloseable {
         try {
             int fruitless = 0;
             while (true) {
-                Taking before = taking;
+                PieceReceiver before = receiver;
                 try {
-                    String where = takeOfThisMeeting(files, store);
+                    String where = receiveOnce(files, store);
                     inUse = null;
                     return where;
                 } catch (PeerException broken) {
-                    Taking last = taking;
+                    PieceReceiver last = receiver;
                     if (last == null || last == before || last.pieces() == 0) {
                         throw broken;
                     }
@@ -255,21 +255,21 @@ public final class Getting implements AutoCloseable {
         }
     }
 
-    private String takeOfThisMeeting(Offered.Files files, Store store) {
-        Talk.Agreed met = Objects.requireNonNull(agreed);
+    private String receiveOnce(Offered.Files files, Store store) {
+        MailboxChannel.Agreed met = Objects.requireNonNull(agreed);
         // The sender may have cancelled while the user was deciding.
-        talk.check();
-        try (Transit transit = new Transit(host, false, options)) {
-            meeting.say(transit.hints().message());
-            meeting.say(Offer.accepted(false));
+        channel.check();
+        try (TransitConnector transit = new TransitConnector(host, false, options)) {
+            mailbox.send(transit.hints().message());
+            mailbox.send(Offer.accepted(false));
             return files.resumable() && met.partner().isPresent()
                     ? fromStarling(
                             transit,
                             met,
-                            met.partner().get().without(ThisMachine.meetingAt(options.server())),
+                            met.partner().get().without(LoopbackPolicy.forServer(options.server())),
                             files,
                             store)
-                    : plainly(transit.connect(met.keys().transit(), talk.theirs(), PLAINLY_WITHIN), files, store);
+                    : fromWormhole(transit.connect(met.keys().transit(), channel.remoteHints(), TRANSIT_TIMEOUT), files, store);
         }
     }
 
@@ -278,14 +278,14 @@ public final class Getting implements AutoCloseable {
         PeerException cause = broken;
         try {
             // A sender that stops reports this through the mailbox.
-            talk.hear(BETWEEN);
-        } catch (PeerException told) {
-            if (!talk.hasGivenUp()) {
-                throw told;
+            channel.receive(RETRY_INTERVAL);
+        } catch (PeerException reported) {
+            if (!channel.isCancelled()) {
+                throw reported;
             }
-            cause = told;
+            cause = reported;
         }
-        boolean stopped = talk.hasGivenUp();
+        boolean stopped = channel.isCancelled();
         if (stopped && !Sending.GIVEN_UP.equals(cause.getMessage())) {
             throw cause;
         }
@@ -294,13 +294,13 @@ public final class Getting implements AutoCloseable {
                         stopped
                                 ? "the sender has stopped; waiting a minute for it to restart with the same code"
                                 : "the connection broke off (" + broken.getMessage() + "); trying again by the code");
-        meeting.close();
-        meetAnew();
+        mailbox.close();
+        reopenMailbox();
         Offered before = offer;
         offer = null;
         Pending<Boolean> met = host.pending();
         host.apart("sender timeout", () -> {
-            if (met.await(PLAINLY_WITHIN).isEmpty()) {
+            if (met.await(TRANSIT_TIMEOUT).isEmpty()) {
                 close();
             }
         });
@@ -325,7 +325,7 @@ public final class Getting implements AutoCloseable {
 
     /** Returns the current progress. It does not block. */
     public Progress progress() {
-        Taking present = taking;
+        PieceReceiver present = receiver;
         if (present == null || present.pieces() == 0) {
             return new Progress(total, done, 0, way, 0, 0);
         }
@@ -334,10 +334,10 @@ public final class Getting implements AutoCloseable {
 
     private void use(Pipe pipe) {
         inUse = pipe;
-        if (!pipe.way().equals(way) && !pipe.way().equals(Pipe.DIRECTLY)) {
-            options.notes().accept("there is no direct connection; receiving " + pipe.way());
+        if (!pipe.path().equals(way) && !pipe.path().equals(Pipe.DIRECTLY)) {
+            options.notes().accept("there is no direct connection; receiving " + pipe.path());
         }
-        way = pipe.way();
+        way = pipe.path();
         if (closed.isDone()) {
             pipe.abort();
         }
@@ -345,12 +345,12 @@ public final class Getting implements AutoCloseable {
 
     // ---- from a Starling sender
 
-    private String fromStarling(Transit transit, Talk.Agreed met, Partner partner, Offered.Files files, Store store) {
-        Taking made = new Taking(host, transfers.fellows(), store, options);
-        taking = made;
-        Pipe pipe = first(transit, met, partner);
+    private String fromStarling(TransitConnector transit, MailboxChannel.Agreed met, RemoteStarling partner, Offered.Files files, Store store) {
+        PieceReceiver made = new PieceReceiver(host, transfers.exchange(), store, options);
+        receiver = made;
+        Pipe pipe = connectFirst(transit, met, partner);
         // Whether no libp2p stream can reach the sender.
-        boolean onlyByCode = !isReachableByLibp2p(partner) || pipe.way().startsWith(Transit.BY_RELAY);
+        boolean onlyByCode = !isReachableByLibp2p(partner) || pipe.path().startsWith(TransitConnector.BY_RELAY);
         boolean calledUs = !transit.hasReached();
         for (int attempt = 1; ; attempt++) {
             int before = made.has();
@@ -359,8 +359,8 @@ public final class Getting implements AutoCloseable {
                 // The ticket selects this pipe; the sender uses no other.
                 byte[] ticket = Transfers.ticket(met.keys()).shared();
                 pipe.write(ticket, 0, ticket.length);
-                String where = made.from(pipe, files);
-                meeting.say(Map.of(Talk.DONE, true));
+                String where = made.receive(pipe, files);
+                mailbox.send(Map.of(MailboxChannel.DONE, true));
                 return where;
             } catch (PeerException broken) {
                 pipe.abort();
@@ -371,12 +371,12 @@ public final class Getting implements AutoCloseable {
                 }
                 attempt = made.has() > before ? 1 : attempt;
                 options.notes().accept("the connection broke off (" + broken.getMessage() + "); trying again");
-                pipe = again(partner, broken, pipe instanceof StreamPipe ? SOUGHT_AFTER_STREAM : SOUGHT_AFTER_PLAIN);
+                pipe = reconnect(partner, broken, pipe instanceof StreamPipe ? RECONNECT_AFTER_STREAM : RECONNECT_AFTER_SOCKET);
             }
         }
     }
 
-    private boolean isReachableByLibp2p(Partner partner) {
+    private boolean isReachableByLibp2p(RemoteStarling partner) {
         return !partner.addresses().isEmpty()
                 || transfers.peer().connections().stream()
                         .anyMatch(one -> one.remote().equals(partner.peer()));
@@ -388,7 +388,7 @@ public final class Getting implements AutoCloseable {
     /**
      * Races a TCP connection, which is faster and has a head start, against a libp2p stream, and returns the winner.
      */
-    private Pipe first(Transit transit, Talk.Agreed met, Partner partner) {
+    private Pipe connectFirst(TransitConnector transit, MailboxChannel.Agreed met, RemoteStarling partner) {
         MessageQueue<Attempt> attempts = new MessageQueue<>(host);
         AtomicBoolean settled = new AtomicBoolean();
         boolean byLibp2p = isReachableByLibp2p(partner);
@@ -396,18 +396,18 @@ public final class Getting implements AutoCloseable {
                 attempts,
                 settled,
                 "TCP connection to the sender",
-                () -> transit.connect(met.keys(), talk.theirs(), byLibp2p, PLAINLY_WITHIN));
+                () -> transit.connect(met.keys(), channel.remoteHints(), byLibp2p, TRANSIT_TIMEOUT));
         Optional<Attempt> next = attempts.next(byLibp2p ? HEAD_START : MessageQueue.FOREVER);
         if (next.isEmpty()) {
-            attempt(attempts, settled, "libp2p connection to the sender", () -> stream(partner, IN_THE_END));
-            next = attempts.next(CONNECTED_WITHIN);
+            attempt(attempts, settled, "libp2p connection to the sender", () -> stream(partner, FIRST_DIAL_TIMEOUT));
+            next = attempts.next(REDIAL_TIMEOUT);
             if (next.isEmpty()) {
-                talk.check();
+                channel.check();
                 options.notes().accept("not connected to the sender yet; still trying");
                 next = Optional.of(attempts.next());
             }
             if (next.get().pipe().isEmpty()) {
-                talk.check();
+                channel.check();
                 String why = next.get().failed().orElseThrow().getMessage();
                 options.notes().accept(why + "; trying another connection");
                 Attempt last = attempts.next();
@@ -426,10 +426,10 @@ public final class Getting implements AutoCloseable {
      *
      * @param settled whether another attempt has already won
      */
-    private void attempt(MessageQueue<Attempt> attempts, AtomicBoolean settled, String name, Supplier<Pipe> way) {
+    private void attempt(MessageQueue<Attempt> attempts, AtomicBoolean settled, String name, Supplier<Pipe> connector) {
         host.apart(name, () -> {
             try {
-                Pipe pipe = way.get();
+                Pipe pipe = connector.get();
                 if (!closed.isDone() && settled.compareAndSet(false, true)) {
                     attempts.put(new Attempt(Optional.of(pipe), Optional.empty()));
                 } else {
@@ -445,7 +445,7 @@ public final class Getting implements AutoCloseable {
     }
 
     private boolean isWorthAnother(PeerException broken) {
-        return isInterruption(broken) && !talk.hasGivenUp();
+        return isInterruption(broken) && !channel.isCancelled();
     }
 
     private boolean isInterruption(PeerException broken) {
@@ -455,15 +455,15 @@ public final class Getting implements AutoCloseable {
         };
     }
 
-    private Pipe stream(Partner partner, Duration within) {
+    private Pipe stream(RemoteStarling partner, Duration within) {
         Connection first =
-                ThisMachine.meetingAt(options.server()).connect(host, partner.peer(), partner.addresses(), within);
-        if (offer instanceof Offered.Files files && files.files() == 1 && files.bytes() <= LITTLE_BYTES) {
+                LoopbackPolicy.forServer(options.server()).connect(host, partner.peer(), partner.addresses(), within);
+        if (offer instanceof Offered.Files files && files.files() == 1 && files.bytes() <= SMALL_FILE_BYTES) {
             return new StreamPipe(first.open(Transfers.PROTOCOL));
         }
         // If a transit relay is configured, wait longer so that it can win.
-        boolean named = options.relay().isPresent() || !talk.theirs().relays().isEmpty();
-        Connection connection = DirectWay.after(transfers.peer(), first, DirectWay.WITHIN.multipliedBy(named ? 2 : 1))
+        boolean named = options.relay().isPresent() || !channel.remoteHints().relays().isEmpty();
+        Connection connection = DirectConnection.await(transfers.peer(), first, DirectConnection.TIMEOUT.multipliedBy(named ? 2 : 1))
                 .orElse(first);
         if (connection.limit().isPresent()) {
             throw new PeerException(
@@ -473,7 +473,7 @@ public final class Getting implements AutoCloseable {
         return new StreamPipe(connection.open(Transfers.PROTOCOL));
     }
 
-    private Pipe again(Partner partner, PeerException broken, Duration within) {
+    private Pipe reconnect(RemoteStarling partner, PeerException broken, Duration within) {
         Pending<Boolean> late = host.pending();
         host.home()
                 .execute(() -> host.home()
@@ -481,9 +481,9 @@ public final class Getting implements AutoCloseable {
                         .at(host.home().nowNs() + within.toNanos()));
         while (!late.isDone()) {
             // A sender that cancels reports this through the mailbox.
-            talk.hear(BETWEEN);
+            channel.receive(RETRY_INTERVAL);
             try {
-                return stream(partner, CONNECTED_WITHIN);
+                return stream(partner, REDIAL_TIMEOUT);
             } catch (PeerException gone) {
                 if (gone.code() == PeerException.Code.INTERRUPTED) {
                     throw gone;
@@ -495,7 +495,7 @@ public final class Getting implements AutoCloseable {
 
     // ---- from a magic-wormhole sender
 
-    private String plainly(Pipe pipe, Offered.Files files, Store store) {
+    private String fromWormhole(Pipe pipe, Offered.Files files, Store store) {
         use(pipe);
         Offer known = Offer.of(message).orElseThrow();
         long bytes = switch (known) {
@@ -544,6 +544,6 @@ public final class Getting implements AutoCloseable {
         if (present != null) {
             present.abort();
         }
-        meeting.close();
+        mailbox.close();
     }
 }

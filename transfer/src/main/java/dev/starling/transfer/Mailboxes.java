@@ -24,7 +24,7 @@ public final class Mailboxes implements TextServer {
      * The delay before changes are persisted. A restart within it may lose the last messages, which Starling clients
      * detect and send again.
      */
-    private static final long KEEP_NS = 200_000_000L;
+    private static final long PERSIST_DELAY_NS = 200_000_000L;
 
     private static final String SHELF = "mailboxes";
 
@@ -32,8 +32,8 @@ public final class Mailboxes implements TextServer {
     private final MailboxServer server;
     private final Shelf shelf;
     private final LoopEnv<MailboxOutput> env;
-    private final LinkLoop.Timer looks;
-    private final LinkLoop.Timer keeps;
+    private final LinkLoop.Timer tickTimer;
+    private final LinkLoop.Timer persistTimer;
     private final Map<Long, Visitor> visitors = new HashMap<>();
     private long numbers;
     private boolean changed;
@@ -43,8 +43,8 @@ public final class Mailboxes implements TextServer {
         server = new MailboxServer(limits, notice);
         shelf = host.shelf(SHELF);
         env = new LoopEnv<>(host.home(), this::perform);
-        looks = host.home().timer(() -> handle(new MailboxInput.Tick()));
-        keeps = host.home().timer(this::keep);
+        tickTimer = host.home().timer(() -> handle(new MailboxInput.Tick()));
+        persistTimer = host.home().timer(this::persist);
         host.home().execute(() -> {
             if (!server.restore(shelf.whole(), host.home().nowNs())) {
                 host.count("mailboxes-unreadable");
@@ -65,16 +65,16 @@ public final class Mailboxes implements TextServer {
 
     @Override
     public Visit enter(Visitor visitor) {
-        Entered entered = new Entered(visitor);
+        ClientSession entered = new ClientSession(visitor);
         host.home().execute(entered::begin);
         return entered;
     }
 
-    private final class Entered implements Visit {
+    private final class ClientSession implements Visit {
         private final Visitor visitor;
         private long number;
 
-        Entered(Visitor visitor) {
+        ClientSession(Visitor visitor) {
             this.visitor = visitor;
         }
 
@@ -102,7 +102,7 @@ public final class Mailboxes implements TextServer {
 
     private void handle(MailboxInput input) {
         server.handle(input, env.now());
-        looks.at(server.deadlineNs());
+        tickTimer.at(server.deadlineNs());
     }
 
     private void perform(MailboxOutput output) {
@@ -122,15 +122,15 @@ public final class Mailboxes implements TextServer {
             case MailboxOutput.Changed change -> {
                 if (!changed) {
                     changed = true;
-                    keeps.at(host.home().nowNs() + KEEP_NS);
+                    persistTimer.at(host.home().nowNs() + PERSIST_DELAY_NS);
                 }
             }
         }
     }
 
-    private void keep() {
+    private void persist() {
         changed = false;
-        keeps.at(Env.NEVER);
+        persistTimer.at(Env.NEVER);
         shelf.whole(server.snapshot());
     }
 }

@@ -26,26 +26,26 @@ public sealed interface Offered {
 
     /** Returns the offer message for a Starling receiver, which needs no zip file for a folder. */
     static Map<String, @Nullable Object> message(Listing listing, String from) {
-        Map<String, @Nullable Object> told = new LinkedHashMap<>();
-        told.put("name", listing.name());
-        told.put("folder", listing.folder());
-        told.put("bytes", listing.bytes());
-        told.put("files", listing.files());
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        fields.put("name", listing.name());
+        fields.put("folder", listing.folder());
+        fields.put("bytes", listing.bytes());
+        fields.put("files", listing.files());
         if (!from.isEmpty()) {
-            told.put("from", from);
+            fields.put("from", from);
         }
-        return Map.of("offer", Map.of("starling", told));
+        return Map.of("offer", Map.of("starling", fields));
     }
 
     /** Parses an offer. The result is empty if the message is not one. */
     static Optional<Offered> of(Map<?, ?> message) {
         if (message.get("offer") instanceof Map<?, ?> offer
-                && offer.get("starling") instanceof Map<?, ?> told
-                && told.get("name") instanceof String name
-                && told.get("folder") instanceof Boolean folder
-                && told.get("bytes") instanceof Long bytes
-                && told.get("files") instanceof Long files) {
-            String from = told.get("from") instanceof String who ? who : "";
+                && offer.get("starling") instanceof Map<?, ?> fields
+                && fields.get("name") instanceof String name
+                && fields.get("folder") instanceof Boolean folder
+                && fields.get("bytes") instanceof Long bytes
+                && fields.get("files") instanceof Long files) {
+            String from = fields.get("from") instanceof String who ? who : "";
             return Optional.of(new Files(name, folder, Math.max(0, bytes), Math.max(0, files), from, true));
         }
         return Offer.of(message).map(offer -> switch (offer) {

@@ -7,7 +7,7 @@ import dev.starling.peer.PeerException;
  * {@link dev.starling.peer.Stream}.
  */
 interface Pipe extends AutoCloseable {
-    /** The {@link #way} of a connection without a relay. */
+    /** The {@link #path} of a connection without a relay. */
     String DIRECTLY = "directly";
 
     /** Blocks until bytes arrive. Returns their number, or −1 at the end of the stream. */
@@ -24,7 +24,7 @@ interface Pipe extends AutoCloseable {
     void abort();
 
     /** Returns a human-readable description of the network path. */
-    String way();
+    String path();
 
     /** Blocks until {@code length} bytes have arrived, and returns them. */
     default byte[] readExactly(int length) {

@@ -23,76 +23,76 @@ public final class Sending implements AutoCloseable {
     /**
      * After this time, another receiver may join, because one that is deciding about the offer may have left silently.
      */
-    private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(5);
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
     /**
      * After this time without progress, a receiver may return by the code before its old connection is known to be
      * dead.
      */
-    private static final Duration MOVES_WITHIN = Duration.ofSeconds(3);
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(3);
 
     /** The time that a receiver has to accept the offer after the code has become invalid. */
-    private static final Duration LAST_ANSWER = Duration.ofMinutes(1);
+    private static final Duration FINAL_ANSWER_TIMEOUT = Duration.ofMinutes(1);
 
-    private static final Duration GOOD_BYE = Duration.ofSeconds(1);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     /** The reason that receivers get when the sender stops early. They compare it, so it must not change. */
     static final String GIVEN_UP = "the sender has given up";
 
     /** An event from a receiver's session. */
-    sealed interface News {
+    sealed interface SessionEvent {
         /** A receiver with the right code has arrived. */
-        record Met() implements News {}
+        record Joined() implements SessionEvent {}
 
         /** The receiver has accepted the offer. */
-        record Wanted() implements News {}
+        record Accepted() implements SessionEvent {}
 
         /** The receiver's connection ended early. It may reconnect, or return by the code. */
-        record CutOff() implements News {}
+        record CutOff() implements SessionEvent {}
 
         /** The receiver has everything. */
-        record Finished() implements News {}
+        record Finished() implements SessionEvent {}
 
         /** The receiver has rejected the offer, or the verification has failed. */
-        record Refused(PeerException why) implements News {}
+        record Refused(PeerException why) implements SessionEvent {}
 
         /** The session has failed. {@code wanted} is true if the receiver had accepted the offer. */
-        record Broken(boolean wanted, PeerException why) implements News {}
+        record Broken(boolean wanted, PeerException why) implements SessionEvent {}
 
         /** No further receiver can arrive, because the code is invalid or the server is gone. */
-        record Failed(PeerException why) implements News {}
+        record Failed(PeerException why) implements SessionEvent {}
 
         /** The application has closed the transfer. */
-        record Closed() implements News {}
+        record Closed() implements SessionEvent {}
     }
 
     private final Transfers transfers;
     private final ProtocolHost host;
-    private final Gift gift;
+    private final Payload payload;
     private final TransferOptions options;
-    private final MessageQueue<News> news;
+    private final MessageQueue<SessionEvent> events;
     private final Pending<Code> code;
     private final Pending<Boolean> end;
     private final List<SendingSession> sessions = new CopyOnWriteArrayList<>();
-    private final @Nullable Giving giving;
+    private final @Nullable PieceSender pieceSender;
     private final AtomicInteger finished = new AtomicInteger();
     private volatile boolean closed;
 
-    private Sending(Transfers transfers, Gift gift, TransferOptions options) {
+    private Sending(Transfers transfers, Payload payload, TransferOptions options) {
         this.transfers = transfers;
-        this.gift = gift;
+        this.payload = payload;
         this.options = options;
         host = transfers.host();
-        news = new MessageQueue<>(host);
+        events = new MessageQueue<>(host);
         code = host.pending();
         end = host.pending();
-        Bytes id = Transit.drawn(host, Taking.ID_BYTES);
-        giving = gift instanceof Gift.Files(Contents contents)
-                ? new Giving(host, contents, id, options.receivers())
+        Bytes id = TransitConnector.randomBytes(host, PieceReceiver.ID_BYTES);
+        pieceSender = payload instanceof Payload.Files(Contents contents)
+                ? new PieceSender(host, contents, id, options.receivers())
                 : null;
     }
 
-    static Sending begin(Transfers transfers, Gift gift, TransferOptions options) {
-        Sending sending = new Sending(transfers, gift, options);
+    static Sending begin(Transfers transfers, Payload payload, TransferOptions options) {
+        Sending sending = new Sending(transfers, payload, options);
         sending.host.apart("sending", sending::run);
         return sending;
     }
@@ -106,8 +106,8 @@ public final class Sending implements AutoCloseable {
         }
         closed = true;
         String reason = failed.isPresent() ? GIVEN_UP : "another receiver has already used this code";
-        sessions.forEach(session -> session.giveUp(reason));
-        if (gift instanceof Gift.Files(Contents contents)) {
+        sessions.forEach(session -> session.cancel(reason));
+        if (payload instanceof Payload.Files(Contents contents)) {
             contents.close();
         }
         failed.ifPresentOrElse(
@@ -122,32 +122,32 @@ public final class Sending implements AutoCloseable {
     private static final class Counts {
         int open;
         int asked;
-        int taking;
+        int downloading;
         boolean stuck;
 
         @Nullable
-        PeerException spent;
+        PeerException codeFailure;
     }
 
     private void work() {
         Counts counts = new Counts();
         boolean again = false;
         while (finished.get() < options.receivers()) {
-            PeerException spent = counts.spent;
-            if (spent != null && counts.taking == 0) {
-                Duration within = sessions.stream().anyMatch(SendingSession::hasPartner) ? LAST_ANSWER : Duration.ZERO;
-                hear(news.next(within).orElseThrow(() -> spent), counts);
+            PeerException codeFailure = counts.codeFailure;
+            if (codeFailure != null && counts.downloading == 0) {
+                Duration within = sessions.stream().anyMatch(SendingSession::hasPartner) ? FINAL_ANSWER_TIMEOUT : Duration.ZERO;
+                handle(events.next(within).orElseThrow(() -> codeFailure), counts);
                 continue;
             }
-            boolean room = counts.stuck || counts.taking + finished.get() < options.receivers();
-            if (counts.open == 0 && counts.asked == 0 && room && spent == null) {
+            boolean room = counts.stuck || counts.downloading + finished.get() < options.receivers();
+            if (counts.open == 0 && counts.asked == 0 && room && codeFailure == null) {
                 begin(again);
                 again = true;
                 counts.open++;
             }
-            Optional<News> told = news.next(patience(counts));
-            if (told.isPresent()) {
-                hear(told.get(), counts);
+            Optional<SessionEvent> event = events.next(eventTimeout(counts));
+            if (event.isPresent()) {
+                handle(event.get(), counts);
             } else {
                 // Let another receiver join meanwhile, or the same one again.
                 counts.asked = 0;
@@ -156,38 +156,38 @@ public final class Sending implements AutoCloseable {
         }
     }
 
-    private static Duration patience(Counts counts) {
+    private static Duration eventTimeout(Counts counts) {
         if (counts.open > 0) {
             return MessageQueue.FOREVER;
         }
-        return counts.asked > 0 ? ANSWERS_WITHIN : counts.taking > 0 ? MOVES_WITHIN : MessageQueue.FOREVER;
+        return counts.asked > 0 ? ANSWER_TIMEOUT : counts.downloading > 0 ? STALL_TIMEOUT : MessageQueue.FOREVER;
     }
 
-    private void hear(News told, Counts counts) {
-        switch (told) {
-            case News.Met met -> {
+    private void handle(SessionEvent event, Counts counts) {
+        switch (event) {
+            case SessionEvent.Joined met -> {
                 counts.open--;
                 counts.asked++;
             }
-            case News.Wanted wanted -> wanted(counts);
-            case News.CutOff gone -> counts.stuck = true;
-            case News.Finished done -> {
-                counts.taking--;
+            case SessionEvent.Accepted wanted -> onAccepted(counts);
+            case SessionEvent.CutOff gone -> counts.stuck = true;
+            case SessionEvent.Finished done -> {
+                counts.downloading--;
                 int served = finished.incrementAndGet();
                 if (served < options.receivers()) {
                     options.notes().accept("delivered to " + served + " of " + options.receivers() + " receivers");
                 }
             }
-            case News.Refused(PeerException why) -> {
+            case SessionEvent.Refused(PeerException why) -> {
                 counts.asked = Math.max(0, counts.asked - 1);
                 if (options.receivers() == 1) {
                     throw why;
                 }
                 options.notes().accept(String.valueOf(why.getMessage()));
             }
-            case News.Broken(boolean wanted, PeerException why) -> {
+            case SessionEvent.Broken(boolean wanted, PeerException why) -> {
                 if (wanted) {
-                    counts.taking--;
+                    counts.downloading--;
                 } else {
                     counts.asked = Math.max(0, counts.asked - 1);
                 }
@@ -197,36 +197,36 @@ public final class Sending implements AutoCloseable {
                 options.notes()
                         .accept((wanted ? "the transfer to a receiver failed: " : "")
                                 + why.getMessage()
-                                + (counts.spent == null ? "; the code is still valid" : ""));
+                                + (counts.codeFailure == null ? "; the code is still valid" : ""));
             }
-            case News.Failed(PeerException why) -> {
+            case SessionEvent.Failed(PeerException why) -> {
                 counts.open--;
-                counts.spent = why;
+                counts.codeFailure = why;
                 if (sessions.stream().anyMatch(SendingSession::hasPartner)) {
                     options.notes()
                             .accept(why.getMessage()
                                     + "; receivers that are already connected can still accept within a minute");
                 }
             }
-            case News.Closed enough -> throw new PeerException(PeerException.Code.CLOSED, "the transfer was cancelled");
+            case SessionEvent.Closed enough -> throw new PeerException(PeerException.Code.CLOSED, "the transfer was cancelled");
         }
     }
 
-    private void wanted(Counts counts) {
+    private void onAccepted(Counts counts) {
         counts.asked = Math.max(0, counts.asked - 1);
-        counts.taking++;
-        if (counts.taking + finished.get() > options.receivers()) {
+        counts.downloading++;
+        if (counts.downloading + finished.get() > options.receivers()) {
             sessions.stream().filter(SendingSession::wasStuck).findFirst().ifPresent(SendingSession::abandon);
         }
         counts.stuck = false;
     }
 
     private void begin(boolean again) {
-        Optional<Code> known = code.isDone() ? code.await(Duration.ZERO) : options.code();
+        Optional<Code> knownCode = code.isDone() ? code.await(Duration.ZERO) : options.code();
         boolean shared = options.receivers() > 1;
         WormholePlan plan = new WormholePlan(
-                known, options.words(), false, again, shared, shared || giving != null, Partner.own(host, true));
-        SendingSession session = new SendingSession(transfers, gift, giving, options, plan, news, code);
+                knownCode, options.words(), false, again, shared, shared || pieceSender != null, RemoteStarling.own(host, true));
+        SendingSession session = new SendingSession(transfers, payload, pieceSender, options, plan, events, code);
         sessions.removeIf(SendingSession::isOver);
         sessions.add(session);
         host.apart("sending to one", session::run);
@@ -278,7 +278,7 @@ public final class Sending implements AutoCloseable {
     public Progress progress() {
         List<SendingSession> active =
                 sessions.stream().filter(SendingSession::isConnected).toList();
-        long total = gift instanceof Gift.Files(Contents contents)
+        long total = payload instanceof Payload.Files(Contents contents)
                 ? contents.listing().bytes()
                 : 0;
         if (active.isEmpty()) {
@@ -288,7 +288,7 @@ public final class Sending implements AutoCloseable {
         int receivers = active.size();
         return active.stream()
                 .min(Comparator.comparingLong(SendingSession::done))
-                .map(least -> new Progress(total, least.done(), least.kept(), least.way(), receivers, finished.get()))
+                .map(least -> new Progress(total, least.done(), least.kept(), least.path(), receivers, finished.get()))
                 .orElse(new Progress(total, 0, 0, "", 0, finished.get()));
     }
 
@@ -298,9 +298,9 @@ public final class Sending implements AutoCloseable {
     @Override
     public void close() {
         if (!closed) {
-            news.put(new News.Closed());
+            events.put(new SessionEvent.Closed());
             try {
-                end.await(GOOD_BYE);
+                end.await(CLOSE_TIMEOUT);
             } catch (PeerException givenUp) {
                 // The cancellation was intended.
             }

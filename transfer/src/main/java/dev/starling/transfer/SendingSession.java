@@ -22,27 +22,27 @@ import org.jspecify.annotations.Nullable;
 final class SendingSession implements AutoCloseable {
 
     /** The time that a disconnected receiver has to return. It may notice the failure only through its idle timeout. */
-    private static final Duration RETURNS_WITHIN = SealedPipe.SILENT_FOR.plusSeconds(15);
+    private static final Duration RETURN_TIMEOUT = AesGcmPipe.IDLE_TIMEOUT.plusSeconds(15);
 
-    private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(60);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(60);
     private static final int BLOCK_BYTES = 256 << 10;
 
     private final Transfers transfers;
     private final ProtocolHost host;
-    private final Gift gift;
-    private final @Nullable Giving giving;
+    private final Payload payload;
+    private final @Nullable PieceSender pieceSender;
     private final TransferOptions options;
     private final WormholePlan plan;
-    private final MessageQueue<Sending.News> news;
+    private final MessageQueue<Sending.SessionEvent> events;
     private final Pending<Code> code;
-    private volatile @Nullable Meeting meeting;
+    private volatile @Nullable MailboxSession mailbox;
     private volatile boolean active;
     private volatile boolean connected;
     private volatile boolean met;
     private volatile boolean over;
     private volatile long done;
     private volatile long kept;
-    private volatile String way = "";
+    private volatile String path = "";
     private volatile @Nullable Pipe pipe;
     private volatile boolean abandoned;
     /** The progress at the last stall check, or −1 before the first one. */
@@ -53,18 +53,18 @@ final class SendingSession implements AutoCloseable {
 
     SendingSession(
             Transfers transfers,
-            Gift gift,
-            @Nullable Giving giving,
+            Payload payload,
+            @Nullable PieceSender pieceSender,
             TransferOptions options,
             WormholePlan plan,
-            MessageQueue<Sending.News> news,
+            MessageQueue<Sending.SessionEvent> events,
             Pending<Code> code) {
         this.transfers = transfers;
-        this.gift = gift;
-        this.giving = giving;
+        this.payload = payload;
+        this.pieceSender = pieceSender;
         this.options = options;
         this.plan = plan;
-        this.news = news;
+        this.events = events;
         this.code = code;
         host = transfers.host();
     }
@@ -116,91 +116,91 @@ final class SendingSession implements AutoCloseable {
         return kept;
     }
 
-    String way() {
-        return way;
+    String path() {
+        return path;
     }
 
     void run() {
-        Meeting made = new Meeting(host, options.serverAddresses(), plan);
-        meeting = made;
+        MailboxSession made = new MailboxSession(host, options.serverAddresses(), plan);
+        mailbox = made;
         plan.code().ifPresent(code::complete);
-        Talk talk = new Talk(made, options, code::complete);
+        MailboxChannel channel = new MailboxChannel(made, options, code::complete);
         try {
-            Talk.Agreed agreed = talk.agree();
+            MailboxChannel.Agreed agreed = channel.agree();
             met = true;
-            news.put(new Sending.News.Met());
-            Sending.News end = serve(made, talk, agreed);
+            events.put(new Sending.SessionEvent.Joined());
+            Sending.SessionEvent end = serve(made, channel, agreed);
             over = true;
-            news.put(end);
+            events.put(end);
         } catch (PeerException failed) {
-            news.put(new Sending.News.Failed(failed));
+            events.put(new Sending.SessionEvent.Failed(failed));
         } finally {
             over = true;
             made.close();
         }
     }
 
-    private Sending.News serve(Meeting made, Talk talk, Talk.Agreed agreed) {
+    private Sending.SessionEvent serve(MailboxSession made, MailboxChannel channel, MailboxChannel.Agreed agreed) {
         try {
-            talk.verify(agreed.keys(), reason -> made.say(Offer.refused(reason)));
-            return switch (gift) {
-                case Gift.Text(String text) -> {
-                    made.say(new Offer.Text(text).message());
-                    awaitAnswer(talk);
-                    news.put(new Sending.News.Wanted());
-                    yield new Sending.News.Finished();
+            channel.verify(agreed.keys(), reason -> made.send(Offer.refused(reason)));
+            return switch (payload) {
+                case Payload.Text(String text) -> {
+                    made.send(new Offer.Text(text).message());
+                    awaitAnswer(channel);
+                    events.put(new Sending.SessionEvent.Accepted());
+                    yield new Sending.SessionEvent.Finished();
                 }
-                case Gift.Files(Contents contents) -> files(made, talk, agreed, contents);
+                case Payload.Files(Contents contents) -> files(made, channel, agreed, contents);
             };
         } catch (PeerException failed) {
             return active
-                    ? new Sending.News.Broken(true, failed)
+                    ? new Sending.SessionEvent.Broken(true, failed)
                     : failed.code() == PeerException.Code.RESET
-                            ? new Sending.News.Refused(failed)
-                            : new Sending.News.Broken(false, failed);
+                            ? new Sending.SessionEvent.Refused(failed)
+                            : new Sending.SessionEvent.Broken(false, failed);
         }
     }
 
-    private Sending.News files(Meeting made, Talk talk, Talk.Agreed agreed, Contents contents) {
-        try (Transit transit = new Transit(host, true, options)) {
-            made.say(transit.hints().message());
-            Optional<Partner> partner = agreed.partner();
+    private Sending.SessionEvent files(MailboxSession made, MailboxChannel channel, MailboxChannel.Agreed agreed, Contents contents) {
+        try (TransitConnector transit = new TransitConnector(host, true, options)) {
+            made.send(transit.hints().message());
+            Optional<RemoteStarling> partner = agreed.partner();
             if (partner.isPresent()) {
-                Arrivals arrivals = new Arrivals(partner.get(), transit, talk);
+                ReceiverConnections arrivals = new ReceiverConnections(partner.get(), transit, channel);
                 Bytes ticket = Transfers.ticket(agreed.keys());
                 transfers.expect(partner.get().peer(), ticket, arrivals::serve);
                 try {
-                    made.say(Offered.message(contents.listing(), options.from()));
-                    wanted(talk);
+                    made.send(Offered.message(contents.listing(), options.from()));
+                    awaitAcceptance(channel);
                     boolean byLibp2p = !host.addresses().isEmpty();
                     arrivals.await(
-                            ticket, () -> transit.connect(agreed.keys(), talk.theirs(), byLibp2p, CONNECTED_WITHIN));
+                            ticket, () -> transit.connect(agreed.keys(), channel.remoteHints(), byLibp2p, CONNECT_TIMEOUT));
                 } finally {
-                    transfers.expectNot(partner.get().peer(), ticket);
+                    transfers.stopExpecting(partner.get().peer(), ticket);
                 }
             } else {
-                contents.changed().map(Giving::changed).ifPresent(why -> {
-                    made.say(Offer.refused(String.valueOf(why.getMessage())));
+                contents.changed().map(PieceSender::changed).ifPresent(why -> {
+                    made.send(Offer.refused(String.valueOf(why.getMessage())));
                     throw why;
                 });
-                ZipStream zip = contents.listing().folder() ? new ZipStream(contents) : null;
-                made.say(offer(contents.listing(), zip).message());
-                wanted(talk);
-                RecordPipe found = transit.connect(agreed.keys().transit(), talk.theirs(), CONNECTED_WITHIN);
+                FolderZipStream zip = contents.listing().folder() ? new FolderZipStream(contents) : null;
+                made.send(offer(contents.listing(), zip).message());
+                awaitAcceptance(channel);
+                TransitRecordPipe found = transit.connect(agreed.keys().transit(), channel.remoteHints(), CONNECT_TIMEOUT);
                 pipe = found;
                 try {
-                    plainly(found, contents, zip);
+                    toWormhole(found, contents, zip);
                 } catch (RuntimeException failed) {
                     found.abort();
                     throw failed;
                 }
             }
-            return new Sending.News.Finished();
+            return new Sending.SessionEvent.Finished();
         }
     }
 
-    private static void awaitAnswer(Talk talk) {
-        Map<?, ?> answer = talk.hear();
+    private static void awaitAnswer(MailboxChannel channel) {
+        Map<?, ?> answer = channel.receive();
         if (answer.containsKey("offer")) {
             throw new PeerException(
                     PeerException.Code.RESET, "the other side is also sending; one of the two must run get");
@@ -211,13 +211,13 @@ final class SendingSession implements AutoCloseable {
         }
     }
 
-    private void wanted(Talk talk) {
-        awaitAnswer(talk);
+    private void awaitAcceptance(MailboxChannel channel) {
+        awaitAnswer(channel);
         active = true;
-        news.put(new Sending.News.Wanted());
+        events.put(new Sending.SessionEvent.Accepted());
     }
 
-    private static Offer offer(Listing listing, @Nullable ZipStream zip) {
+    private static Offer offer(Listing listing, @Nullable FolderZipStream zip) {
         return zip == null
                 ? new Offer.File(listing.name(), listing.bytes())
                 : new Offer.Folder(listing.name(), zip.bytes(), listing.bytes(), listing.files());
@@ -230,8 +230,8 @@ final class SendingSession implements AutoCloseable {
         int read(byte[] into, int length);
     }
 
-    private void plainly(RecordPipe pipe, Contents contents, @Nullable ZipStream zip) {
-        way = pipe.way();
+    private void toWormhole(TransitRecordPipe pipe, Contents contents, @Nullable FolderZipStream zip) {
+        path = pipe.path();
         connected = true;
         long total = zip == null ? contents.listing().bytes() : zip.bytes();
         Hashes.Running hash = new Hashes.Running();
@@ -259,10 +259,10 @@ final class SendingSession implements AutoCloseable {
             throw new PeerException(PeerException.Code.PROTOCOL, "the receiver's acknowledgement is not valid JSON");
         }
         pipe.close();
-        if (!(answer instanceof Map<?, ?> told) || !"ok".equals(told.get("ack"))) {
+        if (!(answer instanceof Map<?, ?> fields) || !"ok".equals(fields.get("ack"))) {
             throw new PeerException(PeerException.Code.RESET, "the receiver did not confirm the transfer");
         }
-        if (told.get("sha256") instanceof String theirs
+        if (fields.get("sha256") instanceof String theirs
                 && !theirs.equals(hash.end().hex())) {
             throw new PeerException(
                     PeerException.Code.RESET, "the receiver's checksum does not match the data that was sent");
@@ -271,40 +271,40 @@ final class SendingSession implements AutoCloseable {
 
     private static void checkUnchanged(Contents contents) {
         contents.changed().ifPresent(changed -> {
-            throw Giving.changed(changed);
+            throw PieceSender.changed(changed);
         });
     }
 
     // ---- to a Starling receiver
 
     /** An event of a Starling receiver's connection. */
-    private sealed interface Visit {
+    private sealed interface ConnectionEvent {
         /** The receiver has connected. */
-        record Began() implements Visit {}
+        record Connected() implements ConnectionEvent {}
 
         /** The receiver has everything. */
-        record Served() implements Visit {}
+        record Served() implements ConnectionEvent {}
 
         /** The connection has failed. */
-        record Broke(PeerException why) implements Visit {}
+        record Failed(PeerException why) implements ConnectionEvent {}
 
         /** The receiver did not use the TCP connection, typically because it already has a stream. */
-        record Declined(PeerException why) implements Visit {}
+        record Declined(PeerException why) implements ConnectionEvent {}
 
         /** No TCP connection could be established. */
-        record NoWay(PeerException why) implements Visit {}
+        record Unreachable(PeerException why) implements ConnectionEvent {}
     }
 
     /** Accepts a receiver's first connection, of either kind, and its reconnections over streams. */
-    private final class Arrivals {
-        private final Partner partner;
-        private final Transit transit;
-        private final Talk talk;
+    private final class ReceiverConnections {
+        private final RemoteStarling partner;
+        private final TransitConnector transit;
+        private final MailboxChannel channel;
         private final AtomicBoolean busy = new AtomicBoolean();
-        private final MessageQueue<Visit> visits = new MessageQueue<>(host);
+        private final MessageQueue<ConnectionEvent> connectionEvents = new MessageQueue<>(host);
 
-        Arrivals(Partner partner, Transit transit, Talk talk) {
-            this.talk = talk;
+        ReceiverConnections(RemoteStarling partner, TransitConnector transit, MailboxChannel channel) {
+            this.channel = channel;
             this.transit = transit;
             this.partner = partner;
         }
@@ -322,80 +322,80 @@ final class SendingSession implements AutoCloseable {
                 return false;
             }
             transit.close();
-            visits.put(new Visit.Began());
+            connectionEvents.put(new ConnectionEvent.Connected());
             SendingSession.this.pipe = pipe;
             connected = true;
-            way = pipe.way();
-            Visit end = new Visit.Served();
+            path = pipe.path();
+            ConnectionEvent end = new ConnectionEvent.Served();
             try {
-                Listing listing = ((Gift.Files) gift).contents().listing();
-                Objects.requireNonNull(giving)
-                        .to(pipe, Optional.of(partner.peer()), partner.addresses(), (pieces, before) -> {
+                Listing listing = ((Payload.Files) payload).contents().listing();
+                Objects.requireNonNull(pieceSender)
+                        .serve(pipe, Optional.of(partner.peer()), partner.addresses(), (pieces, before) -> {
                             done = Math.min(listing.bytes(), (long) pieces * listing.pieceBytes());
                             kept = Math.min(listing.bytes(), (long) before * listing.pieceBytes());
                         });
             } catch (PeerException broken) {
-                end = new Visit.Broke(broken);
+                end = new ConnectionEvent.Failed(broken);
             }
             connected = false;
-            visits.put(end);
+            connectionEvents.put(end);
             busy.set(false);
-            return end instanceof Visit.Served;
+            return end instanceof ConnectionEvent.Served;
         }
 
         /** Blocks until the receiver has everything, or has failed to return. */
         void await(Bytes ticket, Supplier<Pipe> plain) {
-            host.apart("sending over TCP", () -> plainly(ticket, plain));
-            Optional<Visit> next = Optional.of(visits.next());
+            host.apart("sending over TCP", () -> serveOverTcp(ticket, plain));
+            Optional<ConnectionEvent> next = Optional.of(connectionEvents.next());
             boolean here = false;
             Optional<PeerException> gone = Optional.empty();
             while (next.isPresent()) {
                 switch (next.get()) {
-                    case Visit.Began began -> {
+                    case ConnectionEvent.Connected began -> {
                         here = true;
                         cutOff = false;
                     }
-                    case Visit.Served served -> {
+                    case ConnectionEvent.Served served -> {
                         return;
                     }
-                    case Visit.Broke(PeerException why) -> {
+                    case ConnectionEvent.Failed(PeerException why) -> {
                         if (why.code() == PeerException.Code.STORAGE || abandoned) {
                             throw why;
                         }
                         here = false;
                         gone = Optional.of(why);
                         cutOff = true;
-                        news.put(new Sending.News.CutOff());
+                        events.put(new Sending.SessionEvent.CutOff());
                     }
-                    case Visit.Declined(PeerException why) -> gone = gone.or(() -> Optional.of(why));
-                    case Visit.NoWay(PeerException why) -> {
+                    case ConnectionEvent.Declined(PeerException why) -> gone = gone.or(() -> Optional.of(why));
+                    case ConnectionEvent.Unreachable(PeerException why) -> {
                         // This is not a failure if the receiver has connected by a stream.
                         if (!here && gone.isEmpty()) {
                             throw why;
                         }
                     }
                 }
-                next = here ? Optional.of(visits.next()) : awaitReturn();
+                next = here ? Optional.of(connectionEvents.next()) : awaitReturn();
             }
             throw gone.orElseThrow();
         }
 
-        private Optional<Visit> awaitReturn() {
-            Optional<Visit> next = Optional.empty();
-            for (long second = 0; next.isEmpty() && second < RETURNS_WITHIN.toSeconds(); second++) {
-                next = talk.hear(Duration.ZERO).containsKey(Talk.DONE)
-                        ? Optional.of(new Visit.Served())
-                        : visits.next(Duration.ofSeconds(1));
+        private Optional<ConnectionEvent> awaitReturn() {
+            Optional<ConnectionEvent> next = Optional.empty();
+            for (long second = 0; next.isEmpty() && second < RETURN_TIMEOUT.toSeconds(); second++) {
+                next = channel.receive(Duration.ZERO).containsKey(MailboxChannel.DONE)
+                        ? Optional.of(new ConnectionEvent.Served())
+                        : connectionEvents.next(Duration.ofSeconds(1));
             }
             return next;
         }
 
-        private void plainly(Bytes ticket, Supplier<Pipe> way) {
+        private void serveOverTcp(Bytes ticket, Supplier<Pipe> path) {
             Pipe found;
             try {
-                found = way.get();
+                found = path.get();
             } catch (PeerException none) {
-                visits.put(new Visit.NoWay(none));
+                connectionEvents.put(new ConnectionEvent.Unreachable(none));
                 return;
             }
             try {
@@ -404,7 +404,7 @@ final class SendingSession implements AutoCloseable {
                 }
             } catch (PeerException unused) {
                 found.abort();
-                visits.put(new Visit.Declined(unused));
+                connectionEvents.put(new ConnectionEvent.Declined(unused));
                 return;
             }
             if (serve(found)) {
@@ -416,10 +416,10 @@ final class SendingSession implements AutoCloseable {
     }
 
     /** Cancels the session, and sends the reason to a receiver that is present. */
-    void giveUp(String reason) {
-        Meeting present = meeting;
+    void cancel(String reason) {
+        MailboxSession present = mailbox;
         if (present != null && hasPartner()) {
-            present.say(Offer.refused(reason));
+            present.send(Offer.refused(reason));
             abandon();
         }
         close();
@@ -427,7 +427,7 @@ final class SendingSession implements AutoCloseable {
 
     @Override
     public void close() {
-        Meeting present = meeting;
+        MailboxSession present = mailbox;
         if (present != null && !over) {
             host.apart("closing the mailbox", present::close);
         }

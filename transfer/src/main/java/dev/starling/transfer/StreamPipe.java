@@ -26,7 +26,7 @@ record StreamPipe(Stream stream) implements Pipe {
     }
 
     @Override
-    public String way() {
+    public String path() {
         Connection connection = stream.connection();
         return connection.relayed() ? "by way of a relay" : DIRECTLY;
     }

@@ -28,14 +28,14 @@ import java.util.function.Consumer;
 public final class Transfers {
     static final String PROTOCOL = "/starling/transfer/1.0.0";
     private static final int TICKET_BYTES = 32;
-    private static final Duration TICKET_WITHIN = Duration.ofSeconds(30);
+    private static final Duration TICKET_TIMEOUT = Duration.ofSeconds(30);
 
     /** Registers the instance with its host, so that each host has only one. */
-    private record Joined(Transfers transfers) implements HostProtocol {}
+    private record Registration(Transfers transfers) implements HostProtocol {}
 
     private final Peer peer;
     private final ProtocolHost host;
-    private final Fellows fellows;
+    private final PieceExchange exchange;
     /**
      * The receivers that are expected to open a stream, by peer and ticket. One peer may receive several transfers at
      * once.
@@ -45,29 +45,29 @@ public final class Transfers {
     private Transfers(Peer peer, ProtocolHost host) {
         this.peer = peer;
         this.host = host;
-        fellows = new Fellows(peer);
+        exchange = new PieceExchange(peer);
         peer.handle(PROTOCOL, this::serve);
-        peer.handle(Fellows.PROTOCOL, fellows::serve);
+        peer.handle(PieceExchange.PROTOCOL, exchange::serve);
     }
 
     /** Returns the instance of a peer. The first call adds the transfer protocols to the peer. */
     public static synchronized Transfers on(Peer peer) {
         ProtocolHost host = ProtocolHost.of(peer);
-        return host.joined(Joined.class).map(Joined::transfers).orElseGet(() -> {
+        return host.joined(Registration.class).map(Registration::transfers).orElseGet(() -> {
             Transfers made = new Transfers(peer, host);
-            host.add(new Joined(made));
+            host.add(new Registration(made));
             return made;
         });
     }
 
     /** Starts sending a file or a folder in the background. The contents are closed when the transfer ends. */
     public Sending send(Contents contents, Consumer<? super TransferOptions> options) {
-        return Sending.begin(this, new Gift.Files(contents), set(options));
+        return Sending.begin(this, new Payload.Files(contents), set(options));
     }
 
     /** Starts sending a text in the background. The receiver gets it with the offer. */
     public Sending send(String text, Consumer<? super TransferOptions> options) {
-        return Sending.begin(this, new Gift.Text(text), set(options));
+        return Sending.begin(this, new Payload.Text(text), set(options));
     }
 
     /** Starts receiving by a code. This call does not block; continue with {@link Getting#offered()}. */
@@ -89,8 +89,8 @@ public final class Transfers {
         return host;
     }
 
-    Fellows fellows() {
-        return fellows;
+    PieceExchange exchange() {
+        return exchange;
     }
 
     /**
@@ -102,16 +102,16 @@ public final class Transfers {
     }
 
     /** Registers a handler for streams from this authenticated peer with this ticket. The handler may block. */
-    void expect(PeerId who, Bytes ticket, Consumer<Pipe> session) {
-        expected.compute(who, (same, sessions) -> {
+    void expect(PeerId receiver, Bytes ticket, Consumer<Pipe> session) {
+        expected.compute(receiver, (same, sessions) -> {
             Map<Bytes, Consumer<Pipe>> all = sessions == null ? new ConcurrentHashMap<>() : sessions;
             all.put(ticket, session);
             return all;
         });
     }
 
-    void expectNot(PeerId who, Bytes ticket) {
-        expected.computeIfPresent(who, (same, sessions) -> {
+    void stopExpecting(PeerId receiver, Bytes ticket) {
+        expected.computeIfPresent(receiver, (same, sessions) -> {
             sessions.remove(ticket);
             return sessions.isEmpty() ? null : sessions;
         });
@@ -131,7 +131,7 @@ public final class Transfers {
     }
 
     private static Bytes ticketOf(Stream stream) {
-        stream.timeout(TICKET_WITHIN);
+        stream.timeout(TICKET_TIMEOUT);
         Bytes ticket = Bytes.wrap(stream.readExactly(TICKET_BYTES));
         stream.timeout(Duration.ZERO);
         return ticket;

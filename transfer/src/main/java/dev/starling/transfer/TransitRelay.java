@@ -31,10 +31,10 @@ public final class TransitRelay implements AutoCloseable {
     private final ProtocolHost host;
     private final long bytesPerSecond;
     private final Listening listening;
-    private final Map<Long, End> ends = new ConcurrentHashMap<>();
+    private final Map<Long, Client> ends = new ConcurrentHashMap<>();
     private final AtomicLong numbers = new AtomicLong();
     /** Guarded by its own monitor. */
-    private final RelayDesk desk = new RelayDesk();
+    private final RelayDesk matcher = new RelayDesk();
 
     private TransitRelay(ProtocolHost host, Multiaddr address, long bytesPerSecond) {
         this.host = host;
@@ -60,7 +60,7 @@ public final class TransitRelay implements AutoCloseable {
     }
 
     private LinkHandler accepted(Link link) {
-        End end = new End(numbers.incrementAndGet(), link);
+        Client end = new Client(numbers.incrementAndGet(), link);
         if (ends.size() >= CONNECTIONS_MAX) {
             host.count("transit-relay-full");
             link.loop().execute(link::abort);
@@ -75,40 +75,40 @@ public final class TransitRelay implements AutoCloseable {
         switch (answer) {
             case RelayDesk.Answer.Refuse(long connection, String line) -> {
                 host.count("transit-relay-refused");
-                say(connection, line, true);
+                sendLine(connection, line, true);
             }
-            case RelayDesk.Answer.Spare(long connection) -> say(connection, "", true);
+            case RelayDesk.Answer.Spare(long connection) -> sendLine(connection, "", true);
             case RelayDesk.Answer.Join(long first, long second) -> {
-                End one = ends.get(first);
-                End other = ends.get(second);
+                Client one = ends.get(first);
+                Client other = ends.get(second);
                 if (one != null && other != null) {
                     host.count("transit-relay-pairs");
                     one.other = other;
                     other.other = one;
-                    say(first, TransitKeys.RELAYED, false);
-                    say(second, TransitKeys.RELAYED, false);
+                    sendLine(first, TransitKeys.RELAYED, false);
+                    sendLine(second, TransitKeys.RELAYED, false);
                 } else {
-                    say(first, "", true);
-                    say(second, "", true);
+                    sendLine(first, "", true);
+                    sendLine(second, "", true);
                 }
             }
         }
     }
 
-    private void say(long connection, String line, boolean last) {
-        End end = ends.get(connection);
+    private void sendLine(long connection, String line, boolean last) {
+        Client end = ends.get(connection);
         if (end != null) {
             end.write(ByteBuffer.wrap(RelayDesk.bytes(line)), last);
         }
     }
 
     /** One client connection. Its fields belong to its event loop unless they are marked otherwise. */
-    private final class End implements LinkHandler {
+    private final class Client implements LinkHandler {
         final long number;
         private final Link link;
         private final LinkLoop.Timer timer;
         /** The paired connection. Both event loops read it. */
-        private volatile @Nullable End other;
+        private volatile @Nullable Client other;
 
         private final AtomicLong unsent = new AtomicLong();
         /** The start of the current one-second interval. The next field counts its bytes. */
@@ -116,10 +116,10 @@ public final class TransitRelay implements AutoCloseable {
 
         private long bytes;
         private volatile boolean full;
-        private boolean resting;
+        private boolean throttled;
         private boolean joined;
 
-        End(long number, Link link) {
+        Client(long number, Link link) {
             this.number = number;
             this.link = link;
             timer = link.loop().timer(this::due);
@@ -135,7 +135,7 @@ public final class TransitRelay implements AutoCloseable {
             if (other == null) {
                 link.abort();
             } else {
-                resting = false;
+                throttled = false;
                 link.reading(!full);
             }
         }
@@ -157,15 +157,15 @@ public final class TransitRelay implements AutoCloseable {
             if (!joined) {
                 // The pairing thread queues "ok" for both clients before it releases the lock, so no data can overtake
                 // it.
-                synchronized (desk) {
+                synchronized (matcher) {
                     if (other == null) {
-                        desk.received(number, data).forEach(TransitRelay.this::perform);
+                        matcher.received(number, data).forEach(TransitRelay.this::perform);
                         return;
                     }
                 }
                 joined = true;
             }
-            End to = Objects.requireNonNull(other);
+            Client to = Objects.requireNonNull(other);
             int count = data.remaining();
             to.write(ByteBuffer.allocate(count).put(data).flip(), false);
             if (to.unsent.get() > UNSENT_MAX) {
@@ -183,7 +183,7 @@ public final class TransitRelay implements AutoCloseable {
             }
             bytes += count;
             if (bytes >= bytesPerSecond) {
-                resting = true;
+                throttled = true;
                 link.reading(false);
                 timer.at(secondNs + SECOND_NS);
             }
@@ -194,18 +194,18 @@ public final class TransitRelay implements AutoCloseable {
 
         @Override
         public void sent(int count) {
-            End from = other;
+            Client from = other;
             if (unsent.addAndGet(-count) < UNSENT_MAX / 2 && from != null && from.full) {
                 from.link.loop().execute(() -> {
                     from.full = false;
-                    from.link.reading(!from.resting);
+                    from.link.reading(!from.throttled);
                 });
             }
         }
 
         @Override
         public void ended() {
-            End to = other;
+            Client to = other;
             if (to != null) {
                 to.write(ByteBuffer.allocate(0), true);
             } else {
@@ -217,10 +217,10 @@ public final class TransitRelay implements AutoCloseable {
         public void closed(String code, String reason) {
             timer.at(Env.NEVER);
             ends.remove(number);
-            End to = other;
+            Client to = other;
             if (to == null) {
-                synchronized (desk) {
-                    desk.left(number);
+                synchronized (matcher) {
+                    matcher.left(number);
                 }
             } else {
                 to.link.loop().execute(to.link::finish);

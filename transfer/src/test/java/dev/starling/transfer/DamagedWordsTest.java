@@ -86,7 +86,7 @@ class DamagedWordsTest {
                                 assertThat(hints.direct()).allMatch(at -> at.port() > 0 && at.port() <= 65_535));
                 read += Offered.of(message).isPresent()
                                 || Hints.of(message).isPresent()
-                                || Partner.of(message).isPresent()
+                                || RemoteStarling.of(message).isPresent()
                         ? 1
                         : 0;
             }

@@ -29,7 +29,7 @@ final class Echo extends ByteArrayOutputStream implements Pipe {
     }
 
     @Override
-    public String way() {
+    public String path() {
         return "back";
     }
 }

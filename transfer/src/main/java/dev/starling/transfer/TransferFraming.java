@@ -9,7 +9,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * The framing of Starling's transfer protocol: a type byte, a 32-bit length and the body. Several threads may write.
  */
-final class Wire {
+final class TransferFraming {
     /** The transfer's id, which receivers use to exchange pieces, followed by the {@link Listing}. */
     static final byte LISTING = 'L';
     /** The number and SHA-256 hash of each piece that the receiver has from an earlier attempt. */
@@ -21,7 +21,7 @@ final class Wire {
     /** The next slice of a piece: the piece number, followed by the data. */
     static final byte PIECE = 'P';
     /** A referral: the number and SHA-256 hash of a piece, and the id and addresses of a receiver that has it. */
-    static final byte ELSEWHERE = 'E';
+    static final byte REFERRAL = 'E';
     /** The number of a piece that has arrived. */
     static final byte GOT = 'G';
     /** The number of a piece that could not be fetched, followed by the id of the peer that failed. */
@@ -57,9 +57,9 @@ final class Wire {
     /**
      * The received bytes that have not been read. A message that was written in one call arrives here without a copy.
      */
-    private final ByteBuffer come = ByteBuffer.allocate(SLICE_AT + SLICE_BYTES).limit(0);
+    private final ByteBuffer input = ByteBuffer.allocate(SLICE_AT + SLICE_BYTES).limit(0);
 
-    Wire(Pipe pipe) {
+    TransferFraming(Pipe pipe) {
         this.pipe = pipe;
     }
 
@@ -70,34 +70,34 @@ final class Wire {
     /** Reads the next message. Only one thread may read, and the body is valid until the next call. */
     Message read() {
         await(HEAD_BYTES);
-        byte kind = come.get();
-        int length = come.getInt();
+        byte kind = input.get();
+        int length = input.getInt();
         if (length < 0 || length > MESSAGE_BYTES_MAX) {
             throw new PeerException(PeerException.Code.TOO_LARGE, "a message of " + (length & 0xffff_ffffL) + " bytes");
         }
-        if (length > come.capacity()) {
+        if (length > input.capacity()) {
             byte[] body = new byte[length];
-            int there = come.remaining();
-            come.get(body, 0, there);
+            int there = input.remaining();
+            input.get(body, 0, there);
             pipe.readExactly(body, there, length - there);
             return new Message(kind, ByteBuffer.wrap(body));
         }
         await(length);
-        int at = come.position();
-        come.position(at + length);
-        return new Message(kind, ByteBuffer.wrap(come.array(), at, length));
+        int at = input.position();
+        input.position(at + length);
+        return new Message(kind, ByteBuffer.wrap(input.array(), at, length));
     }
 
     private void await(int bytes) {
-        if (!come.hasRemaining() || come.position() + bytes > come.capacity()) {
-            come.compact().flip();
+        if (!input.hasRemaining() || input.position() + bytes > input.capacity()) {
+            input.compact().flip();
         }
-        while (come.remaining() < bytes) {
-            int count = pipe.read(come.array(), come.limit(), come.capacity() - come.limit());
+        while (input.remaining() < bytes) {
+            int count = pipe.read(input.array(), input.limit(), input.capacity() - input.limit());
             if (count < 0) {
                 throw Pipe.endedEarly();
             }
-            come.limit(come.limit() + count);
+            input.limit(input.limit() + count);
         }
     }
 

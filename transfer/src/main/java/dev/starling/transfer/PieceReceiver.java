@@ -21,27 +21,27 @@ import java.util.function.Function;
 /**
  * Receives the files from a Starling sender, and fetches pieces from other receivers when the sender refers to them.
  */
-final class Taking {
+final class PieceReceiver {
     static final int ID_BYTES = 16;
     private static final int HASHES_AT_ONCE = 2;
-    private static final int HASH_ENTRY_BYTES = Integer.BYTES + Wire.HASH_BYTES;
+    private static final int HASH_ENTRY_BYTES = Integer.BYTES + TransferFraming.HASH_BYTES;
 
     private final ProtocolHost host;
-    private final Fellows fellows;
+    private final PieceExchange exchange;
     private final Store store;
     private final TransferOptions options;
-    private final ThisMachine machine;
+    private final LoopbackPolicy addressPolicy;
     private final AtomicInteger has = new AtomicInteger();
     private final AtomicLong hasBytes = new AtomicLong();
     private volatile long keptBytes;
     private volatile int pieces;
     private volatile int kept;
 
-    Taking(ProtocolHost host, Fellows fellows, Store store, TransferOptions options) {
+    PieceReceiver(ProtocolHost host, PieceExchange exchange, Store store, TransferOptions options) {
         this.options = options;
-        machine = ThisMachine.meetingAt(options.server());
+        addressPolicy = LoopbackPolicy.forServer(options.server());
         this.host = host;
-        this.fellows = fellows;
+        this.exchange = exchange;
         this.store = store;
     }
 
@@ -71,9 +71,9 @@ final class Taking {
      * @return a description of where the data was saved
      * @throws PeerException if the transfer fails; the received pieces are kept for the next attempt
      */
-    String from(Pipe pipe, Offered.Files offered) {
-        Wire wire = new Wire(pipe);
-        byte[] first = wire.read(Wire.LISTING).rest();
+    String receive(Pipe pipe, Offered.Files offered) {
+        TransferFraming wire = new TransferFraming(pipe);
+        byte[] first = wire.read(TransferFraming.LISTING).rest();
         if (first.length < ID_BYTES) {
             throw new PeerException(PeerException.Code.PROTOCOL, "the sender's listing is too short");
         }
@@ -93,8 +93,8 @@ final class Taking {
         pieces = listing.pieces();
         try (Store.Part part = store.part(listing)) {
             part.folderMode(folderMode);
-            tellHashes(wire, listing, part);
-            BitSet right = Wire.bits(wire.read(Wire.CONFIRMED).rest(), pieces);
+            sendHashes(wire, listing, part);
+            BitSet right = TransferFraming.bits(wire.read(TransferFraming.CONFIRMED).rest(), pieces);
             kept = right.cardinality();
             has.set(kept);
             keptBytes = right.stream().mapToLong(listing::bytesOf).sum();
@@ -102,18 +102,18 @@ final class Taking {
             if (kept > 0) {
                 options.notes().accept("resuming from " + 100 * keptBytes / listing.bytes() + " %");
             }
-            Fellows.Held held = fellows.hold(id, listing, part, right);
+            PieceExchange.LocalPieces held = exchange.hold(id, listing, part, right);
             try {
-                take(wire, listing, part, held);
-            } catch (BufferUnderflowException | IllegalArgumentException nonsense) {
-                throw new PeerException(PeerException.Code.PROTOCOL, "the sender sent a malformed message", nonsense);
+                receivePieces(wire, listing, part, held);
+            } catch (BufferUnderflowException | IllegalArgumentException malformed) {
+                throw new PeerException(PeerException.Code.PROTOCOL, "the sender sent a malformed message", malformed);
             } finally {
-                fellows.release(id);
+                exchange.release(id);
             }
             String where = part.finish();
             part.reportChanges(options.notes());
             try {
-                wire.write(Wire.DONE, new byte[0]);
+                wire.write(TransferFraming.DONE, new byte[0]);
                 pipe.close();
             } catch (PeerException senderGone) {
                 // The data is saved, even though the confirmation failed.
@@ -133,7 +133,7 @@ final class Taking {
     }
 
     /** Sends the hashes of the pieces from an earlier attempt. The sender responds with the ones that are correct. */
-    private static void tellHashes(Wire wire, Listing listing, Store.Part part) {
+    private static void sendHashes(TransferFraming wire, Listing listing, Store.Part part) {
         BitSet present = part.present();
         PieceHashes hashes = new PieceHashes(listing, part::read);
         ByteArrayOutputStream some = new ByteArrayOutputStream();
@@ -141,20 +141,20 @@ final class Taking {
             some.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(piece).array());
             some.writeBytes(hashes.of(piece));
             if (some.size() == HASHES_AT_ONCE * HASH_ENTRY_BYTES) {
-                wire.write(Wire.HAVE_SOME, some.toByteArray());
+                wire.write(TransferFraming.HAVE_SOME, some.toByteArray());
                 some.reset();
             }
         }
-        wire.write(Wire.HAVE, some.toByteArray());
+        wire.write(TransferFraming.HAVE, some.toByteArray());
     }
 
-    private void take(Wire wire, Listing listing, Store.Part part, Fellows.Held held) {
+    private void receivePieces(TransferFraming wire, Listing listing, Store.Part part, PieceExchange.LocalPieces held) {
         int begun = -1;
         int at = 0;
         while (true) {
-            Wire.Message message = wire.read();
+            TransferFraming.Message message = wire.read();
             switch (message.kind()) {
-                case Wire.PIECE -> {
+                case TransferFraming.PIECE -> {
                     int piece = message.body().getInt();
                     int length = message.body().remaining();
                     if (piece < 0
@@ -177,11 +177,11 @@ final class Taking {
                         arrived(wire, listing, part, held, piece);
                     }
                 }
-                case Wire.ELSEWHERE -> elsewhere(wire, listing, part, held, message.rest());
-                case Wire.END -> {
+                case TransferFraming.REFERRAL -> fetchFromReceiver(wire, listing, part, held, message.rest());
+                case TransferFraming.END -> {
                     String changed = Bytes.wrap(message.rest()).text();
                     if (!changed.isEmpty()) {
-                        throw Giving.changed(changed);
+                        throw PieceSender.changed(changed);
                     }
                     if (has.get() < pieces) {
                         throw new PeerException(
@@ -196,25 +196,25 @@ final class Taking {
         }
     }
 
-    private void arrived(Wire wire, Listing listing, Store.Part part, Fellows.Held held, int piece) {
+    private void arrived(TransferFraming wire, Listing listing, Store.Part part, PieceExchange.LocalPieces held, int piece) {
         part.has(piece);
         if (held.add(piece)) {
             has.incrementAndGet();
             hasBytes.addAndGet(listing.bytesOf(piece));
         }
-        wire.write(Wire.GOT, piece);
+        wire.write(TransferFraming.GOT, piece);
     }
 
-    private void elsewhere(Wire wire, Listing listing, Store.Part part, Fellows.Held held, byte[] told) {
+    private void fetchFromReceiver(TransferFraming wire, Listing listing, Store.Part part, PieceExchange.LocalPieces held, byte[] referral) {
         int piece = -1;
         Bytes hash = Bytes.EMPTY;
         Bytes peer = Bytes.EMPTY;
         List<Multiaddr> addresses = new ArrayList<>();
-        ProtoReader reader = ProtoReader.of(told);
+        ProtoReader reader = ProtoReader.of(referral);
         while (reader.next()) {
             switch (reader.field()) {
                 case 1 -> piece = (int) reader.number();
-                case 2 -> hash = reader.bytes(Wire.HASH_BYTES);
+                case 2 -> hash = reader.bytes(TransferFraming.HASH_BYTES);
                 case 3 -> peer = reader.bytes(64);
                 case 4 -> addresses.add(Multiaddr.of(reader.bytes(1024)));
                 default -> reader.skip();
@@ -228,7 +228,7 @@ final class Taking {
         PeerId from = PeerId.of(peer);
         host.apart("piece from another receiver", () -> {
             try {
-                byte[] content = fellows.fetch(machine, from, addresses, held.id(), wanted, listing.bytesOf(wanted));
+                byte[] content = exchange.fetch(addressPolicy, from, addresses, held.id(), wanted, listing.bytesOf(wanted));
                 if (Bytes.wrap(Hashes.sha256(content)).equals(expected)) {
                     part.write((long) wanted * listing.pieceBytes(), content, 0, content.length);
                     arrived(wire, listing, part, held, wanted);
@@ -239,7 +239,7 @@ final class Taking {
                 host.count("transfer-piece-missed");
             }
             try {
-                wire.write(Wire.MISSED, wanted, from.bytes().shared());
+                wire.write(TransferFraming.MISSED, wanted, from.bytes().shared());
             } catch (PeerException over) {
                 // The sender is gone too, which the reading thread reports.
             }

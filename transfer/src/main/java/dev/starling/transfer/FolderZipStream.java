@@ -16,7 +16,7 @@ import java.util.zip.CRC32;
  * Generates the zip file of a folder while it is read. Nothing is compressed, so the size is known in advance, as
  * magic-wormhole requires. Permissions are stored in the external attributes, where its programs expect them.
  */
-final class ZipStream {
+final class FolderZipStream {
     private static final int LOCAL = 0x04034b50;
     private static final int DESCRIPTOR = 0x08074b50;
     private static final int CENTRAL = 0x02014b50;
@@ -28,7 +28,7 @@ final class ZipStream {
     /** The flag for UTF-8 names. The next flag means that checksum and size follow the content. */
     private static final int FLAG_UTF8 = 0x0800;
 
-    private static final int FLAG_BEHIND = 0x0008;
+    private static final int FLAG_DESCRIPTOR = 0x0008;
     private static final int FOLDER_MODE = 0040755;
     private static final int FILE_MODE = 0100000;
     private static final int USUAL_MODE = 0644;
@@ -48,7 +48,7 @@ final class ZipStream {
     private long written;
     private boolean ended;
 
-    ZipStream(Contents contents) {
+    FolderZipStream(Contents contents) {
         this.contents = contents;
         entries = withoutFullFolders(contents.listing().entries());
         entries.forEach(
@@ -110,7 +110,7 @@ final class ZipStream {
             if (ended) {
                 return -1;
             }
-            further();
+            nextEntry();
         }
     }
 
@@ -119,7 +119,7 @@ final class ZipStream {
         return descriptor(entry, checksums[entry]);
     }
 
-    private void further() {
+    private void nextEntry() {
         entry++;
         if (entry < entries.size()) {
             offsets[entry] = written;
@@ -169,7 +169,7 @@ final class ZipStream {
     }
 
     private short flags(int number) {
-        return (short) (entries.get(number).folder() ? FLAG_UTF8 : FLAG_UTF8 | FLAG_BEHIND);
+        return (short) (entries.get(number).folder() ? FLAG_UTF8 : FLAG_UTF8 | FLAG_DESCRIPTOR);
     }
 
     private byte[] local(int number) {

@@ -20,44 +20,44 @@ import org.jspecify.annotations.Nullable;
  * Decides which receiver gets which piece from where. The sender uploads each piece only once if possible, and the
  * receivers pass it on to each other. This class is thread-safe.
  */
-final class Flock {
+final class PieceScheduler {
     /**
      * The number of pieces that a receiver downloads from other receivers at once. The next constant limits its
      * uploads.
      */
     private static final int FETCHING_MAX = 4;
 
-    private static final int GIVING_MAX = 4;
+    private static final int UPLOADS_MAX = 4;
     /**
      * A receiver that has waited this long for other receivers gets a piece from the sender. This repeats as long as
      * its requests stay unanswered.
      */
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration STARVATION_TIMEOUT = Duration.ofSeconds(2);
 
     /** The longest time that a complete receiver stays to upload pieces that only it has. */
-    private static final Duration STAYS = Duration.ofSeconds(10);
+    private static final Duration LINGER_MAX = Duration.ofSeconds(10);
     /**
      * While more receivers are expected, a complete one stays this long after the last has joined. Receivers that start
      * together are admitted one at a time.
      */
-    private static final Duration NEXT_COMES = Duration.ofSeconds(3);
+    private static final Duration JOIN_WAIT = Duration.ofSeconds(3);
 
     private final ProtocolHost host;
     private final int pieces;
     private final int receivers;
     private int completed;
     private long joinedNs;
-    private final List<Member> members = new ArrayList<>();
+    private final List<Receiver> members = new ArrayList<>();
 
     /** A receiver. The scheduler's monitor guards its fields. */
-    static final class Member {
+    static final class Receiver {
         final Optional<PeerId> peer;
         final List<Multiaddr> addresses;
         private final BitSet has = new BitSet();
         /** The pieces in flight from the sender. */
-        private final BitSet coming = new BitSet();
+        private final BitSet fromSender = new BitSet();
         /** The pieces in flight from other receivers. */
-        private final Map<Integer, Member> fetching = new HashMap<>();
+        private final Map<Integer, Receiver> fetching = new HashMap<>();
 
         /**
          * The pieces that another receiver failed to deliver. The sender uploads them, because each further attempt
@@ -65,37 +65,37 @@ final class Flock {
          */
         private final BitSet missed = new BitSet();
 
-        private final Set<Member> unreachable = new HashSet<>();
-        private int giving;
+        private final Set<Receiver> unreachable = new HashSet<>();
+        private int uploads;
         /** The time at which the receiver became complete. */
         private long completeNs = Env.NEVER;
 
         /** The time since which the receiver has waited for other receivers without progress. */
-        private long hungryNs = Env.NEVER;
+        private long starvedSinceNs = Env.NEVER;
 
         private @Nullable Pending<Boolean> waiting;
 
-        Member(Optional<PeerId> peer, List<Multiaddr> addresses) {
+        Receiver(Optional<PeerId> peer, List<Multiaddr> addresses) {
             this.peer = peer;
             this.addresses = List.copyOf(addresses);
         }
 
-        private boolean reaches(Member other) {
+        private boolean reaches(Receiver other) {
             return other != this && peer.isPresent() && other.peer.isPresent() && !unreachable.contains(other);
         }
 
         private boolean lacks(int piece) {
-            return !has.get(piece) && !coming.get(piece) && !fetching.containsKey(piece);
+            return !has.get(piece) && !fromSender.get(piece) && !fetching.containsKey(piece);
         }
     }
 
     /** The next action for one receiver. */
     sealed interface Step {
         /** Upload a piece to the receiver. */
-        record Give(int piece) implements Step {}
+        record Upload(int piece) implements Step {}
 
         /** Direct the receiver to another receiver that has a piece. */
-        record Fetch(int piece, Member from) implements Step {}
+        record Fetch(int piece, Receiver from) implements Step {}
 
         /** The receiver has all pieces. */
         record Complete() implements Step {}
@@ -109,25 +109,25 @@ final class Flock {
      *
      * @param receivers the number of expected receivers
      */
-    Flock(ProtocolHost host, int pieces, int receivers) {
+    PieceScheduler(ProtocolHost host, int pieces, int receivers) {
         this.receivers = receivers;
         this.host = host;
         this.pieces = pieces;
     }
 
     /** Adds a receiver, with the pieces that it has from an earlier attempt. */
-    synchronized Member join(Optional<PeerId> peer, List<Multiaddr> addresses, BitSet has) {
-        Member member = new Member(peer, addresses);
+    synchronized Receiver join(Optional<PeerId> peer, List<Multiaddr> addresses, BitSet has) {
+        Receiver member = new Receiver(peer, addresses);
         member.has.or(has);
         members.add(member);
         joinedNs = host.home().nowNs();
         return member;
     }
 
-    void leave(Member member) {
+    void leave(Receiver member) {
         synchronized (this) {
             members.remove(member);
-            member.fetching.values().forEach(from -> from.giving--);
+            member.fetching.values().forEach(from -> from.uploads--);
             member.fetching.clear();
         }
         wake();
@@ -146,18 +146,18 @@ final class Flock {
     }
 
     /** Returns the number of pieces that a receiver has. */
-    synchronized int has(Member member) {
+    synchronized int has(Receiver member) {
         return member.has.cardinality();
     }
 
     /** Records that a receiver has got a piece from any source. */
-    void got(Member member, int piece) {
+    void onPiece(Receiver member, int piece) {
         synchronized (this) {
             if (piece < 0 || piece >= pieces) {
                 return;
             }
             if (member.fetching.containsKey(piece)) {
-                member.hungryNs = Env.NEVER;
+                member.starvedSinceNs = Env.NEVER;
             }
             done(member, piece);
             member.has.set(piece);
@@ -166,7 +166,7 @@ final class Flock {
     }
 
     /** Records that a receiver could not get a piece from another receiver. */
-    void missed(Member member, int piece, PeerId from) {
+    void onFetchFailed(Receiver member, int piece, PeerId from) {
         synchronized (this) {
             if (!member.fetching.containsKey(piece)) {
                 return;
@@ -180,18 +180,18 @@ final class Flock {
         wake();
     }
 
-    private void done(Member member, int piece) {
-        member.coming.clear(piece);
-        Member from = member.fetching.remove(piece);
+    private void done(Receiver member, int piece) {
+        member.fromSender.clear(piece);
+        Receiver from = member.fetching.remove(piece);
         if (from != null) {
-            from.giving--;
+            from.uploads--;
         }
     }
 
     private void wake() {
         List<Pending<Boolean>> waiting = new ArrayList<>();
         synchronized (this) {
-            for (Member member : members) {
+            for (Receiver member : members) {
                 if (member.waiting != null) {
                     waiting.add(member.waiting);
                     member.waiting = null;
@@ -202,7 +202,7 @@ final class Flock {
     }
 
     /** Blocks until there is an action for a receiver. */
-    Step next(Member member) {
+    Step next(Receiver member) {
         while (true) {
             Pending<Boolean> change;
             synchronized (this) {
@@ -213,11 +213,11 @@ final class Flock {
                 change = host.pending();
                 member.waiting = change;
             }
-            change.await(PATIENCE);
+            change.await(STARVATION_TIMEOUT);
         }
     }
 
-    private @Nullable Step choose(Member member) {
+    private @Nullable Step choose(Receiver member) {
         if (!members.contains(member)) {
             return new Step.Gone();
         }
@@ -233,44 +233,44 @@ final class Flock {
         int missed = member.missed.nextSetBit(0);
         if (missed >= 0) {
             member.missed.clear(missed);
-            return give(member, missed);
+            return upload(member, missed);
         }
         if (member.fetching.size() < FETCHING_MAX) {
-            Step step = elsewhere(member);
+            Step step = fromOtherReceiver(member);
             if (step != null) {
                 return step;
             }
         }
         // Network buffers hold several pieces. Without this limit, all of a small file would go to the first receiver.
-        if (member.coming.cardinality() >= Math.max(1, pieces / receivers)) {
+        if (member.fromSender.cardinality() >= Math.max(1, pieces / receivers)) {
             return null;
         }
         BitSet spread = new BitSet();
-        for (Member one : members) {
+        for (Receiver one : members) {
             if (one == member || member.reaches(one)) {
                 spread.or(one.has);
-                spread.or(one.coming);
+                spread.or(one.fromSender);
             }
         }
         for (int piece = spread.nextClearBit(0); piece < pieces; piece = spread.nextClearBit(piece + 1)) {
             if (member.lacks(piece)) {
-                return give(member, piece);
+                return upload(member, piece);
             }
         }
         // A receiver with pieces in flight from the sender is not waiting for other receivers.
-        if (!member.coming.isEmpty()) {
+        if (!member.fromSender.isEmpty()) {
             return null;
         }
         long nowNs = host.home().nowNs();
-        member.hungryNs = Math.min(member.hungryNs, nowNs);
-        if (nowNs - member.hungryNs >= PATIENCE.toNanos()) {
+        member.starvedSinceNs = Math.min(member.starvedSinceNs, nowNs);
+        if (nowNs - member.starvedSinceNs >= STARVATION_TIMEOUT.toNanos()) {
             if (member.fetching.isEmpty()) {
                 // No request has failed. The other receivers are busy or have nothing yet.
-                member.hungryNs = Env.NEVER;
+                member.starvedSinceNs = Env.NEVER;
             }
             for (int piece = member.has.nextClearBit(0); piece < pieces; piece = member.has.nextClearBit(piece + 1)) {
                 if (member.lacks(piece)) {
-                    return give(member, piece);
+                    return upload(member, piece);
                 }
             }
         }
@@ -281,18 +281,18 @@ final class Flock {
      * Returns whether a complete receiver should stay: it is uploading, or it has pieces that others need and no other
      * receiver has.
      */
-    private boolean isNeeded(Member member) {
+    private boolean isNeeded(Receiver member) {
         long nowNs = host.home().nowNs();
         member.completeNs = Math.min(member.completeNs, nowNs);
-        if (member.peer.isEmpty() || nowNs - member.completeNs >= STAYS.toNanos()) {
+        if (member.peer.isEmpty() || nowNs - member.completeNs >= LINGER_MAX.toNanos()) {
             return false;
         }
-        if (member.giving > 0) {
+        if (member.uploads > 0) {
             return true;
         }
         BitSet elsewhere = new BitSet();
-        boolean wanted = completed + members.size() < receivers && nowNs - joinedNs < NEXT_COMES.toNanos();
-        for (Member other : members) {
+        boolean wanted = completed + members.size() < receivers && nowNs - joinedNs < JOIN_WAIT.toNanos();
+        for (Receiver other : members) {
             if (other != member) {
                 elsewhere.or(other.has);
                 wanted |= other.reaches(member);
@@ -301,14 +301,14 @@ final class Flock {
         return wanted && elsewhere.cardinality() < pieces;
     }
 
-    private static Step give(Member member, int piece) {
-        member.coming.set(piece);
-        return new Step.Give(piece);
+    private static Step upload(Receiver member, int piece) {
+        member.fromSender.set(piece);
+        return new Step.Upload(piece);
     }
 
-    private @Nullable Step elsewhere(Member member) {
-        for (Member other : members) {
-            if (!member.reaches(other) || other.giving >= GIVING_MAX) {
+    private @Nullable Step fromOtherReceiver(Receiver member) {
+        for (Receiver other : members) {
+            if (!member.reaches(other) || other.uploads >= UPLOADS_MAX) {
                 continue;
             }
             BitSet more = (BitSet) other.has.clone();
@@ -316,7 +316,7 @@ final class Flock {
             for (int piece = more.nextSetBit(0); piece >= 0; piece = more.nextSetBit(piece + 1)) {
                 if (member.lacks(piece)) {
                     member.fetching.put(piece, other);
-                    other.giving++;
+                    other.uploads++;
                     return new Step.Fetch(piece, other);
                 }
             }

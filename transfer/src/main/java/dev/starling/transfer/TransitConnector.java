@@ -28,28 +28,28 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Establishes one TCP connection by magic-wormhole's transit protocol. Both sides listen and dial all hints, then the
  * relays after a delay, and the sender selects one connection.
  */
-final class Transit implements AutoCloseable {
+final class TransitConnector implements AutoCloseable {
     static final String BY_RELAY = "by way of the relay ";
 
     private static final Duration RELAYS_AFTER = Duration.ofSeconds(2);
     /** The delay before relays between two Starlings, which leaves libp2p time for hole punching. */
     private static final Duration RELAYS_AFTER_LIBP2P = Duration.ofSeconds(8);
 
-    private static final Duration GREETING_WITHIN = Duration.ofSeconds(60);
+    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(60);
     private static final int SIDE_BYTES = 8;
-    private static final int GREETED_MAX = 64;
+    private static final int HANDSHAKES_MAX = 64;
 
     private final ProtocolHost host;
     private final boolean sender;
     private final Optional<Hints.Place> relay;
-    private final ThisMachine machine;
-    private final MessageQueue<PlainPipe> found;
+    private final LoopbackPolicy addressPolicy;
+    private final MessageQueue<LinkPipe> found;
     /** The random id of this side, which is the same on all relay connections. */
     private final Bytes side;
 
     private final List<Listening> listenings = new ArrayList<>();
     private final List<Dialing> dialings = new CopyOnWriteArrayList<>();
-    private final List<PlainPipe> greeted = new CopyOnWriteArrayList<>();
+    private final List<LinkPipe> handshaking = new CopyOnWriteArrayList<>();
     private final CopyOnWriteArrayList<String> reasons = new CopyOnWriteArrayList<>();
     private final AtomicBoolean chosen = new AtomicBoolean();
     /** Inbound connections wait for these keys. */
@@ -59,14 +59,14 @@ final class Transit implements AutoCloseable {
     private volatile boolean hasFound;
     private volatile boolean hasReached;
 
-    Transit(ProtocolHost host, boolean sender, TransferOptions options) {
+    TransitConnector(ProtocolHost host, boolean sender, TransferOptions options) {
         this.host = host;
         this.sender = sender;
         relay = options.relay();
-        machine = ThisMachine.meetingAt(options.server());
+        addressPolicy = LoopbackPolicy.forServer(options.server());
         found = new MessageQueue<>(host);
         keys = host.pending();
-        side = drawn(host, SIDE_BYTES);
+        side = randomBytes(host, SIDE_BYTES);
         if (options.listens()) {
             for (String any : List.of("/ip4/0.0.0.0/tcp/0", "/ip6/::/tcp/0")) {
                 try {
@@ -80,7 +80,7 @@ final class Transit implements AutoCloseable {
     }
 
     /** Returns random bytes from the host's event loop, which owns the random source. */
-    static Bytes drawn(ProtocolHost host, int length) {
+    static Bytes randomBytes(ProtocolHost host, int length) {
         Pending<Bytes> drawn = host.pending();
         host.home().execute(() -> {
             byte[] bytes = new byte[length];
@@ -113,8 +113,8 @@ final class Transit implements AutoCloseable {
      *
      * @throws PeerException with {@code UNREACHABLE} and the result of each attempt
      */
-    RecordPipe connect(TransitKeys with, Hints theirs, Duration atMost) {
-        return new RecordPipe(find(with, theirs, relaysAfter(theirs), atMost), with, sender);
+    TransitRecordPipe connect(TransitKeys with, Hints theirs, Duration atMost) {
+        return new TransitRecordPipe(find(with, theirs, relaysAfter(theirs), atMost), with, sender);
     }
 
     /**
@@ -124,17 +124,17 @@ final class Transit implements AutoCloseable {
      */
     Pipe connect(WormholeKeys with, Hints theirs, boolean byLibp2p, Duration atMost) {
         Duration relaysAfter = byLibp2p ? RELAYS_AFTER_LIBP2P : relaysAfter(theirs);
-        return new SealedPipe(find(with.transit(), theirs, relaysAfter, atMost).detached(), with, sender);
+        return new AesGcmPipe(find(with.transit(), theirs, relaysAfter, atMost).detached(), with, sender);
     }
 
     private static Duration relaysAfter(Hints theirs) {
         return theirs.direct().isEmpty() ? Duration.ZERO : RELAYS_AFTER;
     }
 
-    private PlainPipe find(TransitKeys with, Hints theirs, Duration relaysAfter, Duration atMost) {
+    private LinkPipe find(TransitKeys with, Hints theirs, Duration relaysAfter, Duration atMost) {
         keys.complete(with);
-        theirs.direct().forEach(place -> dial(place, false));
-        Optional<PlainPipe> early = found.next(relaysAfter);
+        theirs.direct().forEach(hint -> dial(hint, false));
+        Optional<LinkPipe> early = found.next(relaysAfter);
         if (early.isPresent()) {
             return taken(early.get());
         }
@@ -148,7 +148,7 @@ final class Transit implements AutoCloseable {
                     PeerException.Code.UNREACHABLE,
                     "cannot connect to the other side: neither side listens, and there is no relay");
         }
-        relays.forEach(place -> dial(place, true));
+        relays.forEach(hint -> dial(hint, true));
         return found.next(atMost)
                 .map(this::taken)
                 .orElseThrow(() -> new PeerException(
@@ -157,66 +157,66 @@ final class Transit implements AutoCloseable {
                                 + (reasons.isEmpty() ? "it did not connect in time" : String.join("; ", reasons))));
     }
 
-    private PlainPipe taken(PlainPipe pipe) {
-        greeted.remove(pipe);
+    private LinkPipe taken(LinkPipe pipe) {
+        handshaking.remove(pipe);
         return pipe;
     }
 
-    private void dial(Hints.Place place, boolean relayed) {
-        if (!isOwnRelay(place) && machine.refuses(place.host())) {
-            refused(place);
+    private void dial(Hints.Place hint, boolean relayed) {
+        if (!isOwnRelay(hint) && addressPolicy.refuses(hint.host())) {
+            refused(hint);
             return;
         }
         Multiaddr address;
         try {
-            address = address(place);
+            address = address(hint);
         } catch (IllegalArgumentException wrong) {
-            reasons.add(place + " is not a valid address");
+            reasons.add(hint + " is not a valid address");
             return;
         }
         Dialing.Failure failure = (code, reason) -> {
             reasons.addIfAbsent(reason);
             if (relayed) {
-                host.home().timer(() -> dialAgain(place)).at(host.home().nowNs() + RELAYS_AFTER.toNanos());
+                host.home().timer(() -> dialAgain(hint)).at(host.home().nowNs() + RELAYS_AFTER.toNanos());
             }
         };
         // Through a proxy, the link's remote address is the proxy's, so the dialer must check the addresses of the
         // name.
         dialings.add(ProxyDialer.of(host)
                 .dialThroughProxy(
-                        place.host(),
-                        place.port(),
-                        ip -> isOwnRelay(place) || !machine.refuses(ip.toString()),
-                        link -> connected(link, place, relayed),
+                        hint.host(),
+                        hint.port(),
+                        ip -> isOwnRelay(hint) || !addressPolicy.refuses(ip.toString()),
+                        link -> connected(link, hint, relayed),
                         failure)
-                .orElseGet(() -> host.dialPlainly(address, link -> reached(link, place, relayed), failure)));
+                .orElseGet(() -> host.dialPlainly(address, link -> reached(link, hint, relayed), failure)));
     }
 
-    private boolean isOwnRelay(Hints.Place place) {
-        return relay.equals(Optional.of(place));
+    private boolean isOwnRelay(Hints.Place hint) {
+        return relay.equals(Optional.of(hint));
     }
 
-    private void refused(Hints.Place place) {
+    private void refused(Hints.Place hint) {
         host.count("transit-place-refused");
-        reasons.addIfAbsent(place + " is this machine");
+        reasons.addIfAbsent(hint + " is this machine");
     }
 
-    private LinkHandler reached(Link link, Hints.Place place, boolean relayed) {
-        if (!isOwnRelay(place) && machine.refuses(link.remoteAddress())) {
+    private LinkHandler reached(Link link, Hints.Place hint, boolean relayed) {
+        if (!isOwnRelay(hint) && addressPolicy.refuses(link.remoteAddress())) {
             // The resolved address is known only now. The connection is closed before anything is sent.
-            refused(place);
-            PlainPipe unwanted = new PlainPipe(host, link, "");
+            refused(hint);
+            LinkPipe unwanted = new LinkPipe(host, link, "");
             unwanted.abort();
             return unwanted;
         }
-        return connected(link, place, relayed);
+        return connected(link, hint, relayed);
     }
 
-    private LinkHandler connected(Link link, Hints.Place place, boolean relayed) {
+    private LinkHandler connected(Link link, Hints.Place hint, boolean relayed) {
         if (!relayed) {
             hasReached = true;
         }
-        return accepted(link, relayed ? BY_RELAY + place : Pipe.DIRECTLY, relayed);
+        return accepted(link, relayed ? BY_RELAY + hint : Pipe.DIRECTLY, relayed);
     }
 
     /** Returns whether an outbound connection reached one of the other side's direct hints. */
@@ -231,52 +231,52 @@ final class Transit implements AutoCloseable {
         }
     }
 
-    private static Multiaddr address(Hints.Place place) {
+    private static Multiaddr address(Hints.Place hint) {
         IpAddress ip;
         try {
-            ip = IpAddress.parse(place.host());
+            ip = IpAddress.parse(hint.host());
         } catch (IllegalArgumentException name) {
-            return Multiaddr.parse("/dns/" + place.host() + "/tcp/" + place.port());
+            return Multiaddr.parse("/dns/" + hint.host() + "/tcp/" + hint.port());
         }
-        return Multiaddr.of(new Endpoint(ip, place.port()), "tcp");
+        return Multiaddr.of(new Endpoint(ip, hint.port()), "tcp");
     }
 
-    private LinkHandler accepted(Link link, String way, boolean relayed) {
-        PlainPipe pipe = new PlainPipe(host, link, way);
-        pipe.patience(GREETING_WITHIN);
-        greeted.add(pipe);
-        if (closed || greeted.size() > GREETED_MAX) {
+    private LinkHandler accepted(Link link, String path, boolean relayed) {
+        LinkPipe pipe = new LinkPipe(host, link, path);
+        pipe.readTimeout(HANDSHAKE_TIMEOUT);
+        handshaking.add(pipe);
+        if (closed || handshaking.size() > HANDSHAKES_MAX) {
             host.count("transit-refused");
-            greeted.remove(pipe);
+            handshaking.remove(pipe);
             pipe.abort();
         } else {
-            host.apart("transit", () -> greet(pipe, relayed));
+            host.apart("transit", () -> handshake(pipe, relayed));
         }
         return pipe;
     }
 
-    private void greet(PlainPipe pipe, boolean relayed) {
+    private void handshake(LinkPipe pipe, boolean relayed) {
         boolean ours = false;
         try {
-            ours = meets(pipe, relayed);
+            ours = negotiate(pipe, relayed);
         } catch (PeerException gone) {
-            if (reasons.size() < GREETED_MAX) {
-                reasons.add(pipe.way() + ": " + gone.getMessage());
+            if (reasons.size() < HANDSHAKES_MAX) {
+                reasons.add(pipe.path() + ": " + gone.getMessage());
             }
         }
         if (ours) {
-            pipe.patience(MessageQueue.FOREVER);
+            pipe.readTimeout(MessageQueue.FOREVER);
             hasFound = true;
             found.put(pipe);
         } else {
-            greeted.remove(pipe);
+            handshaking.remove(pipe);
             pipe.abort();
         }
     }
 
     /** Runs the transit handshake, and returns whether this connection was selected. */
-    private boolean meets(PlainPipe pipe, boolean relayed) {
-        TransitKeys with = keys.await(GREETING_WITHIN).orElse(null);
+    private boolean negotiate(LinkPipe pipe, boolean relayed) {
+        TransitKeys with = keys.await(HANDSHAKE_TIMEOUT).orElse(null);
         if (with == null) {
             return false;
         }
@@ -321,6 +321,6 @@ final class Transit implements AutoCloseable {
         keys.fail(new PeerException(PeerException.Code.CLOSED, "the transfer has ended"));
         dialings.forEach(Dialing::cancel);
         listenings.forEach(Listening::close);
-        greeted.forEach(PlainPipe::abort);
+        handshaking.forEach(LinkPipe::abort);
     }
 }

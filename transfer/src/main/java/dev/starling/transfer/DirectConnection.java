@@ -9,22 +9,22 @@ import java.util.Optional;
 /**
  * Waits for hole punching before a transfer starts, because a stream stays on the connection on which it was opened.
  */
-final class DirectWay {
+final class DirectConnection {
     /** The usual timeout, which suffices to find the port of a symmetric NAT. */
-    static final Duration WITHIN = Duration.ofSeconds(6);
+    static final Duration TIMEOUT = Duration.ofSeconds(6);
 
-    private static final Duration LOOK_EVERY = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    private DirectWay() {}
+    private DirectConnection() {}
 
     /**
      * Returns the connection if it is direct, and otherwise waits for a direct one. The result is empty after the
      * timeout.
      */
-    static Optional<Connection> after(Peer peer, Connection first, Duration within) {
+    static Optional<Connection> await(Peer peer, Connection first, Duration timeout) {
         Optional<Connection> direct = first.relayed() ? Optional.empty() : Optional.of(first);
-        for (long left = within.dividedBy(LOOK_EVERY); direct.isEmpty() && left > 0; left--) {
-            ProtocolHost.of(peer).pending().await(LOOK_EVERY);
+        for (long left = timeout.dividedBy(POLL_INTERVAL); direct.isEmpty() && left > 0; left--) {
+            ProtocolHost.of(peer).pending().await(POLL_INTERVAL);
             direct = peer.connections().stream()
                     .filter(other -> other.remote().equals(first.remote()) && !other.relayed() && other.isOpen())
                     .findFirst();

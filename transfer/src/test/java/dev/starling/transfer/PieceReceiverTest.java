@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A file of a mebibyte and ten bytes, in two pieces. */
-class TakingTest {
+class PieceReceiverTest {
     private final Listing listing = Listing.file("film", (1 << 20) + 10, 0, 0);
     private final List<String> asked = new ArrayList<>();
     private final Store store = (Store) Proxy.newProxyInstance(
@@ -29,19 +29,19 @@ class TakingTest {
     /** @param slices each as piece:bytes */
     private void take(String slices) {
         Echo pipe = new Echo(Integer.MAX_VALUE);
-        Wire sender = new Wire(pipe);
+        TransferFraming sender = new TransferFraming(pipe);
         sender.write(
-                Wire.LISTING,
-                Bytes.concat(Bytes.wrap(new byte[Taking.ID_BYTES]), Bytes.wrap(listing.encode()))
+                TransferFraming.LISTING,
+                Bytes.concat(Bytes.wrap(new byte[PieceReceiver.ID_BYTES]), Bytes.wrap(listing.encode()))
                         .shared());
-        sender.write(Wire.CONFIRMED, new byte[0]);
+        sender.write(TransferFraming.CONFIRMED, new byte[0]);
         for (String slice : slices.split(" ")) {
             String[] parts = slice.split(":");
-            sender.write(Wire.PIECE, Integer.parseInt(parts[0]), new byte[Integer.parseInt(parts[1])]);
+            sender.write(TransferFraming.PIECE, Integer.parseInt(parts[0]), new byte[Integer.parseInt(parts[1])]);
         }
-        sender.write(Wire.END, new byte[0]);
-        new Taking(null, new Fellows(null), store, new TransferOptions())
-                .from(pipe, new Offered.Files("film", false, listing.bytes(), 1, "", true));
+        sender.write(TransferFraming.END, new byte[0]);
+        new PieceReceiver(null, new PieceExchange(null), store, new TransferOptions())
+                .receive(pipe, new Offered.Files("film", false, listing.bytes(), 1, "", true));
     }
 
     @Test

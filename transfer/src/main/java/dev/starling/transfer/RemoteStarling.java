@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The peer id and addresses of the other side, if it is Starling.
  *
- * @param gives whether it is a sender; two receivers that wait for the same sender can meet each other
+ * @param isSender whether it is a sender; two receivers that wait for the same sender can meet each other
  */
-record Partner(PeerId peer, List<Multiaddr> addresses, boolean gives) {
+record RemoteStarling(PeerId peer, List<Multiaddr> addresses, boolean isSender) {
     /**
      * The key of the extension. An incompatible version uses another key, so that both sides fall back to
      * magic-wormhole's protocol.
@@ -28,15 +28,15 @@ record Partner(PeerId peer, List<Multiaddr> addresses, boolean gives) {
     private static final int RELAYS_MAX = 4;
 
     /** Returns this peer's description for the version message, which other programs ignore. */
-    static Map<String, @Nullable Object> own(ProtocolHost host, boolean gives) {
-        Map<String, @Nullable Object> told = new LinkedHashMap<>();
-        told.put("transfer", VERSION);
-        told.put("gives", gives);
-        told.put("peer", host.identity().peerId().toString());
-        told.put(
+    static Map<String, @Nullable Object> own(ProtocolHost host, boolean isSender) {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        fields.put("transfer", VERSION);
+        fields.put("gives", isSender);
+        fields.put("peer", host.identity().peerId().toString());
+        fields.put(
                 "addresses",
                 addresses(host).limit(ADDRESSES_MAX).map(Multiaddr::toString).toList());
-        return Map.of(NAME, told);
+        return Map.of(NAME, fields);
     }
 
     /**
@@ -52,32 +52,32 @@ record Partner(PeerId peer, List<Multiaddr> addresses, boolean gives) {
         return Stream.concat(relayed, own.stream()).distinct();
     }
 
-    static Optional<Partner> of(Map<?, ?> versions) {
-        if (!(versions.get(NAME) instanceof Map<?, ?> told)
-                || !(told.get("transfer") instanceof Long version)
+    static Optional<RemoteStarling> of(Map<?, ?> versions) {
+        if (!(versions.get(NAME) instanceof Map<?, ?> fields)
+                || !(fields.get("transfer") instanceof Long version)
                 || version < VERSION
-                || !(told.get("peer") instanceof String peer)
-                || !(told.get("addresses") instanceof List<?> addresses)) {
+                || !(fields.get("peer") instanceof String peer)
+                || !(fields.get("addresses") instanceof List<?> addresses)) {
             return Optional.empty();
         }
         try {
             PeerId id = PeerId.parse(peer);
             Multiaddr suffix = Multiaddr.parse("/p2p/" + id);
-            return Optional.of(new Partner(
+            return Optional.of(new RemoteStarling(
                     id,
                     addresses.stream()
                             .limit(ADDRESSES_MAX)
                             .map(address -> Multiaddr.parse(String.valueOf(address)))
                             .map(address -> address.peerId().isPresent() ? address : address.encapsulate(suffix))
                             .toList(),
-                    Boolean.TRUE.equals(told.get("gives"))));
-        } catch (IllegalArgumentException nonsense) {
+                    Boolean.TRUE.equals(fields.get("gives"))));
+        } catch (IllegalArgumentException malformed) {
             return Optional.empty();
         }
     }
 
     /** Returns a copy with only the addresses that may be dialed. */
-    Partner without(ThisMachine machine) {
-        return new Partner(peer, machine.allowed(addresses), gives);
+    RemoteStarling without(LoopbackPolicy machine) {
+        return new RemoteStarling(peer, machine.allowed(addresses), isSender);
     }
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** A pipe of encrypted records in the format of magic-wormhole's transit protocol. */
-final class RecordPipe implements Pipe {
+final class TransitRecordPipe implements Pipe {
     /** The record size that magic-wormhole's programs use. */
     private static final int RECORD_BYTES = 16 << 10;
 
@@ -21,7 +21,7 @@ final class RecordPipe implements Pipe {
     private byte[] left = new byte[0];
     private int leftFrom;
 
-    RecordPipe(Pipe link, TransitKeys keys, boolean sender) {
+    TransitRecordPipe(Pipe link, TransitKeys keys, boolean sender) {
         this.link = link;
         writing = keys.records(sender);
         reading = keys.records(!sender);
@@ -78,7 +78,7 @@ final class RecordPipe implements Pipe {
     }
 
     @Override
-    public String way() {
-        return link.way();
+    public String path() {
+        return link.path();
     }
 }

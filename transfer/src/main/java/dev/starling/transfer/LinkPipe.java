@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A blocking pipe over a link on an event loop. */
-final class PlainPipe implements Carrier, LinkHandler {
+final class LinkPipe implements SocketPipe, LinkHandler {
     /** The size of the reusable buffers. One holds the record of a slice. */
     private static final int BLOCK_BYTES = 257 << 10;
 
@@ -26,11 +26,11 @@ final class PlainPipe implements Carrier, LinkHandler {
      * A partial record does not wake the reader, so it checks this many times per timeout whether data is still
      * arriving.
      */
-    private static final int PATIENCE_STEPS = 6;
+    private static final int TIMEOUT_STEPS = 6;
 
     private final ProtocolHost host;
     private final Link link;
-    private final String way;
+    private final String path;
 
     /** Guards the following fields. */
     private final Object lock = new Object();
@@ -40,35 +40,35 @@ final class PlainPipe implements Carrier, LinkHandler {
 
     private final Deque<byte[]> spare = new ArrayDeque<>();
     private long unreadBytes;
-    private boolean held;
+    private boolean readingPaused;
     private long unsentBytes;
     private boolean ended;
     private boolean finished;
-    private String gone = "";
+    private String closeReason = "";
     private @Nullable Pending<Boolean> reader;
     /** The number of bytes that the reader waits for. */
     private int wantedBytes;
 
     private @Nullable Pending<Boolean> writer;
-    private Duration patience = MessageQueue.FOREVER;
+    private Duration timeout = MessageQueue.FOREVER;
 
     /** Creates the pipe, on the link's event loop. */
-    PlainPipe(ProtocolHost host, Link link, String way) {
+    LinkPipe(ProtocolHost host, Link link, String path) {
         this.host = host;
         this.link = link;
-        this.way = way;
+        this.path = path;
     }
 
     /**
      * Returns the pipe to use from now on: one that is detached from the event loop if the link supports that, and
      * otherwise this one.
      */
-    Carrier detached() {
+    SocketPipe detached() {
         Pending<Optional<DetachedLink>> done = host.pending();
         link.loop().execute(() -> link.detach(done::complete));
         return done.await(MessageQueue.FOREVER)
                 .orElseThrow()
-                .<Carrier>map(bytes -> new DetachedPipe(host, this, bytes))
+                .<SocketPipe>map(bytes -> new DetachedPipe(host, this, bytes))
                 .orElse(this);
     }
 
@@ -79,31 +79,31 @@ final class PlainPipe implements Carrier, LinkHandler {
     }
 
     @Override
-    public void patience(Duration each) {
+    public void readTimeout(Duration newTimeout) {
         synchronized (lock) {
-            patience = each;
+            timeout = newTimeout;
         }
     }
 
     @Override
-    public void signOfLife(byte[] sign, Duration every) {
+    public void keepAlive(byte[] message, Duration interval) {
         LinkLoop loop = link.loop();
         loop.execute(() -> loop.timer(() -> {
                     boolean idle;
                     synchronized (lock) {
-                        if (finished || !gone.isEmpty()) {
+                        if (finished || !closeReason.isEmpty()) {
                             return;
                         }
                         idle = unsentBytes == 0;
-                        unsentBytes += idle ? sign.length : 0;
+                        unsentBytes += idle ? message.length : 0;
                     }
                     if (idle) {
-                        link.write(ByteBuffer.wrap(sign));
+                        link.write(ByteBuffer.wrap(message));
                         link.flush();
                     }
-                    signOfLife(sign, every);
+                    keepAlive(message, interval);
                 })
-                .at(loop.nowNs() + every.toNanos()));
+                .at(loop.nowNs() + interval.toNanos()));
     }
 
     /** Wakes the reader and the writer if they can continue. */
@@ -111,11 +111,11 @@ final class PlainPipe implements Carrier, LinkHandler {
         Pending<Boolean> reading = null;
         Pending<Boolean> writing = null;
         synchronized (lock) {
-            if (unreadBytes >= wantedBytes || ended || !gone.isEmpty()) {
+            if (unreadBytes >= wantedBytes || ended || !closeReason.isEmpty()) {
                 reading = reader;
                 reader = null;
             }
-            if (unsentBytes < WAITING_BYTES_MAX / 2 || !gone.isEmpty()) {
+            if (unsentBytes < WAITING_BYTES_MAX / 2 || !closeReason.isEmpty()) {
                 writing = writer;
                 writer = null;
             }
@@ -154,19 +154,19 @@ final class PlainPipe implements Carrier, LinkHandler {
                 if (unreadBytes >= bytes || ended) {
                     return unreadBytes >= bytes;
                 }
-                if (!gone.isEmpty()) {
-                    throw new PeerException(PeerException.Code.RESET, gone);
+                if (!closeReason.isEmpty()) {
+                    throw new PeerException(PeerException.Code.RESET, closeReason);
                 }
                 silentSteps = unreadBytes == before ? silentSteps + 1 : 0;
-                if (silentSteps == PATIENCE_STEPS) {
+                if (silentSteps == TIMEOUT_STEPS) {
                     throw new PeerException(
-                            PeerException.Code.TIMEOUT, "no data has arrived for " + patience.toSeconds() + " s");
+                            PeerException.Code.TIMEOUT, "no data has arrived for " + timeout.toSeconds() + " s");
                 }
                 before = unreadBytes;
                 change = host.pending();
                 reader = change;
                 wantedBytes = bytes;
-                atMost = patience.dividedBy(PATIENCE_STEPS);
+                atMost = timeout.dividedBy(TIMEOUT_STEPS);
             }
             if (change.await(atMost).isPresent()) {
                 before = -1;
@@ -190,8 +190,8 @@ final class PlainPipe implements Carrier, LinkHandler {
                 spare.push(unread.remove().array());
             }
             unreadBytes -= count;
-            if (held && unreadBytes < WAITING_BYTES_MAX / 2) {
-                held = false;
+            if (readingPaused && unreadBytes < WAITING_BYTES_MAX / 2) {
+                readingPaused = false;
                 link.loop().execute(() -> link.reading(true));
             }
         }
@@ -224,8 +224,8 @@ final class PlainPipe implements Carrier, LinkHandler {
         while (true) {
             Pending<Boolean> change;
             synchronized (lock) {
-                if (!gone.isEmpty()) {
-                    throw new PeerException(PeerException.Code.RESET, gone);
+                if (!closeReason.isEmpty()) {
+                    throw new PeerException(PeerException.Code.RESET, closeReason);
                 }
                 if (unsentBytes < WAITING_BYTES_MAX) {
                     unsentBytes += bytes;
@@ -252,8 +252,8 @@ final class PlainPipe implements Carrier, LinkHandler {
     }
 
     @Override
-    public String way() {
-        return way;
+    public String path() {
+        return path;
     }
 
     // ---- on the link's event loop
@@ -272,8 +272,8 @@ final class PlainPipe implements Carrier, LinkHandler {
                 data.get(last.array(), last.limit(), count);
                 last.limit(last.limit() + count);
             }
-            if (!held && unreadBytes > WAITING_BYTES_MAX) {
-                held = true;
+            if (!readingPaused && unreadBytes > WAITING_BYTES_MAX) {
+                readingPaused = true;
                 link.reading(false);
             }
         }
@@ -302,7 +302,7 @@ final class PlainPipe implements Carrier, LinkHandler {
     @Override
     public void closed(String code, String reason) {
         synchronized (lock) {
-            gone = reason.isEmpty() ? code : reason;
+            closeReason = reason.isEmpty() ? code : reason;
         }
         changed();
     }

@@ -11,36 +11,36 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class WireTest {
+class TransferFramingTest {
     @ParameterizedTest
-    @ValueSource(ints = {3, 16_384, Wire.SLICE_BYTES, Integer.MAX_VALUE})
+    @ValueSource(ints = {3, 16_384, TransferFraming.SLICE_BYTES, Integer.MAX_VALUE})
     void messagesOfAnyLengthComeWholeHoweverTheStreamCutsThem(int atOnce) {
         SplittableRandom random = new SplittableRandom(atOnce);
-        Wire wire = new Wire(new Echo(atOnce));
+        TransferFraming wire = new TransferFraming(new Echo(atOnce));
         List<byte[]> bodies = new ArrayList<>();
         for (int i = 0; i < 60; i++) {
-            byte[] body = new byte[random.nextInt(3) * Wire.SLICE_BYTES + random.nextInt(12)];
+            byte[] body = new byte[random.nextInt(3) * TransferFraming.SLICE_BYTES + random.nextInt(12)];
             random.nextBytes(body);
             bodies.add(body);
-            wire.write(Wire.LISTING, body);
+            wire.write(TransferFraming.LISTING, body);
         }
 
         for (byte[] body : bodies) {
-            assertThat(Arrays.mismatch(wire.read(Wire.LISTING).rest(), body)).isEqualTo(-1);
+            assertThat(Arrays.mismatch(wire.read(TransferFraming.LISTING).rest(), body)).isEqualTo(-1);
         }
     }
 
     @Test
     void aSliceHasTheNumberOfItsPieceAndOneThatIsCutShortIsNotRead() {
         Echo pipe = new Echo(Integer.MAX_VALUE);
-        Wire wire = new Wire(pipe);
-        byte[] message = new byte[Wire.SLICE_AT + 3];
+        TransferFraming wire = new TransferFraming(pipe);
+        byte[] message = new byte[TransferFraming.SLICE_AT + 3];
         Arrays.fill(message, (byte) 7);
         wire.writeSlice(258, message, 2);
         wire.writeSlice(258, message, 3);
         pipe.abort();
 
-        assertThat(wire.read(Wire.PIECE).rest()).containsExactly(0, 0, 1, 2, 7, 7);
+        assertThat(wire.read(TransferFraming.PIECE).rest()).containsExactly(0, 0, 1, 2, 7, 7);
         assertThatThrownBy(wire::read).hasMessageContaining("in the middle of a message");
     }
 }

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * One session with a mailbox server. It runs a {@link WormholeMachine} on the host's event loop, and queues its events
  * for a blocking thread.
  */
-final class Meeting implements AutoCloseable {
-    private static final Duration GOOD_BYE = Duration.ofSeconds(5);
+final class MailboxSession implements AutoCloseable {
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final ProtocolHost host;
     private final List<URI> addresses;
@@ -35,18 +35,18 @@ final class Meeting implements AutoCloseable {
     private final WormholeMachine machine;
     private final LinkLoop.Timer timer;
     private final LoopEnv<WormholeOutput> env;
-    private final MessageQueue<WormholeOutput> told;
+    private final MessageQueue<WormholeOutput> events;
     /** The current connection. Events of earlier connections are ignored. */
-    private @Nullable Talk talk;
+    private @Nullable ServerConnection connection;
 
-    private final Pending<Boolean> over;
+    private final Pending<Boolean> ended;
 
-    Meeting(ProtocolHost host, List<URI> addresses, WormholePlan plan) {
+    MailboxSession(ProtocolHost host, List<URI> addresses, WormholePlan plan) {
         this.host = host;
         this.addresses = addresses;
         machine = new WormholeMachine(plan);
-        told = new MessageQueue<>(host);
-        over = host.pending();
+        events = new MessageQueue<>(host);
+        ended = host.pending();
         env = new LoopEnv<>(host.home(), this::perform);
         timer = host.home().timer(() -> handle(new WormholeInput.Tick()));
         host.home().execute(this::connect);
@@ -63,29 +63,29 @@ final class Meeting implements AutoCloseable {
         switch (output) {
             case WormholeOutput.Connect connect -> connect();
             case WormholeOutput.Send(String text) -> {
-                if (talk != null) {
-                    talk.send(text);
+                if (connection != null) {
+                    connection.send(text);
                 }
             }
             case WormholeOutput.Disconnect disconnect -> {
-                if (talk != null) {
-                    talk.end();
+                if (connection != null) {
+                    connection.end();
                 }
-                talk = null;
+                connection = null;
             }
-            case WormholeOutput.Notice o -> told.put(o);
-            case WormholeOutput.Named o -> told.put(o);
-            case WormholeOutput.NobodyYet o -> told.put(o);
-            case WormholeOutput.Agreed o -> told.put(o);
-            case WormholeOutput.Heard o -> told.put(o);
+            case WormholeOutput.Notice o -> events.put(o);
+            case WormholeOutput.Named o -> events.put(o);
+            case WormholeOutput.NobodyYet o -> events.put(o);
+            case WormholeOutput.Agreed o -> events.put(o);
+            case WormholeOutput.Heard o -> events.put(o);
             case WormholeOutput.Closed o -> end(o);
             case WormholeOutput.Failed o -> end(o);
         }
     }
 
     private void end(WormholeOutput last) {
-        over.complete(true);
-        told.put(last);
+        ended.complete(true);
+        events.put(last);
     }
 
     private void connect() {
@@ -94,17 +94,17 @@ final class Meeting implements AutoCloseable {
     }
 
     private void dial() {
-        Talk made = new Talk();
-        talk = made;
+        ServerConnection made = new ServerConnection();
+        connection = made;
         try {
             made.begin(host.converse(addresses.get(current), made));
         } catch (PeerException refused) {
-            host.home().execute(() -> made.over(String.valueOf(refused.getMessage())));
+            host.home().execute(() -> made.onClosed(String.valueOf(refused.getMessage())));
         }
     }
 
     /** One connection to the server. */
-    private final class Talk implements TextLink.Handler {
+    private final class ServerConnection implements TextLink.Handler {
         private @Nullable TextLink link;
         private volatile boolean opened;
 
@@ -124,9 +124,9 @@ final class Meeting implements AutoCloseable {
             }
         }
 
-        private void now(WormholeInput input) {
+        private void deliver(WormholeInput input) {
             host.home().execute(() -> {
-                if (talk == this) {
+                if (connection == this) {
                     handle(input);
                 }
             });
@@ -135,24 +135,24 @@ final class Meeting implements AutoCloseable {
         @Override
         public void opened() {
             opened = true;
-            now(new WormholeInput.Connected());
+            deliver(new WormholeInput.Connected());
         }
 
         @Override
         public void received(String text) {
-            now(new WormholeInput.Received(text));
+            deliver(new WormholeInput.Received(text));
         }
 
         @Override
         public void closed(String reason) {
-            host.home().execute(() -> over(reason));
+            host.home().execute(() -> onClosed(reason));
         }
 
-        private void over(String reason) {
-            if (talk != this) {
+        private void onClosed(String reason) {
+            if (connection != this) {
                 return;
             }
-            talk = null;
+            connection = null;
             if (opened) {
                 handle(new WormholeInput.Disconnected(reason));
                 return;
@@ -169,11 +169,11 @@ final class Meeting implements AutoCloseable {
 
     // ---- for the blocking thread
 
-    MessageQueue<WormholeOutput> told() {
-        return told;
+    MessageQueue<WormholeOutput> events() {
+        return events;
     }
 
-    void say(Map<String, @Nullable Object> message) {
+    void send(Map<String, @Nullable Object> message) {
         host.home().execute(() -> handle(new WormholeInput.Say(message)));
     }
 
@@ -181,9 +181,9 @@ final class Meeting implements AutoCloseable {
     @Override
     public void close() {
         host.home().execute(() -> handle(new WormholeInput.Close()));
-        if (over.await(GOOD_BYE).isEmpty()) {
+        if (ended.await(CLOSE_TIMEOUT).isEmpty()) {
             // Otherwise the reading thread would wait until the server is back.
-            told.put(new WormholeOutput.Closed());
+            events.put(new WormholeOutput.Closed());
         }
     }
 }

@@ -15,12 +15,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The records between two Starlings. */
-class SealedPipeTest {
+class AesGcmPipeTest {
     private static final WormholeKeys KEYS = new WormholeKeys(new byte[32]);
     private static final int ONE_BYTE_SEALED = 4 + 1 + 16;
 
     /** Gives these bytes, and keeps what is written. */
-    private static final class Tape implements Carrier {
+    private static final class Tape implements SocketPipe {
         private final ByteArrayInputStream in;
         private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
@@ -39,10 +39,10 @@ class SealedPipeTest {
         }
 
         @Override
-        public void patience(Duration each) {}
+        public void readTimeout(Duration each) {}
 
         @Override
-        public void signOfLife(byte[] sign, Duration every) {
+        public void keepAlive(byte[] sign, Duration every) {
             out.writeBytes(sign);
         }
 
@@ -53,7 +53,7 @@ class SealedPipeTest {
         public void abort() {}
 
         @Override
-        public String way() {
+        public String path() {
             return "on tape";
         }
     }
@@ -61,7 +61,7 @@ class SealedPipeTest {
     /** What a sender writes: a sign of life, then each of these. */
     private static byte[] sent(byte[]... writes) {
         Tape tape = new Tape();
-        Pipe pipe = new SealedPipe(tape, KEYS, true);
+        Pipe pipe = new AesGcmPipe(tape, KEYS, true);
         for (byte[] one : writes) {
             pipe.write(one, 0, one.length);
         }
@@ -69,11 +69,11 @@ class SealedPipeTest {
     }
 
     private static Pipe receiver(byte[] wire) {
-        return new SealedPipe(new Tape(wire), KEYS, false);
+        return new AesGcmPipe(new Tape(wire), KEYS, false);
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {2, SealedPipe.RECORD_BYTES_MAX, SealedPipe.RECORD_BYTES_MAX + 1, 1 << 20})
+    @ValueSource(ints = {2, AesGcmPipe.RECORD_BYTES_MAX, AesGcmPipe.RECORD_BYTES_MAX + 1, 1 << 20})
     void what_is_written_is_read_however_it_is_asked_for(int length) {
         byte[] content = new byte[length];
         new SplittableRandom(length).nextBytes(content);
@@ -97,13 +97,13 @@ class SealedPipeTest {
         byte[] wire = sent(new byte[] {1}, new byte[] {2});
         byte[] second = Arrays.copyOfRange(wire, 4 + ONE_BYTE_SEALED, wire.length);
         assertThatThrownBy(() -> receiver(second).readExactly(1)).hasMessageContaining("out of order");
-        assertThatThrownBy(() -> new SealedPipe(new Tape(wire), KEYS, true).readExactly(1))
+        assertThatThrownBy(() -> new AesGcmPipe(new Tape(wire), KEYS, true).readExactly(1))
                 .hasMessageContaining("altered");
     }
 
     @Test
     void both_sides_go_on_to_a_new_key_which_seals_otherwise() {
-        byte[][] zeros = new byte[SealedPipe.RECORDS_PER_KEY + 1][1];
+        byte[][] zeros = new byte[AesGcmPipe.RECORDS_PER_KEY + 1][1];
         byte[] wire = sent(zeros);
         assertThat(Arrays.copyOfRange(wire, wire.length - ONE_BYTE_SEALED, wire.length))
                 .isNotEqualTo(Arrays.copyOfRange(wire, 4, 4 + ONE_BYTE_SEALED));

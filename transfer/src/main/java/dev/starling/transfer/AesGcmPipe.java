@@ -14,19 +14,19 @@ import java.util.concurrent.locks.ReentrantLock;
  * A pipe of large AES-GCM records between two Starlings. In a newly started process it is twice as fast as a libp2p
  * stream, because there is less code to compile.
  */
-final class SealedPipe implements Pipe {
+final class AesGcmPipe implements Pipe {
     /** The size of the message that carries one slice. */
-    static final int RECORD_BYTES_MAX = Wire.SLICE_AT + Wire.SLICE_BYTES;
+    static final int RECORD_BYTES_MAX = TransferFraming.SLICE_AT + TransferFraming.SLICE_BYTES;
     /** This limits a key to 16 GiB, far below the limit for AES-GCM (RFC 8446 §5.5). */
     static final int RECORDS_PER_KEY = 1 << 16;
 
-    private static final Duration SIGN_EVERY = Duration.ofSeconds(5);
-    static final Duration SILENT_FOR = Duration.ofSeconds(30);
+    private static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(5);
+    static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
     /** Not a monitor, because a write may block, which would pin a virtual thread on JDK 21. */
     private final Lock writeLock = new ReentrantLock();
 
-    private final Carrier link;
+    private final SocketPipe link;
     private final Direction writing;
     private final Direction reading;
     private final byte[] head = new byte[Integer.BYTES];
@@ -36,12 +36,12 @@ final class SealedPipe implements Pipe {
     private ByteBuffer left = ByteBuffer.allocate(0);
 
     /** Creates the pipe. Each side may create only one per key exchange, because another would reuse the keys. */
-    SealedPipe(Carrier link, WormholeKeys keys, boolean sender) {
+    AesGcmPipe(SocketPipe link, WormholeKeys keys, boolean sender) {
         this.link = link;
         writing = new Direction(keys, sender);
         reading = new Direction(keys, !sender);
-        link.patience(SILENT_FOR);
-        link.signOfLife(new byte[Integer.BYTES], SIGN_EVERY);
+        link.readTimeout(IDLE_TIMEOUT);
+        link.keepAlive(new byte[Integer.BYTES], KEEP_ALIVE_INTERVAL);
     }
 
     /** The keys of one direction. */
@@ -149,7 +149,7 @@ final class SealedPipe implements Pipe {
     }
 
     @Override
-    public String way() {
-        return link.way();
+    public String path() {
+        return link.path();
     }
 }

@@ -21,36 +21,36 @@ import java.util.concurrent.ConcurrentHashMap;
  * Serves the files to Starling receivers. For each piece, it sends either the data or the address of another receiver
  * that has it.
  */
-final class Giving {
+final class PieceSender {
     private static final int NUMBERED = Integer.BYTES;
 
     private final ProtocolHost host;
     private final Contents contents;
     private final Listing listing;
     private final Bytes id;
-    private final Flock flock;
+    private final PieceScheduler scheduler;
     /** The hashes of the pieces that receivers fetch from each other. Each is computed once for all receivers. */
-    private final Map<Integer, byte[]> passedOn = new ConcurrentHashMap<>();
+    private final Map<Integer, byte[]> pieceHashCache = new ConcurrentHashMap<>();
 
     /**
      * Creates the sender.
      *
      * @param id the random id by which the receivers of this transfer recognize each other
      */
-    Giving(ProtocolHost host, Contents contents, Bytes id, int receivers) {
+    PieceSender(ProtocolHost host, Contents contents, Bytes id, int receivers) {
         this.host = host;
         this.contents = contents;
         this.id = id;
         listing = contents.listing();
-        flock = new Flock(host, listing.pieces(), receivers);
+        scheduler = new PieceScheduler(host, listing.pieces(), receivers);
     }
 
-    Flock flock() {
-        return flock;
+    PieceScheduler scheduler() {
+        return scheduler;
     }
 
     /** A callback for the number of pieces that a receiver has. */
-    interface Watch {
+    interface ProgressListener {
         void has(int pieces, int kept);
     }
 
@@ -60,26 +60,26 @@ final class Giving {
      * @param peer the receiver's id, if other receivers can reach it
      * @throws PeerException if the transfer fails
      */
-    void to(Pipe pipe, Optional<PeerId> peer, List<Multiaddr> addresses, Watch watch) {
-        Wire wire = new Wire(pipe);
+    void serve(Pipe pipe, Optional<PeerId> peer, List<Multiaddr> addresses, ProgressListener watch) {
+        TransferFraming wire = new TransferFraming(pipe);
         wire.write(
-                Wire.LISTING,
+                TransferFraming.LISTING,
                 Bytes.concat(id, Bytes.wrap(listing.encode(contents.folderMode())))
                         .shared());
         BitSet kept = confirmed(wire);
-        wire.write(Wire.CONFIRMED, kept.toByteArray());
-        Flock.Member member = flock.join(peer, addresses, kept);
+        wire.write(TransferFraming.CONFIRMED, kept.toByteArray());
+        PieceScheduler.Receiver receiver = scheduler.join(peer, addresses, kept);
         watch.has(kept.cardinality(), kept.cardinality());
         MessageQueue<Optional<PeerException>> end = new MessageQueue<>(host);
         host.apart(
                 "receiver messages",
-                () -> end.put(listen(wire, member, () -> watch.has(flock.has(member), kept.cardinality()))));
+                () -> end.put(listen(wire, receiver, () -> watch.has(scheduler.has(receiver), kept.cardinality()))));
         try {
             String wrong = "";
             try {
-                if (give(wire, member)) {
+                if (sendPieces(wire, receiver)) {
                     wrong = contents.changed().orElse("");
-                    wire.write(Wire.END, wrong.getBytes(StandardCharsets.UTF_8));
+                    wire.write(TransferFraming.END, wrong.getBytes(StandardCharsets.UTF_8));
                 }
             } catch (PeerException unreadable) {
                 if (unreadable.code() != PeerException.Code.STORAGE) {
@@ -87,7 +87,7 @@ final class Giving {
                 }
                 // The receiver is notified too, so that it does not retry.
                 wrong = contents.changed().orElse("it cannot be read any more");
-                wire.write(Wire.END, wrong.getBytes(StandardCharsets.UTF_8));
+                wire.write(TransferFraming.END, wrong.getBytes(StandardCharsets.UTF_8));
             }
             Optional<PeerException> failed = end.next();
             if (!wrong.isEmpty()) {
@@ -97,7 +97,7 @@ final class Giving {
                 throw why;
             });
         } finally {
-            flock.leave(member);
+            scheduler.leave(receiver);
         }
     }
 
@@ -106,15 +106,15 @@ final class Giving {
         return new PeerException(PeerException.Code.STORAGE, "it changed while it was being sent: " + what);
     }
 
-    private BitSet confirmed(Wire wire) {
+    private BitSet confirmed(TransferFraming wire) {
         BitSet right = new BitSet();
         PieceHashes hashes = new PieceHashes(listing, contents::read);
-        Wire.Message message = wire.read();
-        for (int told = 0; message.kind() == Wire.HAVE_SOME && told < listing.pieces(); told++) {
+        TransferFraming.Message message = wire.read();
+        for (int count = 0; message.kind() == TransferFraming.HAVE_SOME && count < listing.pieces(); count++) {
             confirm(message.body(), hashes, right);
             message = wire.read();
         }
-        if (message.kind() != Wire.HAVE) {
+        if (message.kind() != TransferFraming.HAVE) {
             throw new PeerException(PeerException.Code.PROTOCOL, "the receiver did not send its list of pieces");
         }
         confirm(message.body(), hashes, right);
@@ -122,8 +122,8 @@ final class Giving {
     }
 
     private void confirm(ByteBuffer all, PieceHashes hashes, BitSet right) {
-        byte[] hash = new byte[Wire.HASH_BYTES];
-        while (all.remaining() >= NUMBERED + Wire.HASH_BYTES) {
+        byte[] hash = new byte[TransferFraming.HASH_BYTES];
+        while (all.remaining() >= NUMBERED + TransferFraming.HASH_BYTES) {
             int piece = all.getInt();
             all.get(hash);
             if (piece >= 0 && piece < listing.pieces() && Arrays.equals(hash, hashes.of(piece))) {
@@ -137,31 +137,31 @@ final class Giving {
     }
 
     /** Runs the scheduler's steps. Returns true when the receiver has everything, and false if it has left. */
-    private boolean give(Wire wire, Flock.Member member) {
-        byte[] message = new byte[Wire.SLICE_AT + Wire.SLICE_BYTES];
+    private boolean sendPieces(TransferFraming wire, PieceScheduler.Receiver receiver) {
+        byte[] message = new byte[TransferFraming.SLICE_AT + TransferFraming.SLICE_BYTES];
         while (true) {
-            switch (flock.next(member)) {
-                case Flock.Step.Give(int piece) -> {
+            switch (scheduler.next(receiver)) {
+                case PieceScheduler.Step.Upload(int piece) -> {
                     int length = listing.bytesOf(piece);
                     long begin = (long) piece * listing.pieceBytes();
-                    for (int at = 0; at < length; at += Wire.SLICE_BYTES) {
-                        int count = Math.min(Wire.SLICE_BYTES, length - at);
-                        contents.read(begin + at, message, Wire.SLICE_AT, count);
+                    for (int at = 0; at < length; at += TransferFraming.SLICE_BYTES) {
+                        int count = Math.min(TransferFraming.SLICE_BYTES, length - at);
+                        contents.read(begin + at, message, TransferFraming.SLICE_AT, count);
                         wire.writeSlice(piece, message, count);
                     }
                 }
-                case Flock.Step.Fetch(int piece, Flock.Member from) -> {
-                    ProtoWriter told = new ProtoWriter()
+                case PieceScheduler.Step.Fetch(int piece, PieceScheduler.Receiver from) -> {
+                    ProtoWriter referral = new ProtoWriter()
                             .number(1, piece)
-                            .bytes(2, passedOn.computeIfAbsent(piece, this::hash))
+                            .bytes(2, pieceHashCache.computeIfAbsent(piece, this::hash))
                             .bytes(3, from.peer.orElseThrow().bytes());
-                    from.addresses.forEach(address -> told.bytes(4, address.bytes()));
-                    wire.write(Wire.ELSEWHERE, told.toArray());
+                    from.addresses.forEach(address -> referral.bytes(4, address.bytes()));
+                    wire.write(TransferFraming.REFERRAL, referral.toArray());
                 }
-                case Flock.Step.Complete complete -> {
+                case PieceScheduler.Step.Complete complete -> {
                     return true;
                 }
-                case Flock.Step.Gone gone -> {
+                case PieceScheduler.Step.Gone gone -> {
                     return false;
                 }
             }
@@ -169,17 +169,17 @@ final class Giving {
     }
 
     /** Reads the receiver's messages until it has saved everything. Returns the failure, if any. */
-    private Optional<PeerException> listen(Wire wire, Flock.Member member, Runnable changed) {
+    private Optional<PeerException> listen(TransferFraming wire, PieceScheduler.Receiver receiver, Runnable changed) {
         try {
             while (true) {
-                Wire.Message message = wire.read();
+                TransferFraming.Message message = wire.read();
                 switch (message.kind()) {
-                    case Wire.GOT -> flock.got(member, message.body().getInt());
-                    case Wire.MISSED -> {
+                    case TransferFraming.GOT -> scheduler.onPiece(receiver, message.body().getInt());
+                    case TransferFraming.MISSED -> {
                         int piece = message.body().getInt();
-                        flock.missed(member, piece, PeerId.of(Bytes.wrap(message.rest())));
+                        scheduler.onFetchFailed(receiver, piece, PeerId.of(Bytes.wrap(message.rest())));
                     }
-                    case Wire.DONE -> {
+                    case TransferFraming.DONE -> {
                         return Optional.empty();
                     }
                     default ->
@@ -188,14 +188,14 @@ final class Giving {
                 changed.run();
             }
         } catch (PeerException gone) {
-            flock.leave(member);
+            scheduler.leave(receiver);
             wire.pipe().abort();
             return Optional.of(gone);
-        } catch (BufferUnderflowException | IllegalArgumentException nonsense) {
-            flock.leave(member);
+        } catch (BufferUnderflowException | IllegalArgumentException malformed) {
+            scheduler.leave(receiver);
             wire.pipe().abort();
             return Optional.of(
-                    new PeerException(PeerException.Code.PROTOCOL, "the receiver sent a malformed message", nonsense));
+                    new PeerException(PeerException.Code.PROTOCOL, "the receiver sent a malformed message", malformed));
         }
     }
 }

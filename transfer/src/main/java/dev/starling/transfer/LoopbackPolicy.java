@@ -18,25 +18,25 @@ import java.util.Objects;
  * Keeps the other side from directing this peer to loopback services. Addresses in the local network are allowed,
  * because two peers behind one NAT connect by them.
  *
- * @param open whether loopback is allowed because the user named a mailbox server on this machine
+ * @param loopbackAllowed whether loopback is allowed because the user named a mailbox server on this machine
  */
-record ThisMachine(boolean open) {
+record LoopbackPolicy(boolean loopbackAllowed) {
     /** The other side's own address is unknown, so its addresses are checked as if a peer at one of these had supplied them. */
     private static final IpAddress LOCAL_NETWORK = IpAddress.parse("192.168.0.1");
 
     private static final IpAddress LOOPBACK = IpAddress.parse("127.0.0.1");
 
-    static ThisMachine meetingAt(URI server) {
-        return new ThisMachine(isIt(Objects.requireNonNullElse(server.getHost(), "")));
+    static LoopbackPolicy forServer(URI server) {
+        return new LoopbackPolicy(isLoopback(Objects.requireNonNullElse(server.getHost(), "")));
     }
 
     /** Returns whether a host that the other side names must not be dialed. */
     boolean refuses(String host) {
-        return !open && isIt(host);
+        return !loopbackAllowed && isLoopback(host);
     }
 
     boolean refuses(Multiaddr address) {
-        return !open && address.endpoint().map(at -> isIt(at.ip())).orElse(false);
+        return !loopbackAllowed && address.endpoint().map(at -> isLoopback(at.ip())).orElse(false);
     }
 
     List<Multiaddr> allowed(List<Multiaddr> addresses) {
@@ -46,7 +46,7 @@ record ThisMachine(boolean open) {
     /** Connects to a peer at addresses that the other side has supplied. The host checks them after it has resolved DNS names. */
     Connection connect(ProtocolHost host, PeerId peer, List<Multiaddr> addresses, Duration timeout) {
         Pending<Connection> result = host.pending();
-        host.connectUntrusted(peer, addresses, open ? LOOPBACK : LOCAL_NETWORK, timeout, new ProtocolHost.Answer() {
+        host.connectUntrusted(peer, addresses, loopbackAllowed ? LOOPBACK : LOCAL_NETWORK, timeout, new ProtocolHost.Answer() {
             @Override
             public void connected(HostConnection connection) {
                 result.complete(connection);
@@ -62,15 +62,15 @@ record ThisMachine(boolean open) {
                 .orElseThrow(() -> new PeerException(PeerException.Code.TIMEOUT, "no connection with " + peer));
     }
 
-    private static boolean isIt(String host) {
+    private static boolean isLoopback(String host) {
         try {
-            return isIt(IpAddress.parse(host.replace("[", "").replace("]", "")));
+            return isLoopback(IpAddress.parse(host.replace("[", "").replace("]", "")));
         } catch (IllegalArgumentException name) {
             return host.toLowerCase(Locale.ROOT).matches("(.*\\.)?localhost\\.?");
         }
     }
 
-    private static boolean isIt(IpAddress ip) {
+    private static boolean isLoopback(IpAddress ip) {
         return ip.leadsTo().isLoopback() || ip.leadsTo().isAny();
     }
 }

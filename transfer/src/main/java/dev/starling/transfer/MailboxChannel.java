@@ -14,49 +14,49 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The blocking view of the encrypted messages that the two sides exchange through the mailbox server. */
-final class Talk {
+final class MailboxChannel {
     /** A field beside an error, which means that the receiver intends to return. */
     static final String LATER = "later";
     /** A field that confirms the transfer, in case the receiver's last message on the data connection was lost. */
     static final String DONE = "done";
 
     /** The result of a successful key exchange. */
-    record Agreed(WormholeKeys keys, Optional<Partner> partner) {}
+    record Agreed(WormholeKeys keys, Optional<RemoteStarling> partner) {}
 
-    private final Meeting meeting;
+    private final MailboxSession mailbox;
     private final TransferOptions options;
     private final Consumer<Code> named;
-    private Hints theirs = new Hints(List.of(), List.of());
+    private Hints remoteHints = new Hints(List.of(), List.of());
 
-    private boolean givenUp;
-    private boolean waitingTold;
+    private boolean cancelled;
+    private boolean waitingReported;
 
     /**
      * Creates the channel.
      *
      * @param named called with a newly allocated code
      */
-    Talk(Meeting meeting, TransferOptions options, Consumer<Code> named) {
-        this.meeting = meeting;
+    MailboxChannel(MailboxSession mailbox, TransferOptions options, Consumer<Code> named) {
+        this.mailbox = mailbox;
         this.options = options;
         this.named = named;
     }
 
     /** Returns a channel for the next session, which does not repeat notices that the user has seen. */
-    Talk at(Meeting next) {
-        Talk talk = new Talk(next, options, named);
-        talk.waitingTold = waitingTold;
+    MailboxChannel withSession(MailboxSession next) {
+        MailboxChannel talk = new MailboxChannel(next, options, named);
+        talk.waitingReported = waitingReported;
         return talk;
     }
 
-    /** Returns whether {@link #hear(Duration)} has seen that the other side cancelled. */
-    boolean hasGivenUp() {
-        return givenUp;
+    /** Returns whether {@link #receive(Duration)} has seen that the other side cancelled. */
+    boolean isCancelled() {
+        return cancelled;
     }
 
     /** Returns the transit hints that the other side has sent so far. */
-    Hints theirs() {
-        return theirs;
+    Hints remoteHints() {
+        return remoteHints;
     }
 
     /**
@@ -70,15 +70,15 @@ final class Talk {
                 case WormholeOutput.Named(Code code) -> named.accept(code);
                 case WormholeOutput.Notice(String text) -> options.notes().accept(text);
                 case WormholeOutput.NobodyYet nobody -> {
-                    if (!waitingTold) {
+                    if (!waitingReported) {
                         options.notes()
                                 .accept(
                                         "waiting for the sender; it has not started, has already stopped, or the code's number is mistyped");
                     }
-                    waitingTold = true;
+                    waitingReported = true;
                 }
                 case WormholeOutput.Agreed(WormholeKeys keys, Map<?, ?> versions) -> {
-                    return new Agreed(keys, Partner.of(versions));
+                    return new Agreed(keys, RemoteStarling.of(versions));
                 }
                 case WormholeOutput.Heard early -> unexpected(early);
                 case WormholeOutput.Closed over -> unexpected(over);
@@ -112,7 +112,7 @@ final class Talk {
      *
      * @throws PeerException with {@code RESET} if the other side cancels, or {@code BUSY} if it may return
      */
-    Map<?, ?> hear() {
+    Map<?, ?> receive() {
         while (true) {
             if (next() instanceof WormholeOutput.Heard(Map<?, ?> message)) {
                 if (message.get("error") instanceof String error) {
@@ -126,7 +126,7 @@ final class Talk {
                 if (hints.isEmpty()) {
                     return message;
                 }
-                theirs = hints.get();
+                remoteHints = hints.get();
             }
         }
     }
@@ -136,12 +136,12 @@ final class Talk {
      *
      * @throws PeerException with {@code CLOSED} if the other side cancels
      */
-    Map<?, ?> hear(Duration within) {
-        if (!(meeting.told().next(within).orElse(null) instanceof WormholeOutput.Heard(Map<?, ?> message))) {
+    Map<?, ?> receive(Duration within) {
+        if (!(mailbox.events().next(within).orElse(null) instanceof WormholeOutput.Heard(Map<?, ?> message))) {
             return Map.of();
         }
         if (message.get("error") instanceof String error) {
-            givenUp = true;
+            cancelled = true;
             throw new PeerException(PeerException.Code.CLOSED, error);
         }
         return message;
@@ -153,13 +153,13 @@ final class Talk {
      * @throws PeerException with {@code CLOSED} if the other side has cancelled
      */
     void check() {
-        for (Map<?, ?> message = hear(Duration.ZERO); !message.isEmpty(); message = hear(Duration.ZERO)) {
-            theirs = Hints.of(message).orElse(theirs);
+        for (Map<?, ?> message = receive(Duration.ZERO); !message.isEmpty(); message = receive(Duration.ZERO)) {
+            remoteHints = Hints.of(message).orElse(remoteHints);
         }
     }
 
     private WormholeOutput next() {
-        return switch (meeting.told().next()) {
+        return switch (mailbox.events().next()) {
             case WormholeOutput.Failed(WormholeFailure why, String reason) ->
                 throw new PeerException(
                         switch (why) {
@@ -171,7 +171,7 @@ final class Talk {
                         reason);
             case WormholeOutput.Closed closed ->
                 throw new PeerException(PeerException.Code.CLOSED, "the transfer was cancelled");
-            case WormholeOutput told -> told;
+            case WormholeOutput output -> output;
         };
     }
 }

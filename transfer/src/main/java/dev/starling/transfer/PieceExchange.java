@@ -19,16 +19,16 @@ import java.util.concurrent.ConcurrentHashMap;
  * Exchanges pieces between the receivers of one transfer. Any peer that knows the transfer's id, which the sender
  * chooses at random, may request pieces.
  */
-final class Fellows {
+final class PieceExchange {
     static final String PROTOCOL = "/starling/transfer/piece/1.0.0";
-    private static final Duration CONNECTED_WITHIN = Duration.ofSeconds(5);
-    private static final Duration ANSWERED_WITHIN = Duration.ofSeconds(20);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
 
     private final Peer peer;
-    private final Map<Bytes, Held> held = new ConcurrentHashMap<>();
+    private final Map<Bytes, LocalPieces> held = new ConcurrentHashMap<>();
 
     /** The pieces of one transfer that this peer has. */
-    record Held(Bytes id, Listing listing, Store.Part part, BitSet pieces) {
+    record LocalPieces(Bytes id, Listing listing, Store.Part part, BitSet pieces) {
         boolean add(int piece) {
             synchronized (pieces) {
                 boolean fresh = !pieces.get(piece);
@@ -44,12 +44,12 @@ final class Fellows {
         }
     }
 
-    Fellows(Peer peer) {
+    PieceExchange(Peer peer) {
         this.peer = peer;
     }
 
-    Held hold(Bytes id, Listing listing, Store.Part part, BitSet pieces) {
-        Held made = new Held(id, listing, part, pieces);
+    LocalPieces hold(Bytes id, Listing listing, Store.Part part, BitSet pieces) {
+        LocalPieces made = new LocalPieces(id, listing, part, pieces);
         held.put(id, made);
         return made;
     }
@@ -65,13 +65,13 @@ final class Fellows {
             if (stream.read(first, 0, 1) < 0) {
                 return;
             }
-            byte[] rest = stream.readExactly(Taking.ID_BYTES + Integer.BYTES - 1);
+            byte[] rest = stream.readExactly(PieceReceiver.ID_BYTES + Integer.BYTES - 1);
             ByteBuffer wanted =
                     ByteBuffer.allocate(1 + rest.length).put(first).put(rest).flip();
-            byte[] id = new byte[Taking.ID_BYTES];
+            byte[] id = new byte[PieceReceiver.ID_BYTES];
             wanted.get(id);
             int piece = wanted.getInt();
-            Held of = held.get(Bytes.wrap(id));
+            LocalPieces of = held.get(Bytes.wrap(id));
             if (of == null || !of.has(piece)) {
                 stream.reset();
                 return;
@@ -83,7 +83,7 @@ final class Fellows {
     }
 
     /** Downloads a piece from another receiver. The caller verifies it. */
-    byte[] fetch(ThisMachine machine, PeerId from, List<Multiaddr> addresses, Bytes id, int piece, int length) {
+    byte[] fetch(LoopbackPolicy machine, PeerId from, List<Multiaddr> addresses, Bytes id, int piece, int length) {
         List<Multiaddr> whole = addresses.stream()
                 .map(address ->
                         address.peerId().isPresent() ? address : address.encapsulate(Multiaddr.parse("/p2p/" + from)))
@@ -91,13 +91,13 @@ final class Fellows {
         if (whole.isEmpty()) {
             throw new PeerException(PeerException.Code.UNKNOWN_PEER, from + " has announced no address");
         }
-        Connection first = machine.connect(ProtocolHost.of(peer), from, whole, CONNECTED_WITHIN);
-        Connection connection = DirectWay.after(peer, first, DirectWay.WITHIN)
+        Connection first = machine.connect(ProtocolHost.of(peer), from, whole, CONNECT_TIMEOUT);
+        Connection connection = DirectConnection.await(peer, first, DirectConnection.TIMEOUT)
                 .orElseThrow(
                         () -> new PeerException(PeerException.Code.UNREACHABLE, from + " is reached only by a relay"));
         try (Stream stream = connection.open(PROTOCOL)) {
-            stream.timeout(ANSWERED_WITHIN);
-            stream.write(ByteBuffer.allocate(Taking.ID_BYTES + Integer.BYTES)
+            stream.timeout(RESPONSE_TIMEOUT);
+            stream.write(ByteBuffer.allocate(PieceReceiver.ID_BYTES + Integer.BYTES)
                     .put(id.shared())
                     .putInt(piece)
                     .array());
