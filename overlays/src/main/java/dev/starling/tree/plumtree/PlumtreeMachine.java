@@ -21,15 +21,15 @@ import org.jspecify.annotations.Nullable;
 /** The state machine of a Plumtree peer. The package documentation describes the protocol. */
 public final class PlumtreeMachine
         implements Machine<OverlayInput<PlumtreeMessage, Publish>, OverlayOutput<PlumtreeMessage, Delivered>> {
-    private static final int NOBODY = -1;
+    private static final int NO_PEER = -1;
 
     private final PlumtreeConfig config;
-    private final List<Link> links;
+    private final List<NeighbourLink> links;
     private final SeenIds seen;
     /** The stored items, oldest first. */
-    private final ArrayDeque<Kept> kept = new ArrayDeque<>(2);
+    private final ArrayDeque<StoredItem> stored = new ArrayDeque<>(2);
 
-    private final List<Missing> missing = new ArrayList<>(0);
+    private final List<MissingItem> missing = new ArrayList<>(0);
     /**
      * The ids of the next IHAVE batch for the lazy neighbours. The next two fields hold their hop counts and the
      * batch's deadline.
@@ -62,15 +62,15 @@ public final class PlumtreeMachine
 
     /** Returns whether the link to the peer is eager, so that items are pushed to it. */
     public boolean isEager(int peer) {
-        Link link = find(peer);
+        NeighbourLink link = find(peer);
         return link != null && link.eager;
     }
 
     @Override
     public long deadlineNs() {
         long deadline = announceNs;
-        for (Missing one : missing) {
-            deadline = Math.min(deadline, one.askNs);
+        for (MissingItem one : missing) {
+            deadline = Math.min(deadline, one.graftDueNs);
         }
         return deadline;
     }
@@ -80,7 +80,7 @@ public final class PlumtreeMachine
             OverlayInput<PlumtreeMessage, Publish> input, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
         switch (input) {
             case OverlayInput.Received<PlumtreeMessage, Publish> in -> {
-                Link link = find(in.from());
+                NeighbourLink link = find(in.from());
                 if (link == null) {
                     rejected++;
                 } else {
@@ -90,7 +90,7 @@ public final class PlumtreeMachine
             case OverlayInput.Command<PlumtreeMessage, Publish> in -> {
                 Item item = in.command().item();
                 if (seen.add(item.id())) {
-                    spread(item, 0, NOBODY, env);
+                    spread(item, 0, NO_PEER, env);
                 }
             }
             case OverlayInput.LinkUp<PlumtreeMessage, Publish> in -> up(in.peer());
@@ -99,8 +99,8 @@ public final class PlumtreeMachine
         }
     }
 
-    private @Nullable Link find(int peer) {
-        for (Link link : links) {
+    private @Nullable NeighbourLink find(int peer) {
+        for (NeighbourLink link : links) {
             if (link.peer == peer) {
                 return link;
             }
@@ -110,22 +110,22 @@ public final class PlumtreeMachine
 
     private void up(int peer) {
         if (find(peer) == null && links.size() < config.neighboursMax()) {
-            links.add(new Link(peer));
+            links.add(new NeighbourLink(peer));
         }
     }
 
     private void down(int peer) {
         links.removeIf(link -> link.peer == peer);
-        for (Missing one : missing) {
-            one.gone(peer);
+        for (MissingItem one : missing) {
+            one.removeAnnouncer(peer);
         }
     }
 
     private void received(
-            Link link, PlumtreeMessage message, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
+            NeighbourLink link, PlumtreeMessage message, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
         switch (message) {
             case Gossip gossip -> gossip(link, gossip, env);
-            case IHave have -> announced(link, have, env);
+            case IHave have -> onIHave(link, have, env);
             case Graft graft -> graft(link, graft, env);
             case Prune prune -> {
                 if (prune.grafts() >= link.grafts) {
@@ -135,7 +135,7 @@ public final class PlumtreeMachine
         }
     }
 
-    private void gossip(Link link, Gossip gossip, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
+    private void gossip(NeighbourLink link, Gossip gossip, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
         if (gossip.hops() < 1) {
             rejected++;
             return;
@@ -146,12 +146,12 @@ public final class PlumtreeMachine
             env.out(new OverlayOutput.Send<>(link.peer, new Prune(link.grafts)));
             return;
         }
-        Missing awaited = awaited(id);
+        MissingItem awaited = findMissing(id);
         missing.remove(awaited);
         link.eager = true;
         spread(gossip.item(), gossip.hops(), link.peer, env);
         if (awaited != null && awaited.shortest != null) {
-            Link shorter = find(awaited.shortest);
+            NeighbourLink shorter = find(awaited.shortest);
             if (shorter != null) {
                 optimize(shorter, id, awaited.hops, env);
             }
@@ -162,23 +162,23 @@ public final class PlumtreeMachine
     private void spread(Item item, int hops, int except, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
         env.out(new OverlayOutput.Notify<>(new Delivered(item, hops)));
         Gossip copy = new Gossip(item, hops + 1);
-        if (kept.size() == config.itemsMax()) {
-            kept.remove();
+        if (stored.size() == config.itemsMax()) {
+            stored.remove();
         }
-        kept.add(new Kept(copy, except));
-        for (Link link : links) {
+        stored.add(new StoredItem(copy, except));
+        for (NeighbourLink link : links) {
             if (link.eager && link.peer != except) {
                 env.out(new OverlayOutput.Send<>(link.peer, copy));
             }
         }
-        note(copy, env);
+        queueAnnouncement(copy, env);
     }
 
     /**
      * Adds an item to the IHAVE batch. This happens even while all links are eager, because a PRUNE may arrive before
      * the batch is sent.
      */
-    private void note(Gossip copy, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
+    private void queueAnnouncement(Gossip copy, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
         if (announcements.length == config.idsMax()) {
             announce(env);
         }
@@ -194,7 +194,7 @@ public final class PlumtreeMachine
 
     private void announce(Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
         IHave have = new IHave(announcements, announcedHops);
-        for (Link link : links) {
+        for (NeighbourLink link : links) {
             if (!link.eager) {
                 env.out(new OverlayOutput.Send<>(link.peer, have));
             }
@@ -204,7 +204,7 @@ public final class PlumtreeMachine
         announceNs = Env.NEVER;
     }
 
-    private void announced(Link link, IHave have, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
+    private void onIHave(NeighbourLink link, IHave have, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
         long[] ids = have.ids();
         if (ids.length > config.idsMax() || have.hops().length != ids.length) {
             rejected++;
@@ -217,9 +217,9 @@ public final class PlumtreeMachine
             } else if (seen.contains(ids[i])) {
                 optimize(link, ids[i], hops, env);
             } else {
-                Missing one = waitFor(ids[i], env);
+                MissingItem one = trackMissing(ids[i], env);
                 if (one != null) {
-                    one.announced(link.peer, hops);
+                    one.addAnnouncer(link.peer, hops);
                 }
             }
         }
@@ -230,13 +230,13 @@ public final class PlumtreeMachine
      * only if the item arrives after the announcement. This implementation also handles the reverse order, because
      * batching delays announcements.
      */
-    private void optimize(Link shorter, long id, int hops, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
+    private void optimize(NeighbourLink shorter, long id, int hops, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
         if (config.thresholdHops() == PlumtreeConfig.NO_OPTIMIZATION) {
             return;
         }
-        for (Kept one : kept) {
+        for (StoredItem one : stored) {
             if (one.copy.item().id() == id) {
-                Link longer = one.from == shorter.peer ? null : find(one.from);
+                NeighbourLink longer = one.from == shorter.peer ? null : find(one.from);
                 if (longer != null && one.hops - hops >= config.thresholdHops()) {
                     one.hops = hops;
                     one.from = shorter.peer;
@@ -251,8 +251,8 @@ public final class PlumtreeMachine
         }
     }
 
-    private @Nullable Missing awaited(long id) {
-        for (Missing one : missing) {
+    private @Nullable MissingItem findMissing(long id) {
+        for (MissingItem one : missing) {
             if (one.id == id) {
                 return one;
             }
@@ -260,12 +260,12 @@ public final class PlumtreeMachine
         return null;
     }
 
-    private @Nullable Missing waitFor(long id, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
-        Missing awaited = awaited(id);
+    private @Nullable MissingItem trackMissing(long id, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
+        MissingItem awaited = findMissing(id);
         if (awaited != null || missing.size() == config.missingMax()) {
             return awaited;
         }
-        Missing fresh = new Missing(id, env.nowNs() + config.graftAfterNs());
+        MissingItem fresh = new MissingItem(id, env.nowNs() + config.graftAfterNs());
         missing.add(fresh);
         return fresh;
     }
@@ -274,32 +274,32 @@ public final class PlumtreeMachine
         if (announceNs <= env.nowNs()) {
             announce(env);
         }
-        for (Missing one : missing) {
-            if (one.askNs <= env.nowNs()) {
-                ask(one, env);
+        for (MissingItem one : missing) {
+            if (one.graftDueNs <= env.nowNs()) {
+                graftNextAnnouncer(one, env);
             }
         }
         // Drop the items without remaining announcers. A new announcement starts the process again.
-        missing.removeIf(one -> one.askNs == Env.NEVER);
+        missing.removeIf(one -> one.graftDueNs == Env.NEVER);
     }
 
-    private void ask(Missing one, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
+    private void graftNextAnnouncer(MissingItem one, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
         Integer announcer = one.announcers.poll();
-        Link link = announcer == null ? null : find(announcer);
+        NeighbourLink link = announcer == null ? null : find(announcer);
         if (link == null) {
-            one.askNs = one.announcers.isEmpty() ? Env.NEVER : env.nowNs();
+            one.graftDueNs = one.announcers.isEmpty() ? Env.NEVER : env.nowNs();
             return;
         }
         link.eager = true;
         link.grafts++;
         env.out(new OverlayOutput.Send<>(link.peer, new Graft(one.id, true, link.grafts)));
-        one.askNs = env.nowNs() + config.graftAgainNs();
+        one.graftDueNs = env.nowNs() + config.graftAgainNs();
     }
 
-    private void graft(Link link, Graft graft, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
+    private void graft(NeighbourLink link, Graft graft, Env<? super OverlayOutput<PlumtreeMessage, Delivered>> env) {
         link.eager = true;
         link.grafts = Math.max(link.grafts, graft.grafts());
-        for (Kept one : kept) {
+        for (StoredItem one : stored) {
             if (graft.wanted() && one.copy.item().id() == graft.id()) {
                 env.out(new OverlayOutput.Send<>(link.peer, one.copy));
                 return;

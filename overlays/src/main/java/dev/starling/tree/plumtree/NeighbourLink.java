@@ -1,13 +1,13 @@
 package dev.starling.tree.plumtree;
 
 /** The eager or lazy state of the link to a neighbour. */
-final class Link {
+final class NeighbourLink {
     final int peer;
     boolean eager = true;
     /** The number of times that either side has grafted the link. */
     int grafts;
 
-    Link(int peer) {
+    NeighbourLink(int peer) {
         this.peer = peer;
     }
 }

@@ -3,7 +3,7 @@ package dev.starling.tree.plumtree;
 import dev.starling.tree.plumtree.PlumtreeMessage.Gossip;
 
 /** A received item, stored to answer GRAFT requests and to optimize the tree. */
-final class Kept {
+final class StoredItem {
     /** The message with which the item is forwarded. Its hop count is one more than the local one. */
     final Gossip copy;
     /**
@@ -14,7 +14,7 @@ final class Kept {
     /** The parent on that path, towards the source. */
     int from;
 
-    Kept(Gossip copy, int from) {
+    StoredItem(Gossip copy, int from) {
         this.copy = copy;
         this.from = from;
         hops = copy.hops() - 1;

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /** An item that was announced by IHAVE and has not arrived. */
-final class Missing {
+final class MissingItem {
     final long id;
     /** The announcers that have not been sent a GRAFT yet, in the order of their announcements. */
     final ArrayDeque<Integer> announcers = new ArrayDeque<>(2);
@@ -14,14 +14,14 @@ final class Missing {
     Integer shortest;
 
     int hops;
-    long askNs;
+    long graftDueNs;
 
-    Missing(long id, long askNs) {
+    MissingItem(long id, long graftDueNs) {
         this.id = id;
-        this.askNs = askNs;
+        this.graftDueNs = graftDueNs;
     }
 
-    void announced(int peer, int hopsOverPeer) {
+    void addAnnouncer(int peer, int hopsOverPeer) {
         if (!announcers.contains(peer)) {
             announcers.add(peer);
         }
@@ -31,7 +31,7 @@ final class Missing {
         }
     }
 
-    void gone(int peer) {
+    void removeAnnouncer(int peer) {
         announcers.remove(peer);
         if (shortest != null && shortest == peer) {
             shortest = null;
