@@ -64,13 +64,13 @@ final class Bridge {
         return true;
     }
 
-    boolean over(long timerNs) {
+    boolean expired(long timerNs) {
         return timerNs <= nowNs;
     }
 
-    private boolean allOthers(Port but, Predicate<Port> what) {
+    private boolean allOthers(Port except, Predicate<Port> condition) {
         for (Port port : ports) {
-            if (port != but && !what.test(port)) {
+            if (port != except && !condition.test(port)) {
                 return false;
             }
         }
@@ -89,7 +89,7 @@ final class Bridge {
 
     /** Returns whether no other port was recently the root port (§17.20.10). */
     boolean reRooted(Port port) {
-        return allOthers(port, other -> over(other.rrWhileNs));
+        return allOthers(port, other -> expired(other.rrWhileNs));
     }
 
     /** Sets {@code sync} on all ports (§17.21.14). */
@@ -107,9 +107,9 @@ final class Bridge {
     }
 
     /** Sets {@code tcProp} on all ports except the given one (§17.21.18). */
-    void setTcPropTree(Port but) {
+    void setTcPropTree(Port except) {
         for (Port port : ports) {
-            port.tcProp |= port != but;
+            port.tcProp |= port != except;
         }
     }
 }

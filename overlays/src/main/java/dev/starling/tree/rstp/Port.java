@@ -72,9 +72,9 @@ final class Port {
      * The role that the remote port last reported; the next field holds its expiry. The package documentation explains
      * this extension to the standard.
      */
-    Role far = Role.DISABLED;
+    Role remoteRole = Role.DISABLED;
 
-    long farUntilNs = Long.MIN_VALUE;
+    long remoteRoleUntilNs = Long.MIN_VALUE;
 
     Port(int link, PriorityVector designatedPriority, boolean operEdge, long nowNs, RstpConfig config) {
         this.link = link;
@@ -100,6 +100,6 @@ final class Port {
 
     /** Returns whether items are sent on this port, which requires that it forwards and that the other end listens. */
     boolean carries(long nowNs) {
-        return forward && (role == Role.ROOT || operEdge || (far == Role.ROOT && farUntilNs > nowNs));
+        return forward && (role == Role.ROOT || operEdge || (remoteRole == Role.ROOT && remoteRoleUntilNs > nowNs));
     }
 }

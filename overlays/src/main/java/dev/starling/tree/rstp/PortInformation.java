@@ -19,13 +19,13 @@ final class PortInformation {
         // §17.23: a port that receives BPDUs is not an edge port.
         port.operEdge = false;
         port.edgeDelayWhileNs = bridge.nowNs + bridge.config.edgeDelayNs();
-        port.far = bpdu.role();
-        port.farUntilNs = bridge.nowNs + HELLOS_MISSED * bridge.config.helloNs();
-        PriorityVector said = bpdu.vector();
-        int order = said.compareTo(port.portPriority);
+        port.remoteRole = bpdu.role();
+        port.remoteRoleUntilNs = bridge.nowNs + HELLOS_MISSED * bridge.config.helloNs();
+        PriorityVector messagePriority = bpdu.vector();
+        int order = messagePriority.compareTo(port.portPriority);
         if (bpdu.role() == Role.DESIGNATED) {
             boolean other = order != 0 || bpdu.ageNs() != port.portAgeNs;
-            if (order < 0 || (other && said.sameSpeaker(port.portPriority)) || (order == 0 && other)) {
+            if (order < 0 || (other && messagePriority.sameDesignatedPort(port.portPriority)) || (order == 0 && other)) {
                 superior(bridge, port, bpdu);
             } else if (order == 0) {
                 repeated(bridge, port, bpdu);
@@ -65,7 +65,7 @@ final class PortInformation {
 
     /** Makes at most one transition, and returns whether it made one. */
     static boolean step(Bridge bridge, Port port) {
-        if (port.infoIs == InfoIs.RECEIVED && bridge.over(port.rcvdInfoWhileNs) && !port.updtInfo) {
+        if (port.infoIs == InfoIs.RECEIVED && bridge.expired(port.rcvdInfoWhileNs) && !port.updtInfo) {
             port.infoIs = InfoIs.AGED;
             port.rcvdInfoWhileNs = Env.NEVER;
             port.reselect = true;

@@ -30,7 +30,7 @@ public record PriorityVector(int root, long cost, int bridge, int port) implemen
      * Returns whether both vectors come from the same bridge and port. If so, the later vector replaces the earlier one
      * even if it is worse.
      */
-    boolean sameSpeaker(PriorityVector other) {
+    boolean sameDesignatedPort(PriorityVector other) {
         return bridge == other.bridge && port == other.port;
     }
 }

@@ -10,15 +10,15 @@ final class RoleSelection {
 
     /** Selects the roles again if any port has {@code reselect} set, and returns whether it did. */
     static boolean step(Bridge bridge) {
-        boolean asked = false;
+        boolean reselect = false;
         for (Port port : bridge.ports) {
-            asked |= port.reselect;
+            reselect |= port.reselect;
             port.reselect = false;
         }
-        if (asked) {
+        if (reselect) {
             select(bridge);
         }
-        return asked;
+        return reselect;
     }
 
     /** Computes the root priority vector and the role of each port (§17.21.25). */
@@ -26,10 +26,10 @@ final class RoleSelection {
         PriorityVector best = new PriorityVector(bridge.self, 0, bridge.self, 0);
         Port rootPort = null;
         for (Port port : bridge.ports) {
-            PriorityVector heard = port.portPriority;
-            if (port.infoIs == InfoIs.RECEIVED && heard.bridge() != bridge.self) {
+            PriorityVector received = port.portPriority;
+            if (port.infoIs == InfoIs.RECEIVED && received.bridge() != bridge.self) {
                 PriorityVector path = new PriorityVector(
-                        heard.root(), heard.cost() + bridge.config.linkCost(), heard.bridge(), heard.port());
+                        received.root(), received.cost() + bridge.config.linkCost(), received.bridge(), received.port());
                 // §17.6: of two links to the same port of the same bridge, the one with the lower number wins.
                 int order = path.compareTo(best);
                 if (order < 0 || (order == 0 && rootPort != null && port.link < rootPort.link)) {

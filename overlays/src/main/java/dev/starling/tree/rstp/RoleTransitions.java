@@ -73,7 +73,7 @@ final class RoleTransitions {
             bridge.setReRootTree();
             return true;
         }
-        boolean may = bridge.over(port.fdWhileNs) || (bridge.reRooted(port) && bridge.over(port.rbWhileNs));
+        boolean may = bridge.expired(port.fdWhileNs) || (bridge.reRooted(port) && bridge.expired(port.rbWhileNs));
         if (may && !port.forward) {
             advance(bridge, port);
             return true;
@@ -111,7 +111,7 @@ final class RoleTransitions {
             port.sync = false;
             return true;
         }
-        boolean wasRoot = !bridge.over(port.rrWhileNs);
+        boolean wasRoot = !bridge.expired(port.rrWhileNs);
         if (port.reRoot && !wasRoot) {
             port.reRoot = false;
             return true;
@@ -124,7 +124,7 @@ final class RoleTransitions {
             port.fdWhileNs = bridge.nowNs + bridge.config.helloNs();
             return true;
         }
-        boolean may = bridge.over(port.fdWhileNs) || port.agreed || port.operEdge;
+        boolean may = bridge.expired(port.fdWhileNs) || port.agreed || port.operEdge;
         if (may && !port.reRoot && !port.sync && !port.forward) {
             advance(bridge, port);
             port.agreed |= port.forward;

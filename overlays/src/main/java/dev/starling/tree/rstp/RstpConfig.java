@@ -74,14 +74,14 @@ public record RstpConfig(
     }
 
     /** Returns a copy with automatic edge detection on or off. */
-    public RstpConfig autoEdge(boolean found) {
+    public RstpConfig autoEdge(boolean enabled) {
         return new RstpConfig(
                 helloNs,
                 maxAgeNs,
                 ageStepNs,
                 forwardDelayNs,
                 edgeDelayNs,
-                found,
+                enabled,
                 transmitHold,
                 linkCost,
                 hopsMax,

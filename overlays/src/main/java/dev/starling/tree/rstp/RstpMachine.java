@@ -28,7 +28,7 @@ public final class RstpMachine
     private final SeenIds seen;
     private final int[] edges;
     private boolean begun;
-    private @Nullable Changed told;
+    private @Nullable Changed lastReported;
     private int rejected;
 
     /**
@@ -86,15 +86,15 @@ public final class RstpMachine
         }
         long deadline = Env.NEVER;
         for (Port port : bridge.ports) {
-            deadline = Math.min(deadline, later(port.rcvdInfoWhileNs));
-            deadline = Math.min(deadline, later(port.rrWhileNs));
-            deadline = Math.min(deadline, later(port.rbWhileNs));
-            deadline = Math.min(deadline, port.far == Role.ROOT ? later(port.farUntilNs) : Env.NEVER);
-            deadline = Math.min(deadline, port.forward ? Env.NEVER : later(port.fdWhileNs));
-            deadline = Math.min(deadline, port.isBlocked() ? Env.NEVER : later(port.helloWhenNs));
-            deadline = Math.min(deadline, port.newInfo ? later(port.txCountDownNs) : Env.NEVER);
+            deadline = Math.min(deadline, pendingDeadline(port.rcvdInfoWhileNs));
+            deadline = Math.min(deadline, pendingDeadline(port.rrWhileNs));
+            deadline = Math.min(deadline, pendingDeadline(port.rbWhileNs));
+            deadline = Math.min(deadline, port.remoteRole == Role.ROOT ? pendingDeadline(port.remoteRoleUntilNs) : Env.NEVER);
+            deadline = Math.min(deadline, port.forward ? Env.NEVER : pendingDeadline(port.fdWhileNs));
+            deadline = Math.min(deadline, port.isBlocked() ? Env.NEVER : pendingDeadline(port.helloWhenNs));
+            deadline = Math.min(deadline, port.newInfo ? pendingDeadline(port.txCountDownNs) : Env.NEVER);
             deadline =
-                    Math.min(deadline, config.autoEdge() && port.proposing ? later(port.edgeDelayWhileNs) : Env.NEVER);
+                    Math.min(deadline, config.autoEdge() && port.proposing ? pendingDeadline(port.edgeDelayWhileNs) : Env.NEVER);
         }
         return deadline;
     }
@@ -102,8 +102,8 @@ public final class RstpMachine
     /**
      * Returns a timer's deadline, or {@link Env#NEVER} if the timer has expired and was therefore already processed.
      */
-    private long later(long timerNs) {
-        return bridge.over(timerNs) ? Env.NEVER : timerNs;
+    private long pendingDeadline(long timerNs) {
+        return bridge.expired(timerNs) ? Env.NEVER : timerNs;
     }
 
     @Override
@@ -131,7 +131,7 @@ public final class RstpMachine
         }
         settle();
         transmit(env);
-        tell(env);
+        emitEvents(env);
     }
 
     private void up(int link) {
@@ -143,8 +143,8 @@ public final class RstpMachine
             case Bpdu bpdu -> {
                 PriorityVector vector = bpdu.vector();
                 // No bridge accepts a root that is worse than itself.
-                boolean honest = vector.root() <= vector.bridge() && vector.cost() >= 0 && bpdu.ageNs() >= 0;
-                if (!honest || bpdu.role() == Role.DISABLED) {
+                boolean valid = vector.root() <= vector.bridge() && vector.cost() >= 0 && bpdu.ageNs() >= 0;
+                if (!valid || bpdu.role() == Role.DISABLED) {
                     rejected++;
                 } else {
                     PortInformation.received(bridge, port, bpdu);
@@ -170,7 +170,7 @@ public final class RstpMachine
         while (again) {
             again = RoleSelection.step(bridge);
             for (Port port : bridge.ports) {
-                again |= edge(port);
+                again |= detectEdge(port);
                 again |= PortInformation.step(bridge, port);
                 again |= RoleTransitions.step(bridge, port);
                 again |= TopologyChange.step(bridge, port);
@@ -182,8 +182,8 @@ public final class RstpMachine
     }
 
     /** Runs the Bridge Detection state machine (§17.25), and returns whether the port became an edge port. */
-    private boolean edge(Port port) {
-        boolean silent = config.autoEdge() && port.proposing && bridge.over(port.edgeDelayWhileNs);
+    private boolean detectEdge(Port port) {
+        boolean silent = config.autoEdge() && port.proposing && bridge.expired(port.edgeDelayWhileNs);
         boolean found = silent && !port.operEdge;
         port.operEdge |= silent;
         return found;
@@ -192,12 +192,12 @@ public final class RstpMachine
     /** Runs the Port Transmit state machine (§17.26). */
     private void transmit(Env<? super OverlayOutput<RstpMessage, RstpEvent>> env) {
         for (Port port : bridge.ports) {
-            if (bridge.over(port.helloWhenNs)) {
+            if (bridge.expired(port.helloWhenNs)) {
                 // In the standard, root ports send only on topology changes; see the package documentation.
                 port.newInfo |= port.role == Role.DESIGNATED || port.role == Role.ROOT;
                 port.helloWhenNs = bridge.nowNs + config.helloNs();
             }
-            while (port.txCount > 0 && bridge.over(port.txCountDownNs)) {
+            while (port.txCount > 0 && bridge.expired(port.txCountDownNs)) {
                 port.txCount--;
                 port.txCountDownNs += SECOND_NS;
             }
@@ -222,17 +222,17 @@ public final class RstpMachine
                 port.agree,
                 port.learn,
                 port.forward,
-                !bridge.over(port.tcWhileNs));
+                !bridge.expired(port.tcWhileNs));
     }
 
-    private void tell(Env<? super OverlayOutput<RstpMessage, RstpEvent>> env) {
+    private void emitEvents(Env<? super OverlayOutput<RstpMessage, RstpEvent>> env) {
         int carrying = 0;
         for (Port port : bridge.ports) {
             carrying += port.carries(bridge.nowNs) ? 1 : 0;
         }
         Changed now = new Changed(root(), bridge.rootPort == null ? -1 : bridge.rootPort.link, carrying);
-        if (!now.equals(told)) {
-            told = now;
+        if (!now.equals(lastReported)) {
+            lastReported = now;
             env.out(new OverlayOutput.Notify<>(now));
         }
         for (int link : bridge.flushed) {

@@ -21,7 +21,7 @@ final class TopologyChange {
                     return false;
                 }
                 port.change = Change.LEARNING;
-                forget(port);
+                clearNotifications(port);
             }
             case LEARNING -> {
                 if (active && port.forward) {
@@ -34,7 +34,7 @@ final class TopologyChange {
                     port.tcWhileNs = Long.MIN_VALUE;
                     bridge.flushed.add(port.link);
                 } else if (port.rcvdTc || port.tcProp) {
-                    forget(port);
+                    clearNotifications(port);
                 } else {
                     return false;
                 }
@@ -42,7 +42,7 @@ final class TopologyChange {
             case ACTIVE -> {
                 if (!active) {
                     port.change = Change.LEARNING;
-                    forget(port);
+                    clearNotifications(port);
                 } else if (port.rcvdTc) {
                     port.rcvdTc = false;
                     bridge.setTcPropTree(port);
@@ -58,14 +58,14 @@ final class TopologyChange {
         return true;
     }
 
-    private static void forget(Port port) {
+    private static void clearNotifications(Port port) {
         port.rcvdTc = false;
         port.tcProp = false;
     }
 
     /** Starts the topology change timer unless it is running (§17.21.7). */
     private static void start(Bridge bridge, Port port) {
-        if (bridge.over(port.tcWhileNs)) {
+        if (bridge.expired(port.tcWhileNs)) {
             port.tcWhileNs = bridge.nowNs + bridge.config.helloNs() + SECOND_NS;
             port.newInfo = true;
         }
