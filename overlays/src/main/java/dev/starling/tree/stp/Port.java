@@ -17,9 +17,9 @@ final class Port {
     Role role = Role.BLOCKED;
     /** The neighbour's last hello, or null once it has expired. */
     @Nullable
-    Hello heard;
+    Hello lastHello;
 
-    long heardUntilNs = Env.NEVER;
+    long helloExpiresNs = Env.NEVER;
     /** The time at which the port starts to forward, or {@link Env#NEVER} if it is blocked or already forwarding. */
     long forwardsFromNs = Env.NEVER;
 

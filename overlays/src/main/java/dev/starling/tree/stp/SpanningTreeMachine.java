@@ -64,7 +64,7 @@ public final class SpanningTreeMachine
     public long deadlineNs() {
         long deadline = root == self ? helloNs : Env.NEVER;
         for (Port port : ports) {
-            deadline = Math.min(deadline, Math.min(port.heardUntilNs, port.forwardsFromNs));
+            deadline = Math.min(deadline, Math.min(port.helloExpiresNs, port.forwardsFromNs));
         }
         return deadline;
     }
@@ -90,12 +90,12 @@ public final class SpanningTreeMachine
             case OverlayInput.LinkUp<SpanningTreeMessage, Publish> in -> {
                 if (find(in.peer()) == null && ports.size() < config.portsMax()) {
                     ports.add(new Port(in.peer()));
-                    choose(env);
+                    selectRoles(env);
                 }
             }
             case OverlayInput.LinkDown<SpanningTreeMessage, Publish> in -> {
                 if (ports.removeIf(port -> port.peer == in.peer())) {
-                    choose(env);
+                    selectRoles(env);
                 }
             }
             case OverlayInput.Tick<SpanningTreeMessage, Publish> in -> tick(env);
@@ -136,36 +136,36 @@ public final class SpanningTreeMachine
         if (hello.ageNs() >= config.maxAgeNs()) {
             return;
         }
-        port.heard = hello;
-        port.heardUntilNs = env.nowNs() + config.maxAgeNs() - hello.ageNs();
-        boolean changed = choose(env);
+        port.lastHello = hello;
+        port.helloExpiresNs = env.nowNs() + config.maxAgeNs() - hello.ageNs();
+        boolean changed = selectRoles(env);
         if (port == rootPort) {
             // §8.6.4: relay the root's hello when it arrives.
             env.out(new OverlayOutput.Send<>(port.peer, new Child(true)));
-            tellAll(env);
+            sendHellos(env);
         } else if (changed || (port.role == Role.DESIGNATED && !hello.betterThan(vector(env.nowNs())))) {
             // §8.6.1.3.3: reply to inferior information immediately.
-            tell(port, env);
+            sendHello(port, env);
         }
     }
 
     /** Returns the hello that this bridge would send now. */
     private Hello vector(long nowNs) {
         // §8.6.1.3.1: the message age is the age on arrival plus the time spent at this bridge.
-        long age = rootPort == null ? 0 : config.maxAgeNs() - (rootPort.heardUntilNs - nowNs) + config.ageStepNs();
+        long age = rootPort == null ? 0 : config.maxAgeNs() - (rootPort.helloExpiresNs - nowNs) + config.ageStepNs();
         return new Hello(root, cost, self, age);
     }
 
     /** Selects the root, the root port and each port's role (§8.6.8 and §8.6.10). Returns whether anything changed. */
-    private boolean choose(Env<? super OverlayOutput<SpanningTreeMessage, SpanningTreeEvent>> env) {
+    private boolean selectRoles(Env<? super OverlayOutput<SpanningTreeMessage, SpanningTreeEvent>> env) {
         Port best = null;
         Hello bestOffer = new Hello(self, 0, self, 0);
         for (Port port : ports) {
-            Hello heard = port.heard;
-            if (heard == null || heard.root() >= self) {
+            Hello received = port.lastHello;
+            if (received == null || received.root() >= self) {
                 continue;
             }
-            Hello offer = new Hello(heard.root(), heard.cost() + config.linkCost(), heard.sender(), heard.ageNs());
+            Hello offer = new Hello(received.root(), received.cost() + config.linkCost(), received.sender(), received.ageNs());
             if (offer.betterThan(bestOffer)) {
                 best = port;
                 bestOffer = offer;
@@ -182,7 +182,7 @@ public final class SpanningTreeMachine
         for (Port port : ports) {
             Role role = port == best
                     ? Role.ROOT
-                    : port.heard == null || mine.betterThan(port.heard) ? Role.DESIGNATED : Role.BLOCKED;
+                    : port.lastHello == null || mine.betterThan(port.lastHello) ? Role.DESIGNATED : Role.BLOCKED;
             changed |= role != port.role;
             assign(port, role, env);
         }
@@ -190,7 +190,7 @@ public final class SpanningTreeMachine
             if (root == self) {
                 helloNs = env.nowNs();
             }
-            showChange(env);
+            emitChanged(env);
         }
         return changed;
     }
@@ -210,9 +210,9 @@ public final class SpanningTreeMachine
         boolean aged = false;
         boolean begins = false;
         for (Port port : ports) {
-            if (port.heardUntilNs <= env.nowNs()) {
-                port.heard = null;
-                port.heardUntilNs = Env.NEVER;
+            if (port.helloExpiresNs <= env.nowNs()) {
+                port.lastHello = null;
+                port.helloExpiresNs = Env.NEVER;
                 aged = true;
             }
             if (port.forwardsFromNs <= env.nowNs()) {
@@ -221,36 +221,36 @@ public final class SpanningTreeMachine
                 begins = true;
             }
         }
-        if (aged && choose(env) && root != self) {
-            tellAll(env);
+        if (aged && selectRoles(env) && root != self) {
+            sendHellos(env);
         } else if (begins) {
-            showChange(env);
+            emitChanged(env);
         }
         if (root == self && helloNs <= env.nowNs()) {
-            if (ports.stream().allMatch(port -> port.heard == null && port.role == Role.BLOCKED)) {
-                choose(env);
+            if (ports.stream().allMatch(port -> port.lastHello == null && port.role == Role.BLOCKED)) {
+                selectRoles(env);
             }
-            tellAll(env);
+            sendHellos(env);
             helloNs = env.nowNs() + config.helloNs();
         }
     }
 
-    private void tellAll(Env<? super OverlayOutput<SpanningTreeMessage, SpanningTreeEvent>> env) {
+    private void sendHellos(Env<? super OverlayOutput<SpanningTreeMessage, SpanningTreeEvent>> env) {
         for (Port port : ports) {
             if (port.role == Role.DESIGNATED) {
-                tell(port, env);
+                sendHello(port, env);
             }
         }
     }
 
-    private void tell(Port port, Env<? super OverlayOutput<SpanningTreeMessage, SpanningTreeEvent>> env) {
+    private void sendHello(Port port, Env<? super OverlayOutput<SpanningTreeMessage, SpanningTreeEvent>> env) {
         Hello vector = vector(env.nowNs());
         if (vector.ageNs() < config.maxAgeNs()) {
             env.out(new OverlayOutput.Send<>(port.peer, vector));
         }
     }
 
-    private void showChange(Env<? super OverlayOutput<SpanningTreeMessage, SpanningTreeEvent>> env) {
+    private void emitChanged(Env<? super OverlayOutput<SpanningTreeMessage, SpanningTreeEvent>> env) {
         int forwarding = 0;
         for (Port port : ports) {
             forwarding += port.forwarding ? 1 : 0;
