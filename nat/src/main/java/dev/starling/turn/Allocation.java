@@ -13,8 +13,8 @@ final class Allocation {
     private static final long PERMISSION_NS = 300 * SECOND;
     private static final long CHANNEL_NS = 600 * SECOND;
 
-    final Client client;
-    final Gate.User user;
+    final FiveTuple client;
+    final Authenticator.User user;
     /** The transaction id of the Allocate request, by which retransmissions are recognized. */
     final Bytes transaction;
     /** The number of the relay socket. */
@@ -31,7 +31,7 @@ final class Allocation {
     private final ExpiringMap<Integer, Endpoint> peers;
     private final ExpiringMap<Endpoint, Integer> channels;
 
-    Allocation(Client client, Gate.User user, Bytes transaction, int socket, Endpoint relayed, int peersMax) {
+    Allocation(FiveTuple client, Authenticator.User user, Bytes transaction, int socket, Endpoint relayed, int peersMax) {
         this.client = client;
         this.user = user;
         this.transaction = transaction;
@@ -61,7 +61,7 @@ final class Allocation {
      * Returns whether the channel can be bound to the peer, which requires that neither is bound to anything else
      * (§12.2).
      */
-    boolean fit(int channel, Endpoint peer, long nowNs) {
+    boolean canBind(int channel, Endpoint peer, long nowNs) {
         Endpoint before = peers.get(channel, nowNs);
         Integer number = channels.get(peer, nowNs);
         return (before == null || before.equals(peer)) && (number == null || number == channel);

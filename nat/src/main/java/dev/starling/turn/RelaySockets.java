@@ -20,7 +20,7 @@ final class RelaySockets {
     private static final int NONE = -1;
 
     /** The kind of port that is requested. */
-    enum Port {
+    enum PortRequirement {
         ANY,
         EVEN,
         /** An even port and the next one. */
@@ -28,21 +28,21 @@ final class RelaySockets {
     }
 
     /** One relay socket, or a pair of them. */
-    record Lot(int socket, Endpoint at, int next) {
+    record RelayPort(int socket, Endpoint local, int next) {
         boolean isPair() {
             return next != NONE;
         }
     }
 
     /** The callback for a socket request. One of its methods is called once, during a later input. */
-    interface Answer {
-        void found(Lot lot, Env<? super DatagramOutput<Void>> env);
+    interface Callback {
+        void onOpened(RelayPort relayPort, Env<? super DatagramOutput<Void>> env);
 
-        void none(Env<? super DatagramOutput<Void>> env);
+        void onUnavailable(Env<? super DatagramOutput<Void>> env);
     }
 
     /** A socket request in progress. {@code first} is the even socket of a pair whose second socket is being opened. */
-    private record Search(Port port, int triesLeft, int first, Endpoint at, Answer answer) {}
+    private record Search(PortRequirement port, int triesLeft, int first, Endpoint local, Callback callback) {}
 
     private final BitSet taken = new BitSet();
     private final BitSet broken = new BitSet();
@@ -52,8 +52,8 @@ final class RelaySockets {
         taken.set(0, FIRST);
     }
 
-    void find(Port port, Answer answer, Env<? super DatagramOutput<Void>> env) {
-        open(0, new Search(port, TRIES, NONE, new Endpoint(IpAddress.ANY, 0), answer), env);
+    void find(PortRequirement port, Callback callback, Env<? super DatagramOutput<Void>> env) {
+        open(0, new Search(port, TRIES, NONE, new Endpoint(IpAddress.ANY, 0), callback), env);
     }
 
     private void open(int port, Search search, Env<? super DatagramOutput<Void>> env) {
@@ -70,14 +70,14 @@ final class RelaySockets {
         }
         boolean odd = (local.port() & 1) == 1;
         if (search.first != NONE) {
-            search.answer.found(new Lot(search.first, search.at, socket), env);
-        } else if (search.port == Port.ANY || (search.port == Port.EVEN && !odd)) {
-            search.answer.found(new Lot(socket, local, NONE), env);
+            search.callback.onOpened(new RelayPort(search.first, search.local, socket), env);
+        } else if (search.port == PortRequirement.ANY || (search.port == PortRequirement.EVEN && !odd)) {
+            search.callback.onOpened(new RelayPort(socket, local, NONE), env);
         } else if (odd) {
             close(socket, env);
-            again(local.port() - 1, search, env);
+            retry(local.port() - 1, search, env);
         } else {
-            open(local.port() + 1, new Search(search.port, search.triesLeft, socket, local, search.answer), env);
+            open(local.port() + 1, new Search(search.port, search.triesLeft, socket, local, search.callback), env);
         }
     }
 
@@ -93,18 +93,18 @@ final class RelaySockets {
         if (search.first != NONE) {
             close(search.first, env);
         }
-        if (search.port == Port.ANY) {
-            search.answer.none(env);
+        if (search.port == PortRequirement.ANY) {
+            search.callback.onUnavailable(env);
         } else {
-            again(0, search, env);
+            retry(0, search, env);
         }
     }
 
-    private void again(int port, Search search, Env<? super DatagramOutput<Void>> env) {
+    private void retry(int port, Search search, Env<? super DatagramOutput<Void>> env) {
         if (search.triesLeft == 0) {
-            search.answer.none(env);
+            search.callback.onUnavailable(env);
         } else {
-            open(port, new Search(search.port, search.triesLeft - 1, NONE, search.at, search.answer), env);
+            open(port, new Search(search.port, search.triesLeft - 1, NONE, search.local, search.callback), env);
         }
     }
 

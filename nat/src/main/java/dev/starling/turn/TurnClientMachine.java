@@ -64,12 +64,12 @@ public final class TurnClientMachine
     }
 
     /** The purpose of a request. */
-    private sealed interface Wish {
-        record Allocate(int tries) implements Wish {}
+    private sealed interface Request {
+        record Allocate(int tries) implements Request {}
 
-        record Refresh(int tries, int seconds) implements Wish {}
+        record Refresh(int tries, int seconds) implements Request {}
 
-        record Bind(int tries, Endpoint peer) implements Wish {}
+        record Bind(int tries, Endpoint peer) implements Request {}
     }
 
     private static final long SECOND = 1_000_000_000L;
@@ -77,29 +77,29 @@ public final class TurnClientMachine
     private static final int TRIES = 3;
     private static final int SECONDS_DEFAULT = 600;
     /** The keep-alive interval. A NAT may drop a mapping that is idle for longer (RFC 8445 §11). */
-    private static final long SILENCE_NS = 15 * SECOND;
+    private static final long KEEP_ALIVE_NS = 15 * SECOND;
 
     /**
      * The time before its expiry at which an allocation is refreshed. It covers all retransmissions of
      * {@link StunPatience#STANDARD}.
      */
-    private static final int EARLIER_SECONDS = 60;
+    private static final int REFRESH_MARGIN_SECONDS = 60;
 
     private final Endpoint server;
     private final String user;
     private final String password;
-    private final Questions<Wish> questions = new Questions<>(StunPatience.STANDARD);
-    private final Channels channels = new Channels();
+    private final Questions<Request> transactions = new Questions<>(StunPatience.STANDARD);
+    private final ChannelBindings channels = new ChannelBindings();
     private String realm = "";
     private String nonce = "";
     private @Nullable Bytes key;
     private long refreshNs = Env.NEVER;
-    private long greetNs = Env.NEVER;
+    private long keepAliveNs = Env.NEVER;
     /** Whether a response has failed the integrity check since the last valid one. */
     private boolean unsigned;
 
-    private boolean borrowed;
-    private boolean over;
+    private boolean allocated;
+    private boolean finished;
 
     /**
      * Creates a client.
@@ -115,7 +115,7 @@ public final class TurnClientMachine
     @Override
     public void handle(DatagramInput<Command> input, Env<? super DatagramOutput<Event>> env) {
         switch (input) {
-            case DatagramInput.SocketOpened<Command> opened -> ask(new Wish.Allocate(0), env);
+            case DatagramInput.SocketOpened<Command> opened -> sendRequest(new Request.Allocate(0), env);
             case DatagramInput.SocketFailed<Command>(int socket, String reason) -> end(0, reason, env);
             case DatagramInput.Received<Command>(int socket, Endpoint from, byte[] data) -> received(from, data, env);
             case DatagramInput.Tick<Command>() -> tick(env);
@@ -124,22 +124,22 @@ public final class TurnClientMachine
     }
 
     private void command(Command command, Env<? super DatagramOutput<Event>> env) {
-        if (over) {
+        if (finished) {
             return;
         }
         switch (command) {
             case Command.Send(Endpoint to, byte[] data) -> {
-                Channels.Channel channel = channel(to, env);
+                ChannelBindings.Channel channel = channel(to, env);
                 if (channel != null && channel.isOpen()) {
-                    carry(channel, data, env);
+                    sendData(channel, data, env);
                 } else if (channel != null) {
-                    channel.keep(data);
+                    channel.enqueue(data);
                 }
             }
             case Command.Allow(Endpoint peer) -> channel(peer, env);
             case Command.Leave() -> {
-                if (borrowed) {
-                    ask(new Wish.Refresh(0, 0), env);
+                if (allocated) {
+                    sendRequest(new Request.Refresh(0, 0), env);
                 }
                 end(0, "the allocation was released", env);
             }
@@ -150,32 +150,32 @@ public final class TurnClientMachine
      * Returns the channel to a peer, and requests its binding if it is new. Returns null if there are too many
      * channels.
      */
-    private Channels.@Nullable Channel channel(Endpoint peer, Env<? super DatagramOutput<Event>> env) {
-        Channels.Channel present = channels.of(peer);
-        if (present != null) {
-            present.usedNs = env.nowNs();
-            return present;
+    private ChannelBindings.@Nullable Channel channel(Endpoint peer, Env<? super DatagramOutput<Event>> env) {
+        ChannelBindings.Channel existing = channels.of(peer);
+        if (existing != null) {
+            existing.usedNs = env.nowNs();
+            return existing;
         }
-        Channels.Channel added = channels.add(peer, env.nowNs());
+        ChannelBindings.Channel added = channels.add(peer, env.nowNs());
         if (added == null) {
-            tell(new Event.Refused(peer, 0, "too many peers at once"), env);
-        } else if (borrowed) {
-            ask(new Wish.Bind(0, peer), env);
+            emit(new Event.Refused(peer, 0, "too many peers at once"), env);
+        } else if (allocated) {
+            sendRequest(new Request.Bind(0, peer), env);
         }
         return added;
     }
 
-    private void carry(Channels.Channel channel, byte[] data, Env<? super DatagramOutput<Event>> env) {
-        env.out(new DatagramOutput.Send<>(0, server, Turn.channelData(channel.number, data)));
-        greetNs = env.nowNs() + SILENCE_NS;
+    private void sendData(ChannelBindings.Channel channel, byte[] data, Env<? super DatagramOutput<Event>> env) {
+        env.out(new DatagramOutput.Send<>(0, server, TurnCodec.channelData(channel.number, data)));
+        keepAliveNs = env.nowNs() + KEEP_ALIVE_NS;
     }
 
     private void received(Endpoint from, byte[] data, Env<? super DatagramOutput<Event>> env) {
-        if (from.equals(server) && Turn.isChannelData(data)) {
-            Channels.Channel channel = channels.of(Turn.channel(data));
+        if (from.equals(server) && TurnCodec.isChannelData(data)) {
+            ChannelBindings.Channel channel = channels.of(TurnCodec.channel(data));
             if (channel != null) {
                 channel.usedNs = env.nowNs();
-                tell(new Event.Came(channel.peer, Turn.content(data)), env);
+                emit(new Event.Came(channel.peer, TurnCodec.content(data)), env);
             }
             return;
         }
@@ -183,37 +183,37 @@ public final class TurnClientMachine
             indication(data, env);
             return;
         }
-        Questions.Answer<Wish> answer = questions.received(0, from, data, said -> isSigned(said, data));
-        if (answer == null) {
+        Questions.Answer<Request> response = transactions.received(0, from, data, candidate -> isSigned(candidate, data));
+        if (response == null) {
             return;
         }
-        StunMessage message = answer.message();
-        if (over) {
+        StunMessage message = response.message();
+        if (finished) {
             // The server does not delete the allocation if the request had a stale nonce, so the request is repeated.
-            if (answer.name() instanceof Wish.Refresh(int tries, int seconds) && seconds == 0) {
-                asksAgain(answer.name(), message, env);
+            if (response.name() instanceof Request.Refresh(int tries, int seconds) && seconds == 0) {
+                retryWithNewNonce(response.name(), message, env);
             }
             return;
         }
         unsigned = false;
         if (message.type() == StunMessage.Type.ERROR) {
-            failed(answer.name(), message, env);
+            onError(response.name(), message, env);
         } else if (key == null) {
             end(0, UNSIGNED, env);
         } else {
-            granted(answer.name(), message, env);
+            onSuccess(response.name(), message, env);
         }
     }
 
     /** Verifies a response's integrity. Only the challenges for credentials or a new nonce are exempt. */
-    private boolean isSigned(StunMessage answer, byte[] data) {
+    private boolean isSigned(StunMessage response, byte[] data) {
         Bytes signed = key;
-        int code = answer.type() == StunMessage.Type.ERROR
-                ? answer.failure().map(StunMessage.Failure::code).orElse(0)
+        int code = response.type() == StunMessage.Type.ERROR
+                ? response.failure().map(StunMessage.Failure::code).orElse(0)
                 : 0;
         boolean good = signed == null
-                || code == Turn.UNAUTHORIZED
-                || code == Turn.STALE_NONCE
+                || code == TurnCodec.UNAUTHORIZED
+                || code == TurnCodec.STALE_NONCE
                 || StunSeal.of(data).isValid(data, signed);
         unsigned |= !good;
         return good;
@@ -231,103 +231,103 @@ public final class TurnClientMachine
             Optional<Bytes> content = message.value(StunAttribute.DATA);
             // RFC 8656 §11.4: data from a peer that we have not permitted is dropped, even if the server relays it.
             boolean named = peer.filter(at -> channels.hasAnyAt(at.ip())).isPresent();
-            if (message.method() == Turn.DATA
+            if (message.method() == TurnCodec.DATA
                     && named
                     && content.isPresent()
-                    && message.unknown(Turn.OF_INDICATIONS).isEmpty()) {
-                tell(new Event.Came(peer.get(), content.get().toArray()), env);
+                    && message.unknown(TurnCodec.INDICATION_ATTRIBUTES).isEmpty()) {
+                emit(new Event.Came(peer.get(), content.get().toArray()), env);
             }
         } catch (IllegalArgumentException malformed) {
             // The indication is treated as lost.
         }
     }
 
-    private void granted(Wish wish, StunMessage answer, Env<? super DatagramOutput<Event>> env) {
-        switch (wish) {
-            case Wish.Allocate allocate -> {
-                Optional<Endpoint> relayed = answer.xorAddress(StunAttribute.XOR_RELAYED_ADDRESS);
+    private void onSuccess(Request purpose, StunMessage response, Env<? super DatagramOutput<Event>> env) {
+        switch (purpose) {
+            case Request.Allocate allocate -> {
+                Optional<Endpoint> relayed = response.xorAddress(StunAttribute.XOR_RELAYED_ADDRESS);
                 if (relayed.isEmpty()) {
                     end(0, "the server's Allocate response contains no relayed address", env);
                     return;
                 }
-                borrowed = true;
-                greetNs = env.nowNs() + SILENCE_NS;
-                again(answer, env);
-                tell(new Event.Borrowed(relayed.get(), answer.mapped().orElse(relayed.get())), env);
-                channels.peers().forEach(peer -> ask(new Wish.Bind(0, peer), env));
+                allocated = true;
+                keepAliveNs = env.nowNs() + KEEP_ALIVE_NS;
+                scheduleRefresh(response, env);
+                emit(new Event.Borrowed(relayed.get(), response.mapped().orElse(relayed.get())), env);
+                channels.peers().forEach(peer -> sendRequest(new Request.Bind(0, peer), env));
             }
-            case Wish.Refresh refresh -> again(answer, env);
-            case Wish.Bind(int tries, Endpoint peer) -> {
-                Channels.Channel channel = channels.of(peer);
+            case Request.Refresh refresh -> scheduleRefresh(response, env);
+            case Request.Bind(int tries, Endpoint peer) -> {
+                ChannelBindings.Channel channel = channels.of(peer);
                 if (channel != null) {
-                    channel.open(env.nowNs()).forEach(data -> carry(channel, data, env));
+                    channel.open(env.nowNs()).forEach(data -> sendData(channel, data, env));
                 }
             }
         }
     }
 
     /** Schedules the refresh of the allocation. */
-    private void again(StunMessage answer, Env<?> env) {
+    private void scheduleRefresh(StunMessage response, Env<?> env) {
         long seconds =
-                Integer.toUnsignedLong(answer.number(StunAttribute.LIFETIME).orElse(SECONDS_DEFAULT));
-        refreshNs = env.nowNs() + Math.max(1, Math.max(seconds / 2, seconds - EARLIER_SECONDS)) * SECOND;
+                Integer.toUnsignedLong(response.number(StunAttribute.LIFETIME).orElse(SECONDS_DEFAULT));
+        refreshNs = env.nowNs() + Math.max(1, Math.max(seconds / 2, seconds - REFRESH_MARGIN_SECONDS)) * SECOND;
     }
 
     /** Repeats the request if the response is only a challenge with a new nonce, and returns whether it did. */
-    private boolean asksAgain(Wish wish, StunMessage answer, Env<? super DatagramOutput<Event>> env) {
-        int code = answer.failure().map(StunMessage.Failure::code).orElse(0);
-        boolean stale = code == Turn.STALE_NONCE || (code == Turn.UNAUTHORIZED && key == null);
-        Optional<String> fresh = answer.text(StunAttribute.NONCE);
+    private boolean retryWithNewNonce(Request purpose, StunMessage response, Env<? super DatagramOutput<Event>> env) {
+        int code = response.failure().map(StunMessage.Failure::code).orElse(0);
+        boolean stale = code == TurnCodec.STALE_NONCE || (code == TurnCodec.UNAUTHORIZED && key == null);
+        Optional<String> fresh = response.text(StunAttribute.NONCE);
         if (stale && fresh.isPresent()) {
             nonce = fresh.get();
-            realm = answer.text(StunAttribute.REALM).orElse(realm);
+            realm = response.text(StunAttribute.REALM).orElse(realm);
             key = StunSeal.longTermKey(user, realm, password);
-            Wish next = oncemore(wish);
+            Request next = nextAttempt(purpose);
             if (next != null) {
-                ask(next, env);
+                sendRequest(next, env);
                 return true;
             }
         }
         return false;
     }
 
-    private void failed(Wish wish, StunMessage answer, Env<? super DatagramOutput<Event>> env) {
-        if (asksAgain(wish, answer, env)) {
+    private void onError(Request purpose, StunMessage response, Env<? super DatagramOutput<Event>> env) {
+        if (retryWithNewNonce(purpose, response, env)) {
             return;
         }
-        StunMessage.Failure failure = answer.failure().orElse(new StunMessage.Failure(0, "no reason given"));
-        if (failure.code() != Turn.ALLOCATION_MISMATCH && wish instanceof Wish.Bind(int tries, Endpoint peer)) {
+        StunMessage.Failure failure = response.failure().orElse(new StunMessage.Failure(0, "no reason given"));
+        if (failure.code() != TurnCodec.ALLOCATION_MISMATCH && purpose instanceof Request.Bind(int tries, Endpoint peer)) {
             channels.remove(peer, env.nowNs());
-            tell(new Event.Refused(peer, failure.code(), failure.reason()), env);
+            emit(new Event.Refused(peer, failure.code(), failure.reason()), env);
         } else {
             end(failure.code(), failure.reason(), env);
         }
     }
 
-    private static @Nullable Wish oncemore(Wish wish) {
-        return switch (wish) {
-            case Wish.Allocate(int tries) -> tries < TRIES ? new Wish.Allocate(tries + 1) : null;
-            case Wish.Refresh(int tries, int seconds) -> tries < TRIES ? new Wish.Refresh(tries + 1, seconds) : null;
-            case Wish.Bind(int tries, Endpoint peer) -> tries < TRIES ? new Wish.Bind(tries + 1, peer) : null;
+    private static @Nullable Request nextAttempt(Request purpose) {
+        return switch (purpose) {
+            case Request.Allocate(int tries) -> tries < TRIES ? new Request.Allocate(tries + 1) : null;
+            case Request.Refresh(int tries, int seconds) -> tries < TRIES ? new Request.Refresh(tries + 1, seconds) : null;
+            case Request.Bind(int tries, Endpoint peer) -> tries < TRIES ? new Request.Bind(tries + 1, peer) : null;
         };
     }
 
-    private void ask(Wish wish, Env<? super DatagramOutput<Event>> env) {
+    private void sendRequest(Request purpose, Env<? super DatagramOutput<Event>> env) {
         List<StunAttribute> attributes = new ArrayList<>();
-        int method = switch (wish) {
-            case Wish.Allocate allocate -> {
-                attributes.add(StunAttribute.number(StunAttribute.REQUESTED_TRANSPORT, Turn.UDP));
-                yield Turn.ALLOCATE;
+        int method = switch (purpose) {
+            case Request.Allocate allocate -> {
+                attributes.add(StunAttribute.number(StunAttribute.REQUESTED_TRANSPORT, TurnCodec.UDP));
+                yield TurnCodec.ALLOCATE;
             }
-            case Wish.Refresh(int tries, int seconds) -> {
+            case Request.Refresh(int tries, int seconds) -> {
                 attributes.add(StunAttribute.number(StunAttribute.LIFETIME, seconds));
-                yield Turn.REFRESH;
+                yield TurnCodec.REFRESH;
             }
-            case Wish.Bind bind -> Turn.CHANNEL_BIND;
+            case Request.Bind bind -> TurnCodec.CHANNEL_BIND;
         };
-        Bytes transaction = Turn.transaction(env.random());
-        if (wish instanceof Wish.Bind(int tries, Endpoint peer)) {
-            Channels.Channel channel = channels.of(peer);
+        Bytes transaction = TurnCodec.transaction(env.random());
+        if (purpose instanceof Request.Bind(int tries, Endpoint peer)) {
+            ChannelBindings.Channel channel = channels.of(peer);
             if (channel == null) {
                 return;
             }
@@ -343,52 +343,52 @@ public final class TurnClientMachine
         StunMessage request = new StunMessage(StunMessage.Type.REQUEST, method, transaction, attributes);
         byte[] plain = StunCodec.encode(request);
         byte[] encoded = signed == null ? plain : StunSeal.SHA1.sign(plain, signed);
-        questions.ask(wish, Questions.Path.straight(0, server), request, encoded, env);
+        transactions.ask(purpose, Questions.Path.straight(0, server), request, encoded, env);
     }
 
     private void tick(Env<? super DatagramOutput<Event>> env) {
-        for (Wish silent : questions.again(env)) {
-            if (!over && silent instanceof Wish.Bind(int tries, Endpoint peer)) {
+        for (Request timedOut : transactions.again(env)) {
+            if (!finished && timedOut instanceof Request.Bind(int tries, Endpoint peer)) {
                 channels.remove(peer, env.nowNs());
-                tell(new Event.Refused(peer, 0, "the server does not answer"), env);
+                emit(new Event.Refused(peer, 0, "the server does not answer"), env);
             } else {
                 end(0, unsigned ? UNSIGNED : server + " does not answer", env);
             }
         }
-        if (!over && refreshNs <= env.nowNs()) {
+        if (!finished && refreshNs <= env.nowNs()) {
             refreshNs = Env.NEVER;
-            ask(new Wish.Refresh(0, SECONDS_DEFAULT), env);
+            sendRequest(new Request.Refresh(0, SECONDS_DEFAULT), env);
         }
-        if (greetNs <= env.nowNs()) {
-            greetNs = env.nowNs() + SILENCE_NS;
-            StunMessage greeting = new StunMessage(
-                    StunMessage.Type.INDICATION, StunMessage.BINDING, Turn.transaction(env.random()), List.of());
-            env.out(new DatagramOutput.Send<>(0, server, StunCodec.encode(greeting)));
+        if (keepAliveNs <= env.nowNs()) {
+            keepAliveNs = env.nowNs() + KEEP_ALIVE_NS;
+            StunMessage keepAlive = new StunMessage(
+                    StunMessage.Type.INDICATION, StunMessage.BINDING, TurnCodec.transaction(env.random()), List.of());
+            env.out(new DatagramOutput.Send<>(0, server, StunCodec.encode(keepAlive)));
         }
-        channels.due(env.nowNs()).forEach(peer -> ask(new Wish.Bind(0, peer), env));
+        channels.due(env.nowNs()).forEach(peer -> sendRequest(new Request.Bind(0, peer), env));
     }
 
     private void end(int code, String reason, Env<? super DatagramOutput<Event>> env) {
-        if (!over) {
-            over = true;
+        if (!finished) {
+            finished = true;
             refreshNs = Env.NEVER;
-            greetNs = Env.NEVER;
+            keepAliveNs = Env.NEVER;
             channels.clear();
-            tell(new Event.Ended(code, reason), env);
+            emit(new Event.Ended(code, reason), env);
         }
     }
 
-    private static void tell(Event event, Env<? super DatagramOutput<Event>> env) {
+    private static void emit(Event event, Env<? super DatagramOutput<Event>> env) {
         env.out(new DatagramOutput.Notify<>(event));
     }
 
     @Override
     public long deadlineNs() {
-        return Math.min(questions.nextNs(), Math.min(Math.min(refreshNs, greetNs), channels.nextNs()));
+        return Math.min(transactions.nextNs(), Math.min(Math.min(refreshNs, keepAliveNs), channels.nextNs()));
     }
 
     /** Returns the number of dropped datagrams, by reason. */
     public SortedMap<String, Long> counters() {
-        return questions.counters();
+        return transactions.counters();
     }
 }

@@ -28,7 +28,7 @@ import java.util.TreeMap;
  */
 public final class TurnServerMachine implements Machine<DatagramInput<Void>, DatagramOutput<Void>> {
     /** The reason why a datagram was not relayed or got no response. */
-    private enum Dropped {
+    private enum DropReason {
         /** The datagram is not a valid TURN message from a client. */
         MALFORMED,
         /** The sender's network exceeded the request rate limit. */
@@ -59,12 +59,12 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
     private static final int CONTENT_BYTES_MAX = 65_507 - 51;
 
     private final StunServerMachine stun = new StunServerMachine(StunServerMachine.Config.DEFAULT);
-    private final Gate gate;
-    private final Desk desk;
-    private final Peers peers;
-    private final RateTable<IpAddress> asking;
-    private final RateTable<Gate.User> carrying;
-    private final Map<Dropped, Long> dropped = new EnumMap<>(Dropped.class);
+    private final Authenticator authenticator;
+    private final AllocationHandler allocations;
+    private final PeerAddressFilter peerFilter;
+    private final RateTable<IpAddress> requestRates;
+    private final RateTable<Authenticator.User> dataRates;
+    private final Map<DropReason, Long> dropped = new EnumMap<>(DropReason.class);
     private long answered;
     private long refused;
     private long toPeers;
@@ -87,40 +87,40 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
      * @param local all addresses of the machine
      */
     public TurnServerMachine(TurnUsers users, TurnLimits limits, IpAddress own, Collection<IpAddress> local) {
-        gate = new Gate(users);
-        peers = new Peers(own, local);
-        desk = new Desk(limits, peers);
-        asking = RateTable.perSecond(limits.requestsPerSecond(), 4L * limits.requestsPerSecond(), USERS);
-        long atOnce = Math.max(limits.bytesPerSecond(), DATAGRAM_BYTES_MAX);
-        carrying = RateTable.perSecond(limits.bytesPerSecond(), atOnce, USERS);
+        authenticator = new Authenticator(users);
+        peerFilter = new PeerAddressFilter(own, local);
+        allocations = new AllocationHandler(limits, peerFilter);
+        requestRates = RateTable.perSecond(limits.requestsPerSecond(), 4L * limits.requestsPerSecond(), USERS);
+        long burstBytes = Math.max(limits.bytesPerSecond(), DATAGRAM_BYTES_MAX);
+        dataRates = RateTable.perSecond(limits.bytesPerSecond(), burstBytes, USERS);
     }
 
     @Override
     public void handle(DatagramInput<Void> input, Env<? super DatagramOutput<Void>> env) {
-        desk.expire(env);
+        allocations.expire(env);
         switch (input) {
             case DatagramInput.Received<Void>(int socket, Endpoint from, byte[] data) -> {
                 if (socket >= RelaySockets.FIRST) {
                     fromPeer(socket, from, data, env);
-                } else if (Turn.isChannelData(data)) {
-                    fromChannel(new Client(socket, from), data, env);
-                } else if (Turn.isTurn(data)) {
-                    message(new Client(socket, from), data, env);
-                } else if (!Turn.isGreeting(data)) {
+                } else if (TurnCodec.isChannelData(data)) {
+                    fromChannel(new FiveTuple(socket, from), data, env);
+                } else if (TurnCodec.isTurn(data)) {
+                    message(new FiveTuple(socket, from), data, env);
+                } else if (!TurnCodec.isKeepAlive(data)) {
                     stun.handle(input, env);
                 }
             }
             case DatagramInput.SocketOpened<Void>(int socket, Endpoint local) -> {
                 if (socket >= RelaySockets.FIRST) {
-                    desk.opened(socket, local, env);
+                    allocations.opened(socket, local, env);
                 } else {
-                    peers.listensAt(local.ip());
+                    peerFilter.addListenAddress(local.ip());
                     stun.handle(input, env);
                 }
             }
             case DatagramInput.SocketFailed<Void>(int socket, String reason) -> {
                 if (socket >= RelaySockets.FIRST) {
-                    desk.failed(socket, env);
+                    allocations.failed(socket, env);
                 } else {
                     stun.handle(input, env);
                 }
@@ -130,120 +130,120 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
         }
     }
 
-    private void message(Client client, byte[] data, Env<? super DatagramOutput<Void>> env) {
+    private void message(FiveTuple client, byte[] data, Env<? super DatagramOutput<Void>> env) {
         StunMessage message;
         try {
             message = StunCodec.decode(data);
         } catch (IllegalArgumentException malformed) {
-            drop(Dropped.MALFORMED);
+            drop(DropReason.MALFORMED);
             return;
         }
-        if (message.type() == StunMessage.Type.INDICATION && message.method() == Turn.SEND) {
+        if (message.type() == StunMessage.Type.INDICATION && message.method() == TurnCodec.SEND) {
             Optional<Endpoint> peer = message.xorAddress(StunAttribute.XOR_PEER_ADDRESS);
             Optional<Bytes> content = message.value(StunAttribute.DATA);
             if (peer.isEmpty()
                     || content.isEmpty()
-                    || !message.unknown(Turn.OF_INDICATIONS).isEmpty()) {
-                drop(Dropped.MALFORMED);
+                    || !message.unknown(TurnCodec.INDICATION_ATTRIBUTES).isEmpty()) {
+                drop(DropReason.MALFORMED);
             } else {
                 toPeer(client, peer.get(), content.get().toArray(), env);
             }
         } else if (message.type() != StunMessage.Type.REQUEST) {
-            drop(Dropped.MALFORMED);
-        } else if (!asking.take(client.at().ip().prefix(), 1, env.nowNs())) {
-            drop(Dropped.RATE);
+            drop(DropReason.MALFORMED);
+        } else if (!requestRates.take(client.endpoint().ip().prefix(), 1, env.nowNs())) {
+            drop(DropReason.RATE);
         } else {
             request(client, message, data, env);
         }
     }
 
-    private void request(Client client, StunMessage request, byte[] data, Env<? super DatagramOutput<Void>> env) {
-        switch (gate.check(request, data, client.at(), desk.of(client, env.nowNs()), env)) {
-            case Gate.Known(Gate.User user, Bytes key) -> {
-                if (desk.answer(new Reply(client, request, data, key), user, env)) {
+    private void request(FiveTuple client, StunMessage request, byte[] data, Env<? super DatagramOutput<Void>> env) {
+        switch (authenticator.check(request, data, client.endpoint(), allocations.of(client, env.nowNs()), env)) {
+            case Authenticator.Authenticated(Authenticator.User user, Bytes key) -> {
+                if (allocations.handle(new ResponseWriter(client, request, data, key), user, env)) {
                     answered++;
                 } else {
                     refused++;
                 }
             }
-            case Gate.Refused(int code, String reason, boolean challenge) -> {
-                StunAttribute[] more = challenge ? gate.challenge(client.at(), env) : new StunAttribute[0];
-                if (new Reply(client, request, data, null).refuse(env, code, reason, more)) {
+            case Authenticator.Rejected(int code, String reason, boolean challenge) -> {
+                StunAttribute[] more = challenge ? authenticator.challenge(client.endpoint(), env) : new StunAttribute[0];
+                if (new ResponseWriter(client, request, data, null).refuse(env, code, reason, more)) {
                     refused++;
                 } else {
-                    drop(Dropped.TOO_SHORT);
+                    drop(DropReason.TOO_SHORT);
                 }
             }
         }
     }
 
-    private void fromChannel(Client client, byte[] data, Env<? super DatagramOutput<Void>> env) {
-        Allocation allocation = desk.of(client, env.nowNs());
-        Endpoint peer = allocation == null ? null : allocation.peer(Turn.channel(data), env.nowNs());
+    private void fromChannel(FiveTuple client, byte[] data, Env<? super DatagramOutput<Void>> env) {
+        Allocation allocation = allocations.of(client, env.nowNs());
+        Endpoint peer = allocation == null ? null : allocation.peer(TurnCodec.channel(data), env.nowNs());
         if (peer == null) {
-            drop(allocation == null ? Dropped.NO_ALLOCATION : Dropped.NO_PERMISSION);
+            drop(allocation == null ? DropReason.NO_ALLOCATION : DropReason.NO_PERMISSION);
         } else {
-            toPeer(client, peer, Turn.content(data), env);
+            toPeer(client, peer, TurnCodec.content(data), env);
         }
     }
 
-    private void toPeer(Client client, Endpoint peer, byte[] content, Env<? super DatagramOutput<Void>> env) {
-        Allocation allocation = desk.of(client, env.nowNs());
+    private void toPeer(FiveTuple client, Endpoint peer, byte[] content, Env<? super DatagramOutput<Void>> env) {
+        Allocation allocation = allocations.of(client, env.nowNs());
         if (allocation == null) {
-            drop(Dropped.NO_ALLOCATION);
-        } else if (!allocation.isPermitted(peer.ip(), env.nowNs()) || !peers.mayBe(peer)) {
-            drop(Dropped.NO_PERMISSION);
-        } else if (carries(allocation, content, env)) {
+            drop(DropReason.NO_ALLOCATION);
+        } else if (!allocation.isPermitted(peer.ip(), env.nowNs()) || !peerFilter.allows(peer)) {
+            drop(DropReason.NO_PERMISSION);
+        } else if (takeQuota(allocation, content, env)) {
             toPeers++;
             env.out(new DatagramOutput.Send<>(allocation.socket, peer, content));
         }
     }
 
     private void fromPeer(int socket, Endpoint from, byte[] data, Env<? super DatagramOutput<Void>> env) {
-        Allocation allocation = desk.behind(socket);
+        Allocation allocation = allocations.ofRelaySocket(socket);
         if (allocation == null) {
-            drop(Dropped.NO_ALLOCATION);
+            drop(DropReason.NO_ALLOCATION);
         } else if (!allocation.isPermitted(from.ip(), env.nowNs())) {
-            drop(Dropped.NO_PERMISSION);
+            drop(DropReason.NO_PERMISSION);
         } else if (data.length > CONTENT_BYTES_MAX) {
-            drop(Dropped.TOO_LONG);
-        } else if (carries(allocation, data, env)) {
+            drop(DropReason.TOO_LONG);
+        } else if (takeQuota(allocation, data, env)) {
             toClients++;
-            Client client = allocation.client;
-            env.out(new DatagramOutput.Send<>(client.socket(), client.at(), framed(allocation, from, data, env)));
+            FiveTuple client = allocation.client;
+            env.out(new DatagramOutput.Send<>(client.socket(), client.endpoint(), framed(allocation, from, data, env)));
         }
     }
 
     private static byte[] framed(Allocation allocation, Endpoint from, byte[] data, Env<?> env) {
         Integer channel = allocation.channel(from, env.nowNs());
         if (channel != null) {
-            return Turn.channelData(channel, data);
+            return TurnCodec.channelData(channel, data);
         }
-        Bytes transaction = Turn.transaction(env.random());
+        Bytes transaction = TurnCodec.transaction(env.random());
         return StunCodec.encode(new StunMessage(
                 StunMessage.Type.INDICATION,
-                Turn.DATA,
+                TurnCodec.DATA,
                 transaction,
                 List.of(
                         StunAttribute.xorAddress(StunAttribute.XOR_PEER_ADDRESS, from, transaction),
                         new StunAttribute(StunAttribute.DATA, Bytes.wrap(data)))));
     }
 
-    private boolean carries(Allocation allocation, byte[] content, Env<?> env) {
-        boolean fits = carrying.take(allocation.user, Math.max(1, content.length), env.nowNs());
+    private boolean takeQuota(Allocation allocation, byte[] content, Env<?> env) {
+        boolean fits = dataRates.take(allocation.user, Math.max(1, content.length), env.nowNs());
         if (!fits) {
-            drop(Dropped.USER_RATE);
+            drop(DropReason.USER_RATE);
         }
         return fits;
     }
 
-    private void drop(Dropped reason) {
+    private void drop(DropReason reason) {
         dropped.merge(reason, 1L, Long::sum);
     }
 
     @Override
     public long deadlineNs() {
-        return desk.nextNs();
+        return allocations.nextNs();
     }
 
     /**
@@ -252,7 +252,7 @@ public final class TurnServerMachine implements Machine<DatagramInput<Void>, Dat
      */
     public SortedMap<String, Long> counters() {
         SortedMap<String, Long> counters = new TreeMap<>(stun.counters());
-        counters.put("turn.allocations", (long) desk.size());
+        counters.put("turn.allocations", (long) allocations.size());
         counters.put("turn.answered", answered);
         counters.put("turn.refused", refused);
         counters.put("turn.to-peers", toPeers);

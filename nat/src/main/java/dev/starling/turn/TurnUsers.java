@@ -46,13 +46,13 @@ public final class TurnUsers {
         if (known != null || secret == null) {
             return Optional.ofNullable(known);
         }
-        return endsMs(name) > epochMs
+        return expiryMs(name) > epochMs
                 ? Optional.of(StunSeal.longTermKey(name, realm, password(name, secret)))
                 : Optional.empty();
     }
 
     /** Returns the expiry time in a user name, or 0 if the name has no expiry. */
-    private static long endsMs(String name) {
+    private static long expiryMs(String name) {
         int colon = name.indexOf(':');
         String digits = colon < 0 ? name : name.substring(0, colon);
         boolean number = !digits.isEmpty()
@@ -63,14 +63,14 @@ public final class TurnUsers {
 
     /** Returns the password for a time-limited user name. */
     public static String password(String name, String secret) {
-        byte[] seal =
+        byte[] mac =
                 Hashes.hmacSha1(Bytes.utf8(secret).shared(), Bytes.utf8(name).shared());
-        return Base64.getEncoder().encodeToString(seal);
+        return Base64.getEncoder().encodeToString(mac);
     }
 
     /** Returns the account name without any expiry prefix. Quotas apply per account. */
     static String account(String name) {
         int colon = name.indexOf(':');
-        return colon >= 0 && endsMs(name) > 0 ? name.substring(colon + 1) : name;
+        return colon >= 0 && expiryMs(name) > 0 ? name.substring(colon + 1) : name;
     }
 }

@@ -133,7 +133,7 @@ class TurnClientMachineTest {
         Bytes id = allocate.transaction();
         byte[] data = StunCodec.encode(new StunMessage(
                 StunMessage.Type.INDICATION,
-                Turn.DATA,
+                TurnCodec.DATA,
                 id,
                 List.of(
                         StunAttribute.xorAddress(StunAttribute.XOR_PEER_ADDRESS, PEER, id),

@@ -52,7 +52,7 @@ class TurnServerMachineTest {
 
     private static StunMessage request(int method, StunAttribute... attributes) {
         return new StunMessage(
-                StunMessage.Type.REQUEST, method, Turn.transaction(new Bench<Void>().random()), List.of(attributes));
+                StunMessage.Type.REQUEST, method, TurnCodec.transaction(new Bench<Void>().random()), List.of(attributes));
     }
 
     private StunMessage stranger(Endpoint from, StunMessage request) {
@@ -64,7 +64,7 @@ class TurnServerMachineTest {
     }
 
     private String nonce(Endpoint from) {
-        return stranger(from, request(Turn.ALLOCATE, UDP))
+        return stranger(from, request(TurnCodec.ALLOCATE, UDP))
                 .text(StunAttribute.NONCE)
                 .orElseThrow();
     }
@@ -96,12 +96,12 @@ class TurnServerMachineTest {
     private static StunAttribute peer(Endpoint peer) {
         // All transactions of a bench begin alike.
         return StunAttribute.xorAddress(
-                StunAttribute.XOR_PEER_ADDRESS, peer, Turn.transaction(new Bench<Void>().random()));
+                StunAttribute.XOR_PEER_ADDRESS, peer, TurnCodec.transaction(new Bench<Void>().random()));
     }
 
     @Test
     void a_stranger_learns_what_to_sign_in_an_answer_of_three_times_his_bytes_at_most() {
-        StunMessage answer = stranger(ANN, request(Turn.ALLOCATE));
+        StunMessage answer = stranger(ANN, request(TurnCodec.ALLOCATE));
         assertThat(code(answer)).isEqualTo(401);
         assertThat(answer.text(StunAttribute.REALM)).contains("starling");
         assertThat(answer.text(StunAttribute.NONCE)).isPresent();
@@ -109,14 +109,14 @@ class TurnServerMachineTest {
 
     @Test
     void whoever_knows_the_password_gets_an_address() {
-        StunMessage answer = ask(ANN, Turn.ALLOCATE, UDP);
+        StunMessage answer = ask(ANN, TurnCodec.ALLOCATE, UDP);
         assertThat(answer.xorAddress(StunAttribute.XOR_RELAYED_ADDRESS)
                         .orElseThrow()
                         .ip())
                 .isEqualTo(SERVER.ip());
         assertThat(answer.mapped()).contains(ANN);
         assertThat(answer.number(StunAttribute.LIFETIME)).contains(600);
-        assertThat(ask(ANN, Turn.ALLOCATE, UDP).xorAddress(StunAttribute.XOR_RELAYED_ADDRESS))
+        assertThat(ask(ANN, TurnCodec.ALLOCATE, UDP).xorAddress(StunAttribute.XOR_RELAYED_ADDRESS))
                 .as("the same request again")
                 .isEqualTo(answer.xorAddress(StunAttribute.XOR_RELAYED_ADDRESS));
     }
@@ -124,12 +124,12 @@ class TurnServerMachineTest {
     @Test
     void a_nonce_is_good_for_its_asker_only_and_not_for_ever() {
         String nonce = nonce(ANN);
-        assertThat(code(ask(new Endpoint(ANN.ip(), 40_001), nonce, Turn.ALLOCATE, UDP)))
+        assertThat(code(ask(new Endpoint(ANN.ip(), 40_001), nonce, TurnCodec.ALLOCATE, UDP)))
                 .isEqualTo(438);
         bench.nowNs += 1_300_000_000_000L;
-        StunMessage stale = ask(ANN, nonce, Turn.ALLOCATE, UDP);
+        StunMessage stale = ask(ANN, nonce, TurnCodec.ALLOCATE, UDP);
         assertThat(code(stale)).isEqualTo(438);
-        assertThat(code(ask(ANN, stale.text(StunAttribute.NONCE).orElseThrow(), Turn.ALLOCATE, UDP)))
+        assertThat(code(ask(ANN, stale.text(StunAttribute.NONCE).orElseThrow(), TurnCodec.ALLOCATE, UDP)))
                 .isZero();
     }
 
@@ -139,42 +139,42 @@ class TurnServerMachineTest {
         StunAttribute[] wanted = transport == 0
                 ? new StunAttribute[0]
                 : new StunAttribute[] {StunAttribute.number(StunAttribute.REQUESTED_TRANSPORT, transport)};
-        assertThat(code(ask(ANN, Turn.ALLOCATE, wanted))).isEqualTo(code);
+        assertThat(code(ask(ANN, TurnCodec.ALLOCATE, wanted))).isEqualTo(code);
     }
 
     /** As RTP and RTCP want it. */
     @Test
     void an_even_port_and_the_next_one_are_found_and_the_second_is_kept_for_its_token() {
         StunAttribute pair = new StunAttribute(StunAttribute.EVEN_PORT, Bytes.of((byte) 0x80));
-        StunMessage answer = ask(ANN, Turn.ALLOCATE, UDP, pair);
+        StunMessage answer = ask(ANN, TurnCodec.ALLOCATE, UDP, pair);
         int port = answer.xorAddress(StunAttribute.XOR_RELAYED_ADDRESS)
                 .orElseThrow()
                 .port();
         assertThat(port).isEven();
         Bytes token = answer.value(StunAttribute.RESERVATION_TOKEN).orElseThrow();
-        assertThat(ask(ANN, Turn.ALLOCATE, UDP, pair).value(StunAttribute.RESERVATION_TOKEN))
+        assertThat(ask(ANN, TurnCodec.ALLOCATE, UDP, pair).value(StunAttribute.RESERVATION_TOKEN))
                 .as("the first answer was lost")
                 .contains(token);
         Endpoint second = new Endpoint(ANN.ip(), 40_001);
         StunAttribute with = new StunAttribute(StunAttribute.RESERVATION_TOKEN, token);
-        assertThat(ask(second, Turn.ALLOCATE, UDP, with).xorAddress(StunAttribute.XOR_RELAYED_ADDRESS))
+        assertThat(ask(second, TurnCodec.ALLOCATE, UDP, with).xorAddress(StunAttribute.XOR_RELAYED_ADDRESS))
                 .contains(new Endpoint(SERVER.ip(), port + 1));
-        assertThat(code(ask(new Endpoint(ANN.ip(), 40_002), Turn.ALLOCATE, UDP, with)))
+        assertThat(code(ask(new Endpoint(ANN.ip(), 40_002), TurnCodec.ALLOCATE, UDP, with)))
                 .isEqualTo(508);
     }
 
     @Test
     void one_user_does_not_get_everything() {
         for (int i = 0; i < LIMITS.ofUser(); i++) {
-            assertThat(code(ask(new Endpoint(ANN.ip(), 1000 + i), Turn.ALLOCATE, UDP)))
+            assertThat(code(ask(new Endpoint(ANN.ip(), 1000 + i), TurnCodec.ALLOCATE, UDP)))
                     .isZero();
         }
-        assertThat(code(ask(ANN, Turn.ALLOCATE, UDP))).isEqualTo(486);
+        assertThat(code(ask(ANN, TurnCodec.ALLOCATE, UDP))).isEqualTo(486);
         Endpoint elsewhere = Endpoint.parse("198.51.100.8:40000");
-        assertThat(code(ask(elsewhere, Turn.ALLOCATE, UDP))).isZero();
+        assertThat(code(ask(elsewhere, TurnCodec.ALLOCATE, UDP))).isZero();
         StunAttribute over = StunAttribute.number(StunAttribute.LIFETIME, 0);
-        assertThat(code(ask(new Endpoint(ANN.ip(), 1000), Turn.REFRESH, over))).isZero();
-        assertThat(code(ask(ANN, Turn.ALLOCATE, UDP))).as("one was given back").isZero();
+        assertThat(code(ask(new Endpoint(ANN.ip(), 1000), TurnCodec.REFRESH, over))).isZero();
+        assertThat(code(ask(ANN, TurnCodec.ALLOCATE, UDP))).as("one was given back").isZero();
     }
 
     @Test
@@ -183,14 +183,14 @@ class TurnServerMachineTest {
         StunAttribute over = StunAttribute.number(StunAttribute.LIFETIME, 0);
         List<Integer> codes = new ArrayList<>();
         for (int i = 0; i < LIMITS.allocations(); i++) {
-            codes.add(code(ask(ANN, Turn.ALLOCATE, UDP, pair)));
-            ask(ANN, Turn.REFRESH, over);
+            codes.add(code(ask(ANN, TurnCodec.ALLOCATE, UDP, pair)));
+            ask(ANN, TurnCodec.REFRESH, over);
         }
         assertThat(codes).containsExactly(0, 0, 486, 486, 486, 486);
-        assertThat(code(ask(Endpoint.parse("198.51.100.8:40000"), Turn.ALLOCATE, UDP)))
+        assertThat(code(ask(Endpoint.parse("198.51.100.8:40000"), TurnCodec.ALLOCATE, UDP)))
                 .isZero();
         bench.nowNs += 31_000_000_000L;
-        assertThat(code(ask(ANN, Turn.ALLOCATE, UDP, pair)))
+        assertThat(code(ask(ANN, TurnCodec.ALLOCATE, UDP, pair)))
                 .as("they were let go")
                 .isZero();
     }
@@ -198,36 +198,36 @@ class TurnServerMachineTest {
     @Test
     void who_has_all_that_he_may_have_still_gets_the_port_that_is_kept_for_him() {
         StunAttribute pair = new StunAttribute(StunAttribute.EVEN_PORT, Bytes.of((byte) 0x80));
-        Bytes token = ask(ANN, Turn.ALLOCATE, UDP, pair)
+        Bytes token = ask(ANN, TurnCodec.ALLOCATE, UDP, pair)
                 .value(StunAttribute.RESERVATION_TOKEN)
                 .orElseThrow();
-        assertThat(code(ask(new Endpoint(ANN.ip(), 1000), Turn.ALLOCATE, UDP))).isZero();
+        assertThat(code(ask(new Endpoint(ANN.ip(), 1000), TurnCodec.ALLOCATE, UDP))).isZero();
         StunAttribute with = new StunAttribute(StunAttribute.RESERVATION_TOKEN, token);
-        assertThat(code(ask(new Endpoint(ANN.ip(), 1001), Turn.ALLOCATE, UDP, with)))
+        assertThat(code(ask(new Endpoint(ANN.ip(), 1001), TurnCodec.ALLOCATE, UDP, with)))
                 .isZero();
-        assertThat(code(ask(new Endpoint(ANN.ip(), 1002), Turn.ALLOCATE, UDP))).isEqualTo(486);
+        assertThat(code(ask(new Endpoint(ANN.ip(), 1002), TurnCodec.ALLOCATE, UDP))).isEqualTo(486);
     }
 
     @Test
     void nobody_gets_to_the_servers_second_address() {
         Endpoint second = Endpoint.parse("192.0.2.2:3478");
         server.handle(new DatagramInput.SocketOpened<>(2, second), bench);
-        ask(ANN, Turn.ALLOCATE, UDP);
-        assertThat(code(ask(ANN, Turn.CREATE_PERMISSION, peer(second)))).isEqualTo(403);
+        ask(ANN, TurnCodec.ALLOCATE, UDP);
+        assertThat(code(ask(ANN, TurnCodec.CREATE_PERMISSION, peer(second)))).isEqualTo(403);
     }
 
     @ParameterizedTest
     @CsvSource({"10.0.0.1, 10.0.7.7, 169.254.7.7", "fd00::1, fd00::7, fe80::7"})
     void a_server_in_a_private_network_serves_that_one_and_not_its_link(String own, String near, String onLink) {
-        Peers peers = new Peers(IpAddress.parse(own), List.of());
-        assertThat(peers.mayBe(IpAddress.parse(near))).isTrue();
-        assertThat(peers.mayBe(IpAddress.parse(onLink))).isFalse();
+        PeerAddressFilter peers = new PeerAddressFilter(IpAddress.parse(own), List.of());
+        assertThat(peers.allows(IpAddress.parse(near))).isTrue();
+        assertThat(peers.allows(IpAddress.parse(onLink))).isFalse();
     }
 
     @Test
     void a_datagram_that_leaves_no_room_for_its_senders_name_is_dropped() {
-        ask(ANN, Turn.ALLOCATE, UDP);
-        ask(ANN, Turn.CREATE_PERMISSION, peer(PEER));
+        ask(ANN, TurnCodec.ALLOCATE, UDP);
+        ask(ANN, TurnCodec.CREATE_PERMISSION, peer(PEER));
         server.handle(new DatagramInput.Received<>(4, PEER, new byte[65_507]), bench);
         assertThat(bench.sent()).isEmpty();
         assertThat(server.counters()).containsEntry("turn.dropped.too-long", 1L);
@@ -235,10 +235,10 @@ class TurnServerMachineTest {
 
     @Test
     void datagrams_pass_only_between_a_client_and_those_whom_it_has_named() {
-        ask(ANN, Turn.ALLOCATE, UDP);
+        ask(ANN, TurnCodec.ALLOCATE, UDP);
         server.handle(new DatagramInput.Received<>(4, PEER, new byte[] {7}), bench);
         assertThat(bench.sent()).as("nobody has been named").isEmpty();
-        assertThat(code(ask(ANN, Turn.CREATE_PERMISSION, peer(PEER)))).isZero();
+        assertThat(code(ask(ANN, TurnCodec.CREATE_PERMISSION, peer(PEER)))).isZero();
         server.handle(new DatagramInput.Received<>(4, PEER, new byte[] {7}), bench);
         StunMessage data = StunCodec.decode(bench.sent().getFirst().data());
         assertThat(data.xorAddress(StunAttribute.XOR_PEER_ADDRESS)).contains(PEER);
@@ -251,48 +251,48 @@ class TurnServerMachineTest {
 
     @Test
     void a_channel_belongs_to_one_peer_and_a_peer_to_one_channel() {
-        ask(ANN, Turn.ALLOCATE, UDP);
+        ask(ANN, TurnCodec.ALLOCATE, UDP);
         StunAttribute number = StunAttribute.port(StunAttribute.CHANNEL_NUMBER, 0x4001);
-        assertThat(code(ask(ANN, Turn.CHANNEL_BIND, number, peer(PEER)))).isZero();
-        assertThat(code(ask(ANN, Turn.CHANNEL_BIND, number, peer(PEER))))
+        assertThat(code(ask(ANN, TurnCodec.CHANNEL_BIND, number, peer(PEER)))).isZero();
+        assertThat(code(ask(ANN, TurnCodec.CHANNEL_BIND, number, peer(PEER))))
                 .as("again")
                 .isZero();
         Endpoint other = new Endpoint(PEER.ip(), 5001);
-        assertThat(code(ask(ANN, Turn.CHANNEL_BIND, number, peer(other)))).isEqualTo(400);
+        assertThat(code(ask(ANN, TurnCodec.CHANNEL_BIND, number, peer(other)))).isEqualTo(400);
         StunAttribute another = StunAttribute.port(StunAttribute.CHANNEL_NUMBER, 0x4002);
-        assertThat(code(ask(ANN, Turn.CHANNEL_BIND, another, peer(PEER)))).isEqualTo(400);
+        assertThat(code(ask(ANN, TurnCodec.CHANNEL_BIND, another, peer(PEER)))).isEqualTo(400);
         StunAttribute none = StunAttribute.port(StunAttribute.CHANNEL_NUMBER, 0x7fff);
-        assertThat(code(ask(ANN, Turn.CHANNEL_BIND, none, peer(other)))).isEqualTo(400);
+        assertThat(code(ask(ANN, TurnCodec.CHANNEL_BIND, none, peer(other)))).isEqualTo(400);
         DatagramOutput.Send<Void> sent =
-                give(ANN, Turn.channelData(0x4001, new byte[] {1, 2, 3})).getFirst();
+                give(ANN, TurnCodec.channelData(0x4001, new byte[] {1, 2, 3})).getFirst();
         assertThat(sent.to()).isEqualTo(PEER);
         assertThat(sent.data()).containsExactly(1, 2, 3);
         server.handle(new DatagramInput.Received<>(4, PEER, new byte[] {9}), bench);
-        assertThat(bench.sent().getFirst().data()).isEqualTo(Turn.channelData(0x4001, new byte[] {9}));
+        assertThat(bench.sent().getFirst().data()).isEqualTo(TurnCodec.channelData(0x4001, new byte[] {9}));
     }
 
     @Test
     void a_user_who_sends_too_much_loses_it_and_another_does_not() {
         Endpoint ben = Endpoint.parse("198.51.100.8:40000");
         for (Endpoint user : List.of(ANN, ben)) {
-            ask(user, Turn.ALLOCATE, UDP);
+            ask(user, TurnCodec.ALLOCATE, UDP);
             StunAttribute number = StunAttribute.port(StunAttribute.CHANNEL_NUMBER, 0x4001);
-            ask(user, Turn.CHANNEL_BIND, number, peer(PEER));
+            ask(user, TurnCodec.CHANNEL_BIND, number, peer(PEER));
         }
         int carried = 0;
         for (int i = 0; i < 100; i++) {
-            carried += give(ANN, Turn.channelData(0x4001, new byte[1000])).size();
+            carried += give(ANN, TurnCodec.channelData(0x4001, new byte[1000])).size();
         }
         assertThat(carried).as("64 KiB at once").isEqualTo(65);
-        assertThat(give(ben, Turn.channelData(0x4001, new byte[1000]))).hasSize(1);
+        assertThat(give(ben, TurnCodec.channelData(0x4001, new byte[1000]))).hasSize(1);
     }
 
     @Test
     void no_private_network_is_reached_by_its_address_in_ipv6() {
-        Peers peers = new Peers(IpAddress.parse("2001:db8::1"), List.of());
-        assertThat(peers.mayBe(IpAddress.parse("64:ff9b::10.0.0.1"))).isFalse();
-        assertThat(peers.mayBe(IpAddress.parse("2002:7f00:1::1"))).isFalse();
-        assertThat(peers.mayBe(IpAddress.parse("2001:db8::2"))).isTrue();
+        PeerAddressFilter peers = new PeerAddressFilter(IpAddress.parse("2001:db8::1"), List.of());
+        assertThat(peers.allows(IpAddress.parse("64:ff9b::10.0.0.1"))).isFalse();
+        assertThat(peers.allows(IpAddress.parse("2002:7f00:1::1"))).isFalse();
+        assertThat(peers.allows(IpAddress.parse("2001:db8::2"))).isTrue();
     }
 
     @Test
@@ -300,28 +300,28 @@ class TurnServerMachineTest {
         StunAttribute six = StunAttribute.number(StunAttribute.ADDITIONAL_ADDRESS_FAMILY, 2 << 24);
         assertThat(code(ask(
                         ANN,
-                        Turn.ALLOCATE,
+                        TurnCodec.ALLOCATE,
                         UDP,
                         StunAttribute.number(StunAttribute.ADDITIONAL_ADDRESS_FAMILY, 1 << 24))))
                 .isEqualTo(400);
         assertThat(code(ask(
                         ANN,
-                        Turn.ALLOCATE,
+                        TurnCodec.ALLOCATE,
                         UDP,
                         six,
                         StunAttribute.number(StunAttribute.REQUESTED_ADDRESS_FAMILY, 1 << 24))))
                 .isEqualTo(400);
-        assertThat(code(ask(ANN, Turn.ALLOCATE, UDP, six, new StunAttribute(StunAttribute.EVEN_PORT, Bytes.of((byte)
+        assertThat(code(ask(ANN, TurnCodec.ALLOCATE, UDP, six, new StunAttribute(StunAttribute.EVEN_PORT, Bytes.of((byte)
                         0x80)))))
                 .isEqualTo(400);
-        assertThat(ask(ANN, Turn.ALLOCATE, UDP, six).value(StunAttribute.ADDRESS_ERROR_CODE))
+        assertThat(ask(ANN, TurnCodec.ALLOCATE, UDP, six).value(StunAttribute.ADDRESS_ERROR_CODE))
                 .contains(Bytes.fromHex("02000428"));
     }
 
     @Test
     void a_request_may_be_signed_with_sha_256() {
         StunMessage request = request(
-                Turn.ALLOCATE,
+                TurnCodec.ALLOCATE,
                 UDP,
                 StunAttribute.text(StunAttribute.USERNAME, "ann"),
                 StunAttribute.text(StunAttribute.REALM, "starling"),
@@ -334,22 +334,22 @@ class TurnServerMachineTest {
 
     @Test
     void an_indication_that_is_not_understood_in_full_is_not_carried() {
-        ask(ANN, Turn.ALLOCATE, UDP);
-        ask(ANN, Turn.CREATE_PERMISSION, peer(PEER));
+        ask(ANN, TurnCodec.ALLOCATE, UDP);
+        ask(ANN, TurnCodec.CREATE_PERMISSION, peer(PEER));
         for (int more : List.of(StunAttribute.SOFTWARE, 0x7777)) {
             List<StunAttribute> all =
                     List.of(peer(PEER), StunAttribute.text(StunAttribute.DATA, "hi"), StunAttribute.text(more, "x"));
             byte[] send = StunCodec.encode(new StunMessage(
-                    StunMessage.Type.INDICATION, Turn.SEND, request(Turn.SEND).transaction(), all));
+                    StunMessage.Type.INDICATION, TurnCodec.SEND, request(TurnCodec.SEND).transaction(), all));
             assertThat(give(ANN, send)).hasSize(more == StunAttribute.SOFTWARE ? 1 : 0);
         }
     }
 
     @Test
     void an_address_whose_socket_fails_is_lent_no_longer() {
-        ask(ANN, Turn.ALLOCATE, UDP);
+        ask(ANN, TurnCodec.ALLOCATE, UDP);
         server.handle(new DatagramInput.SocketFailed<>(RelaySockets.FIRST, "gone"), bench);
-        assertThat(code(ask(ANN, Turn.CREATE_PERMISSION, peer(PEER)))).isEqualTo(437);
+        assertThat(code(ask(ANN, TurnCodec.CREATE_PERMISSION, peer(PEER)))).isEqualTo(437);
         assertThat(server.counters()).containsEntry("turn.allocations", 0L);
     }
 }

@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
  * The parts of the TURN wire format that client and server share (RFC 8656): methods, error codes and ChannelData
  * messages.
  */
-final class Turn {
+final class TurnCodec {
     static final int ALLOCATE = 3;
     static final int REFRESH = 4;
     static final int SEND = 6;
@@ -37,14 +37,14 @@ final class Turn {
      * The comprehension-required attributes that are supported in indications. An indication with any other, such as
      * DONT-FRAGMENT, is dropped (RFC 8489 §6.3.2).
      */
-    static final Set<Integer> OF_INDICATIONS = Set.of(
+    static final Set<Integer> INDICATION_ATTRIBUTES = Set.of(
             StunAttribute.XOR_PEER_ADDRESS,
             StunAttribute.DATA,
             StunAttribute.USERNAME,
             StunAttribute.REALM,
             StunAttribute.NONCE);
 
-    private Turn() {}
+    private TurnCodec() {}
 
     static Bytes transaction(RandomGenerator random) {
         byte[] id = new byte[StunMessage.TRANSACTION_BYTES];
@@ -91,7 +91,7 @@ final class Turn {
     /**
      * Returns whether a datagram is a Binding indication, which clients send as a NAT keep-alive. It needs no response.
      */
-    static boolean isGreeting(byte[] datagram) {
+    static boolean isKeepAlive(byte[] datagram) {
         return StunCodec.isStun(datagram) && u16(datagram, 0) == (0x10 | StunMessage.BINDING);
     }
 

@@ -11,23 +11,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Authenticates TURN requests with the long-term credential mechanism (RFC 8489 §9.2.4). */
-final class Gate {
+final class Authenticator {
     /** The result of an authentication. */
-    sealed interface Verdict {}
+    sealed interface Result {}
 
     /**
      * The client knows a password, and its nonce proves that it receives datagrams at its source address.
      *
      * @param key the client's message integrity key
      */
-    record Known(User user, Bytes key) implements Verdict {}
+    record Authenticated(User user, Bytes key) implements Result {}
 
     /**
      * The request is rejected, and the client has to send a new one.
      *
      * @param challenge whether the error response includes a realm and a nonce
      */
-    record Refused(int code, String reason, boolean challenge) implements Verdict {}
+    record Rejected(int code, String reason, boolean challenge) implements Result {}
 
     /** The unit that quotas apply to: an account at one IP address. */
     record User(String account, IpAddress from) {}
@@ -35,44 +35,44 @@ final class Gate {
     private static final int BAD_REQUEST = 400;
 
     private final TurnUsers users;
-    private final Nonces nonces = new Nonces();
+    private final NonceIssuer nonces = new NonceIssuer();
 
-    Gate(TurnUsers users) {
+    Authenticator(TurnUsers users) {
         this.users = users;
     }
 
     /**
      * Authenticates a request.
      *
-     * @param lent the client's existing allocation, or null. Credentials that were valid when it was created remain
+     * @param allocation the client's existing allocation, or null. Credentials that were valid when it was created remain
      *     valid for it
      */
-    Verdict check(StunMessage request, byte[] data, Endpoint from, @Nullable Allocation lent, Env<?> env) {
+    Result check(StunMessage request, byte[] data, Endpoint from, @Nullable Allocation allocation, Env<?> env) {
         if (!StunSeal.of(data).isOn(data)) {
-            return new Refused(Turn.UNAUTHORIZED, "Unauthorized", true);
+            return new Rejected(TurnCodec.UNAUTHORIZED, "Unauthorized", true);
         }
         Optional<String> name = request.text(StunAttribute.USERNAME);
         Optional<String> nonce = request.text(StunAttribute.NONCE);
         if (name.isEmpty()
                 || nonce.isEmpty()
                 || request.text(StunAttribute.REALM).isEmpty()) {
-            return new Refused(BAD_REQUEST, "Bad Request", false);
+            return new Rejected(BAD_REQUEST, "Bad Request", false);
         }
-        Optional<Bytes> key = users.key(name.get(), lent == null ? env.epochMs() : lent.sinceMs);
+        Optional<Bytes> key = users.key(name.get(), allocation == null ? env.epochMs() : allocation.sinceMs);
         if (key.isEmpty() || !StunSeal.of(data).isValid(data, key.get())) {
-            return new Refused(Turn.UNAUTHORIZED, "Unauthorized", true);
+            return new Rejected(TurnCodec.UNAUTHORIZED, "Unauthorized", true);
         }
         if (!nonces.isFresh(nonce.get(), from, env)) {
-            return new Refused(Turn.STALE_NONCE, "Stale Nonce", true);
+            return new Rejected(TurnCodec.STALE_NONCE, "Stale Nonce", true);
         }
-        return new Known(new User(TurnUsers.account(name.get()), from.ip()), key.get());
+        return new Authenticated(new User(TurnUsers.account(name.get()), from.ip()), key.get());
     }
 
     /** Returns the REALM and NONCE attributes that an unauthenticated client needs for its next request. */
     StunAttribute[] challenge(Endpoint from, Env<?> env) {
         return new StunAttribute[] {
             StunAttribute.text(StunAttribute.REALM, users.realm()),
-            StunAttribute.text(StunAttribute.NONCE, nonces.of(from, env))
+            StunAttribute.text(StunAttribute.NONCE, nonces.issue(from, env))
         };
     }
 }

@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * @param data the request as it was received
  * @param key the integrity key of an authenticated client, or null
  */
-record Reply(
-        Client client,
+record ResponseWriter(
+        FiveTuple client,
         StunMessage request,
         byte[] data,
         @Nullable Bytes key) {
-    private static final int TIMES = 3;
+    private static final int AMPLIFICATION_MAX = 3;
 
     void success(Env<? super DatagramOutput<Void>> env, List<StunAttribute> attributes) {
         send(env, StunMessage.Type.SUCCESS, attributes);
@@ -44,17 +44,17 @@ record Reply(
     }
 
     private boolean send(Env<? super DatagramOutput<Void>> env, StunMessage.Type type, List<StunAttribute> attributes) {
-        byte[] answer = StunCodec.encode(request.answer(type, attributes));
+        byte[] response = StunCodec.encode(request.answer(type, attributes));
         if (key != null) {
-            answer = StunSeal.SHA1.sign(answer, key);
+            response = StunSeal.SHA1.sign(response, key);
         }
         if (StunSeal.hasFingerprint(data)) {
-            answer = StunSeal.fingerprint(answer);
+            response = StunSeal.fingerprint(response);
         }
-        if (key == null && answer.length > TIMES * data.length) {
+        if (key == null && response.length > AMPLIFICATION_MAX * data.length) {
             return false;
         }
-        env.out(new DatagramOutput.Send<>(client.socket(), client.at(), answer));
+        env.out(new DatagramOutput.Send<>(client.socket(), client.endpoint(), response));
         return true;
     }
 }

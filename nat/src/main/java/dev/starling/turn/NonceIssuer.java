@@ -13,16 +13,16 @@ import org.jspecify.annotations.Nullable;
  * address. A nonce consists of a time slot and a MAC over that slot and the address, and is valid for ten to twenty
  * minutes.
  */
-final class Nonces {
+final class NonceIssuer {
     private static final long SLOT_NS = 600_000_000_000L;
-    private static final int SEAL_BYTES = 8;
+    private static final int MAC_BYTES = 8;
     private static final int KEY_BYTES = 32;
 
     private byte @Nullable [] key;
 
-    Nonces() {}
+    NonceIssuer() {}
 
-    String of(Endpoint client, Env<?> env) {
+    String issue(Endpoint client, Env<?> env) {
         return text(client, (int) (env.nowNs() / SLOT_NS), env);
     }
 
@@ -38,10 +38,10 @@ final class Nonces {
             env.random().nextBytes(secret);
             key = secret;
         }
-        ByteBuffer nonce = ByteBuffer.allocate(Integer.BYTES + SEAL_BYTES).putInt(slot);
-        byte[] seal = Hashes.hmacSha256(
+        ByteBuffer nonce = ByteBuffer.allocate(Integer.BYTES + MAC_BYTES).putInt(slot);
+        byte[] mac = Hashes.hmacSha256(
                 secret, nonce.array(), Bytes.utf8(client.toString()).shared());
         return Base64.getUrlEncoder()
-                .encodeToString(nonce.put(seal, 0, SEAL_BYTES).array());
+                .encodeToString(nonce.put(mac, 0, MAC_BYTES).array());
     }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The channel bindings of a TURN client. They are refreshed as long as they are in use, because the server's
  * permissions expire.
  */
-final class Channels {
+final class ChannelBindings {
     /** The channel to one peer. Outgoing data is queued until the server has confirmed the binding. */
     static final class Channel {
         private static final int WAITING_MAX = 64;
@@ -39,7 +39,7 @@ final class Channels {
         }
 
         /** Queues a datagram. If the queue is full, the datagram is dropped, as UDP permits. */
-        void keep(byte[] data) {
+        void enqueue(byte[] data) {
             if (waiting.size() < WAITING_MAX) {
                 waiting.add(data);
             }
@@ -62,19 +62,19 @@ final class Channels {
      * The time for which an unused channel number is not reassigned. A binding lasts for ten minutes, and the number
      * stays tied to its peer for five more (RFC 8656 §12).
      */
-    private static final long RESTS_NS = 900_000_000_000L;
+    private static final long QUARANTINE_NS = 900_000_000_000L;
 
     private static final int PEERS_MAX = 1024;
-    private static final int NUMBERS = Turn.CHANNEL_MAX - Turn.CHANNEL_MIN + 1;
+    private static final int NUMBERS = TurnCodec.CHANNEL_MAX - TurnCodec.CHANNEL_MIN + 1;
 
     private final Map<Endpoint, Channel> byPeer = new LinkedHashMap<>();
     private final Map<Integer, Channel> byNumber = new HashMap<>();
     /** The numbers of recently removed channels, by peer. The map has room for all channel numbers. */
-    private final ExpiringMap<Endpoint, Integer> resting = new ExpiringMap<>(NUMBERS);
+    private final ExpiringMap<Endpoint, Integer> quarantined = new ExpiringMap<>(NUMBERS);
 
     private final BitSet taken = new BitSet();
 
-    Channels() {}
+    ChannelBindings() {}
 
     @Nullable
     Channel of(Endpoint peer) {
@@ -100,16 +100,16 @@ final class Channels {
      */
     @Nullable
     Channel add(Endpoint peer, long nowNs) {
-        resting.expire(nowNs).forEach(left -> taken.clear(left.value() - Turn.CHANNEL_MIN));
+        quarantined.expire(nowNs).forEach(left -> taken.clear(left.value() - TurnCodec.CHANNEL_MIN));
         if (byPeer.size() >= PEERS_MAX) {
             return null;
         }
-        Integer before = resting.remove(peer, nowNs);
-        int number = before == null ? Turn.CHANNEL_MIN + taken.nextClearBit(0) : before;
-        if (number > Turn.CHANNEL_MAX) {
+        Integer before = quarantined.remove(peer, nowNs);
+        int number = before == null ? TurnCodec.CHANNEL_MIN + taken.nextClearBit(0) : before;
+        if (number > TurnCodec.CHANNEL_MAX) {
             return null;
         }
-        taken.set(number - Turn.CHANNEL_MIN);
+        taken.set(number - TurnCodec.CHANNEL_MIN);
         Channel added = new Channel(number, peer, nowNs);
         byPeer.put(peer, added);
         byNumber.put(number, added);
@@ -117,10 +117,10 @@ final class Channels {
     }
 
     void remove(Endpoint peer, long nowNs) {
-        Channel gone = byPeer.remove(peer);
-        if (gone != null) {
-            byNumber.remove(gone.number);
-            resting.put(peer, gone.number, nowNs + RESTS_NS);
+        Channel removed = byPeer.remove(peer);
+        if (removed != null) {
+            byNumber.remove(removed.number);
+            quarantined.put(peer, removed.number, nowNs + QUARANTINE_NS);
         }
     }
 

@@ -12,41 +12,41 @@ import java.util.Set;
  * network or machine. At the relay address, only allocated ports are allowed, which lets two clients reach each other.
  * The machine's other addresses are forbidden.
  */
-final class Peers {
-    private IpAddress own;
+final class PeerAddressFilter {
+    private IpAddress relayAddress;
     /** The addresses of the server's sockets and of its machine. */
     private final Set<IpAddress> listening = new HashSet<>();
 
-    private final BitSet lent = new BitSet();
+    private final BitSet allocatedPorts = new BitSet();
 
     /**
      * Creates the filter.
      *
-     * @param own the IP address of relayed transport addresses; {@link IpAddress#ANY} for that of the first socket
+     * @param relayAddress the IP address of relayed transport addresses; {@link IpAddress#ANY} for that of the first socket
      * @param local the addresses of the machine
      */
-    Peers(IpAddress own, Collection<IpAddress> local) {
+    PeerAddressFilter(IpAddress relayAddress, Collection<IpAddress> local) {
         listening.addAll(local);
-        this.own = own;
+        this.relayAddress = relayAddress;
     }
 
-    void listensAt(IpAddress address) {
+    void addListenAddress(IpAddress address) {
         listening.add(address);
-        if (own.isAny()) {
-            own = address;
+        if (relayAddress.isAny()) {
+            relayAddress = address;
         }
     }
 
-    IpAddress own() {
-        return own;
+    IpAddress relayAddress() {
+        return relayAddress;
     }
 
-    void lent(int port) {
-        lent.set(port);
+    void onAllocated(int port) {
+        allocatedPorts.set(port);
     }
 
-    void returned(int port) {
-        lent.clear(port);
+    void onReleased(int port) {
+        allocatedPorts.clear(port);
     }
 
     /**
@@ -54,15 +54,15 @@ final class Peers {
      * server on loopback also serves its own machine. As in coturn, link-local addresses are forbidden, unless the
      * server itself has one, because cloud providers run their metadata services there.
      */
-    boolean mayBe(IpAddress named) {
+    boolean allows(IpAddress named) {
         IpAddress peer = named.leadsTo();
-        return named.v4() == own.v4()
+        return named.v4() == relayAddress.v4()
                 && !peer.isAny()
                 && !peer.isMulticastOrReserved()
-                && (!isLinkLocal(peer) || isLinkLocal(own))
-                && (peer.equals(own) || own.isLoopback() || !listening.contains(peer))
-                && (!peer.isLoopback() || own.isLoopback())
-                && (!peer.isPrivate() || own.isPrivate() || own.isLoopback());
+                && (!isLinkLocal(peer) || isLinkLocal(relayAddress))
+                && (peer.equals(relayAddress) || relayAddress.isLoopback() || !listening.contains(peer))
+                && (!peer.isLoopback() || relayAddress.isLoopback())
+                && (!peer.isPrivate() || relayAddress.isPrivate() || relayAddress.isLoopback());
     }
 
     /** Tests for 169.254/16 or fe80::/10. */
@@ -72,9 +72,9 @@ final class Peers {
         return ip.v4() ? first == 0xa9fe : (first & 0xffc0) == 0xfe80;
     }
 
-    boolean mayBe(Endpoint peer) {
+    boolean allows(Endpoint peer) {
         return peer.port() != 0
-                && mayBe(peer.ip())
-                && (!peer.ip().equals(own) || own.isLoopback() || lent.get(peer.port()));
+                && allows(peer.ip())
+                && (!peer.ip().equals(relayAddress) || relayAddress.isLoopback() || allocatedPorts.get(peer.port()));
     }
 }
