@@ -24,43 +24,43 @@ import org.jspecify.annotations.Nullable;
 public final class JobMachine
         implements Machine<OverlayInput<WorkMessage, WorkCommand>, OverlayOutput<WorkMessage, WorkEvent>> {
     /** The cap on a worker's announced capacity, which exceeds the core count of any machine. */
-    private static final int ROOM_MAX = 4096;
+    private static final int CAPACITY_MAX = 4096;
 
     private static final int WORKERS_MAX = 65_536;
     /** The maximum number of disputes queued for the local worker. Further disputes are decided by remote workers. */
     private static final int DISPUTES_MAX = 100;
     /** The time after which a lease that its worker does not report is presumed lost in transit. */
-    private static final long ON_THE_WAY_NS = Duration.ofSeconds(10).toNanos();
+    private static final long LEASE_TRANSIT_NS = Duration.ofSeconds(10).toNanos();
     /** The time that a disconnected worker has to reconnect before its leases expire. */
-    private static final long RETURN_NS = Duration.ofSeconds(15).toNanos();
+    private static final long RECONNECT_GRACE_NS = Duration.ofSeconds(15).toNanos();
     /** The time after a restart of the submitter during which workers may claim the units that they held. */
     private static final long CLAIMS_NS = Duration.ofMinutes(2).toNanos();
     /** The number of oldest leases examined when no unit is left and a slow unit is to be replicated. */
-    private static final int COPIES_LOOKED_AT = 64;
+    private static final int LEASES_EXAMINED_MAX = 64;
 
     private static final int COPIES_MAX = 2;
 
-    private static final long LOOK_AGAIN_NS = Duration.ofSeconds(1).toNanos();
+    private static final long RESCAN_NS = Duration.ofSeconds(1).toNanos();
 
     private final WorkRules rules;
     private final Workers workers;
-    private final @Nullable Unit[] units;
-    private final Referee referee;
-    private final Supply supply;
-    private final Map<Integer, Hand> hands = new TreeMap<>();
-    private final ExpiryHeap<LentUnit> expiry = new ExpiryHeap<>();
+    private final @Nullable WorkUnit[] units;
+    private final ResultValidator validator;
+    private final UnitSelector selector;
+    private final Map<Integer, WorkerState> workerStates = new TreeMap<>();
+    private final ExpiryHeap<UnitLease> expiry = new ExpiryHeap<>();
     /** The active leases, oldest first. */
-    private final Set<LentUnit> lent = new LinkedHashSet<>();
+    private final Set<UnitLease> activeLeases = new LinkedHashSet<>();
     /** The workers that have free capacity but received no unit. */
-    private final Set<Hand> idle = new LinkedHashSet<>();
+    private final Set<WorkerState> idle = new LinkedHashSet<>();
     /** The workers on the submitter's own machine. */
-    private final Set<Hand> own = new LinkedHashSet<>();
+    private final Set<WorkerState> localWorkers = new LinkedHashSet<>();
 
-    private int left;
+    private int unitsLeft;
     private long leases;
     private long computations;
     private long meanNs;
-    private long lookAgainNs = Env.NEVER;
+    private long rescanNs = Env.NEVER;
     private long claimsUntilNs = Env.NEVER;
     private boolean recalled;
     private boolean finished;
@@ -73,15 +73,15 @@ public final class JobMachine
     public JobMachine(WorkRules rules, int count, Workers workers) {
         this.rules = rules;
         this.workers = workers;
-        units = new Unit[count];
-        left = count;
-        supply = new Supply(count, this::unit);
-        referee = new Referee(rules, this::decides, this::changed);
+        units = new WorkUnit[count];
+        unitsLeft = count;
+        selector = new UnitSelector(count, this::unit);
+        validator = new ResultValidator(rules, this::canArbitrate, this::changed);
     }
 
     /** Returns the number of units that are neither settled nor abandoned. */
     public int left() {
-        return left;
+        return unitsLeft;
     }
 
     /** Returns the number of results received for requested units, including redundant and wrong ones. */
@@ -91,25 +91,25 @@ public final class JobMachine
 
     /** Returns whether the worker is trusted, so that most of its results are accepted without replication. */
     public boolean trusts(int worker) {
-        Hand hand = hands.get(worker);
-        return hand != null && referee.trusts(hand);
+        WorkerState state = workerStates.get(worker);
+        return state != null && validator.trusts(state);
     }
 
     /** Returns the total number of steps of the worker's accepted results. */
     public long credit(int worker) {
-        Hand hand = hands.get(worker);
-        return hand == null ? 0 : hand.credit;
+        WorkerState state = workerStates.get(worker);
+        return state == null ? 0 : state.credit;
     }
 
     /** Returns the workers that hold a lease on the unit or have reported a result for it. */
     public List<Integer> parts(int unit) {
-        List<Integer> who = new ArrayList<>();
-        Unit present = units[unit];
+        List<Integer> participants = new ArrayList<>();
+        WorkUnit present = units[unit];
         if (present != null) {
-            present.votes.forEach(vote -> who.add(vote.hand.number));
-            present.leases.forEach(lease -> who.add(lease.hand.number));
+            present.votes.forEach(vote -> participants.add(vote.worker.number));
+            present.leases.forEach(lease -> participants.add(lease.worker.number));
         }
-        return who;
+        return participants;
     }
 
     /** The progress of a unit. */
@@ -128,7 +128,7 @@ public final class JobMachine
 
     /** Returns the progress of a unit. */
     public Stage stage(int unit) {
-        Unit present = units[unit];
+        WorkUnit present = units[unit];
         return present == null ? Stage.WAITING : present.stage();
     }
 
@@ -140,10 +140,10 @@ public final class JobMachine
     public record Loan(int unit, int worker, long sinceNs) {}
 
     /** Returns up to {@code limit} active leases, oldest first. */
-    public List<Loan> loans(int most) {
-        return lent.stream()
-                .limit(most)
-                .map(lease -> new Loan(lease.unit.number, lease.hand.number, lease.sinceNs))
+    public List<Loan> loans(int limit) {
+        return activeLeases.stream()
+                .limit(limit)
+                .map(lease -> new Loan(lease.unit.number, lease.worker.number, lease.sinceNs))
                 .toList();
     }
 
@@ -152,34 +152,34 @@ public final class JobMachine
      * Results from before a restart may be missing.
      */
     public Map<Integer, Boolean> answers(int unit) {
-        Map<Integer, Boolean> said = new TreeMap<>();
-        Unit present = units[unit];
+        Map<Integer, Boolean> results = new TreeMap<>();
+        WorkUnit present = units[unit];
         if (present != null) {
-            present.votes.forEach(vote -> said.put(vote.hand.number, vote.answer.equals(present.settled)));
+            present.votes.forEach(vote -> results.put(vote.worker.number, vote.answer.equals(present.settled)));
         }
-        return said;
+        return results;
     }
 
-    private Unit unit(int number) {
-        Unit present = units[number];
+    private WorkUnit unit(int number) {
+        WorkUnit present = units[number];
         if (present == null) {
-            present = new Unit(number);
+            present = new WorkUnit(number);
             units[number] = present;
         }
         return present;
     }
 
-    private boolean decides() {
-        return supply.disputes() < DISPUTES_MAX && computesItself();
+    private boolean canArbitrate() {
+        return selector.disputes() < DISPUTES_MAX && hasLocalWorker();
     }
 
-    private boolean computesItself() {
-        return own.stream().anyMatch(hand -> hand.room > 0 && !hand.out);
+    private boolean hasLocalWorker() {
+        return localWorkers.stream().anyMatch(state -> state.capacity > 0 && !state.excluded);
     }
 
     @Override
     public long deadlineNs() {
-        return Math.min(expiry.nextNs(), lookAgainNs);
+        return Math.min(expiry.nextNs(), rescanNs);
     }
 
     @Override
@@ -187,38 +187,38 @@ public final class JobMachine
             OverlayInput<WorkMessage, WorkCommand> input, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         switch (input) {
             case OverlayInput.Received<WorkMessage, WorkCommand> in -> {
-                Hand hand = hand(in.from());
-                if (hand != null) {
-                    hand.heardNs = env.nowNs();
-                    hand.place = workers.place(hand.number);
-                    received(hand, in.message(), env);
-                    lend(hand, env);
+                WorkerState state = stateOf(in.from());
+                if (state != null) {
+                    state.lastSeenNs = env.nowNs();
+                    state.location = workers.place(state.number);
+                    received(state, in.message(), env);
+                    leaseUnits(state, env);
                 }
             }
             case OverlayInput.Command<WorkMessage, WorkCommand> in -> command(in.command(), env);
             case OverlayInput.Tick<WorkMessage, WorkCommand> in -> expire(env);
-            case OverlayInput.LinkDown<WorkMessage, WorkCommand> in -> gone(in.peer(), env);
+            case OverlayInput.LinkDown<WorkMessage, WorkCommand> in -> onDisconnect(in.peer(), env);
             // A worker announces itself with Here, so this input is ignored.
             case OverlayInput.LinkUp<WorkMessage, WorkCommand> in -> {}
         }
-        if (left == 0 && !finished) {
-            referee.review(units, tell(env));
+        if (unitsLeft == 0 && !finished) {
+            validator.review(units, eventSink(env));
         }
-        lendToIdle(env);
-        if (left == 0 && !finished) {
+        leaseToIdleWorkers(env);
+        if (unitsLeft == 0 && !finished) {
             finished = true;
-            lookAgainNs = Env.NEVER;
+            rescanNs = Env.NEVER;
             env.out(new OverlayOutput.Notify<>(new WorkEvent.Finished()));
         }
     }
 
-    private @Nullable Hand hand(int number) {
-        Hand present = hands.get(number);
-        if (present == null && hands.size() < WORKERS_MAX) {
-            present = new Hand(number, workers.isOwn(number), workers.place(number));
-            hands.put(number, present);
-            if (present.own) {
-                own.add(present);
+    private @Nullable WorkerState stateOf(int number) {
+        WorkerState present = workerStates.get(number);
+        if (present == null && workerStates.size() < WORKERS_MAX) {
+            present = new WorkerState(number, workers.isOwn(number), workers.place(number));
+            workerStates.put(number, present);
+            if (present.local) {
+                localWorkers.add(present);
             }
         }
         return present;
@@ -227,20 +227,20 @@ public final class JobMachine
     private void command(WorkCommand command, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         switch (command) {
             case WorkCommand.Recall c -> {
-                Unit unit = unit(c.unit());
+                WorkUnit unit = unit(c.unit());
                 if (!unit.isOver()) {
-                    List<Hand> who = new ArrayList<>();
+                    List<WorkerState> participants = new ArrayList<>();
                     for (int worker : c.workers()) {
-                        Hand hand = hand(worker);
-                        if (hand != null) {
-                            who.add(hand);
+                        WorkerState state = stateOf(worker);
+                        if (state != null) {
+                            participants.add(state);
                         }
                     }
                     // Do not use this unit to test new workers, because its result may not be available locally.
                     unit.known = true;
-                    referee.recall(unit, c.answer(), who);
-                    left--;
-                    supply.changed(unit);
+                    validator.recall(unit, c.answer(), participants);
+                    unitsLeft--;
+                    selector.changed(unit);
                 }
                 recalled(env);
             }
@@ -249,9 +249,9 @@ public final class JobMachine
                 recalled(env);
             }
             case WorkCommand.Distrust c -> {
-                Hand hand = hand(c.worker());
-                if (hand != null) {
-                    referee.distrust(hand, tell(env));
+                WorkerState state = stateOf(c.worker());
+                if (state != null) {
+                    validator.distrust(state, eventSink(env));
                 }
                 recalled(env);
             }
@@ -263,22 +263,22 @@ public final class JobMachine
     }
 
     private void unsettled(WorkCommand.Unsettled before) {
-        Unit unit = unit(before.unit());
-        Hand hand = hand(before.worker());
-        if (hand == null || hand.out || unit.isOver() || unit.involves(hand)) {
+        WorkUnit unit = unit(before.unit());
+        WorkerState state = stateOf(before.worker());
+        if (state == null || state.excluded || unit.isOver() || unit.involves(state)) {
             return;
         }
         // It is no longer known whether the unit was selected for a spot check, so require replication.
         unit.needed = rules.copies();
-        unit.late.remove(hand);
+        unit.late.remove(state);
         Answer answer = before.answer();
         if (answer == null) {
-            unit.late.add(hand);
+            unit.late.add(state);
         } else if (unit.votes.size() + 1 < unit.needed) {
             // Only a digest was persisted, so the last agreeing worker must supply the result itself.
-            unit.votes.add(new Unit.Vote(hand, answer));
-            hand.answered.add(unit);
-            supply.changed(unit);
+            unit.votes.add(new WorkUnit.Vote(state, answer));
+            state.answered.add(unit);
+            selector.changed(unit);
         }
     }
 
@@ -289,34 +289,34 @@ public final class JobMachine
         }
     }
 
-    private Consumer<WorkEvent> tell(Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+    private Consumer<WorkEvent> eventSink(Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         return event -> {
             if (event instanceof WorkEvent.Settled) {
-                left--;
+                unitsLeft--;
             } else if (event instanceof WorkEvent.Reopened) {
-                left++;
+                unitsLeft++;
             }
             env.out(new OverlayOutput.Notify<>(event));
         };
     }
 
-    private void changed(Unit unit) {
-        supply.changed(unit);
+    private void changed(WorkUnit unit) {
+        selector.changed(unit);
     }
 
     // ---- messages from workers
 
-    private void received(Hand hand, WorkMessage message, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+    private void received(WorkerState state, WorkMessage message, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         switch (message) {
-            case WorkMessage.Here m -> here(hand, m, env);
+            case WorkMessage.Here m -> onHere(state, m, env);
             case WorkMessage.Result m -> {
                 if (isUnit(m.unit())) {
-                    result(hand, unit(m.unit()), m.answer(), env);
+                    onResult(state, unit(m.unit()), m.answer(), env);
                 }
             }
             case WorkMessage.Return m -> {
                 if (isUnit(m.unit())) {
-                    returned(hand, unit(m.unit()), m.why(), env);
+                    onReturn(state, unit(m.unit()), m.why(), env);
                 }
             }
             // Only a submitter sends these messages.
@@ -330,21 +330,21 @@ public final class JobMachine
         return number >= 0 && number < units.length;
     }
 
-    private void here(Hand hand, WorkMessage.Here here, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
-        hand.room = Math.clamp(here.room(), 0, ROOM_MAX);
+    private void onHere(WorkerState state, WorkMessage.Here here, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+        state.capacity = Math.clamp(here.room(), 0, CAPACITY_MAX);
         Set<Integer> held = new HashSet<>(here.held());
-        for (LentUnit lease : List.copyOf(hand.leases)) {
+        for (UnitLease lease : List.copyOf(state.leases)) {
             if (held.remove(lease.unit.number)) {
                 expiry.move(lease, env.nowNs() + rules.silence().toNanos());
-            } else if (env.nowNs() - lease.sinceNs > ON_THE_WAY_NS) {
-                end(lease);
+            } else if (env.nowNs() - lease.sinceNs > LEASE_TRANSIT_NS) {
+                endLease(lease);
             }
         }
         for (int number : held) {
-            if (isUnit(number) && claim(hand, unit(number), env.nowNs())) {
-                give(hand, unit(number), env.nowNs());
+            if (isUnit(number) && claim(state, unit(number), env.nowNs())) {
+                startLease(state, unit(number), env.nowNs());
             } else {
-                env.out(new OverlayOutput.Send<>(hand.number, new WorkMessage.Drop(number)));
+                env.out(new OverlayOutput.Send<>(state.number, new WorkMessage.Drop(number)));
             }
         }
     }
@@ -353,11 +353,11 @@ public final class JobMachine
      * Returns whether a worker may claim a unit for which it has no lease. This is allowed only if its lease timed out
      * or the submitter has just restarted; otherwise workers never choose their units.
      */
-    private boolean claim(Hand hand, Unit unit, long nowNs) {
-        if (hand.out || unit.isOver() || unit.involves(hand)) {
+    private boolean claim(WorkerState state, WorkUnit unit, long nowNs) {
+        if (state.excluded || unit.isOver() || unit.involves(state)) {
             return false;
         }
-        if (unit.late.contains(hand)) {
+        if (unit.late.contains(state)) {
             return true;
         }
         if (!recalled || nowNs >= claimsUntilNs || !unit.leases.isEmpty() || !unit.votes.isEmpty()) {
@@ -368,163 +368,163 @@ public final class JobMachine
         return true;
     }
 
-    private void result(Hand hand, Unit unit, Answer answer, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
-        LentUnit lease = leaseOf(hand, unit);
+    private void onResult(WorkerState state, WorkUnit unit, Answer answer, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+        UnitLease lease = leaseOf(state, unit);
         boolean asked =
-                lease != null || (unit.late.remove(hand) && !unit.involves(hand)) || claim(hand, unit, env.nowNs());
+                lease != null || (unit.late.remove(state) && !unit.involves(state)) || claim(state, unit, env.nowNs());
         if (lease != null) {
             long tookNs = env.nowNs() - lease.sinceNs;
             meanNs = meanNs == 0 ? tookNs : (7 * meanNs + tookNs) / 8;
-            end(lease);
+            endLease(lease);
         }
-        if (asked && !hand.out && !unit.givenUp && !finished) {
-            hand.failures = 0;
+        if (asked && !state.excluded && !unit.givenUp && !finished) {
+            state.failures = 0;
             computations++;
-            referee.vote(unit, hand, answer, tell(env));
+            validator.vote(unit, state, answer, eventSink(env));
             if (unit.isOver()) {
-                takeBack(unit, env);
+                revokeLeases(unit, env);
             }
         }
-        env.out(new OverlayOutput.Send<>(hand.number, new WorkMessage.Thanks(unit.number, hand.credit)));
+        env.out(new OverlayOutput.Send<>(state.number, new WorkMessage.Thanks(unit.number, state.credit)));
     }
 
-    private void returned(Hand hand, Unit unit, Why why, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
-        LentUnit lease = leaseOf(hand, unit);
+    private void onReturn(WorkerState state, WorkUnit unit, Why reason, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+        UnitLease lease = leaseOf(state, unit);
         if (lease != null) {
-            end(lease);
-            if (why == Why.BUSY) {
+            endLease(lease);
+            if (reason == Why.BUSY) {
                 // Lease nothing more to the worker until it announces free capacity again.
-                hand.room = Math.min(hand.room, hand.leases.size());
+                state.capacity = Math.min(state.capacity, state.leases.size());
             } else {
-                hand.failures++;
-                hand.restsUntilNs = env.nowNs() + rules.silence().toNanos();
-                inVain(unit, hand, env);
+                state.failures++;
+                state.backoffUntilNs = env.nowNs() + rules.silence().toNanos();
+                onFailedAttempt(unit, state, env);
             }
         }
-        if (why == Why.REFUSED) {
-            hand.out = true;
-            if (hand.own) {
+        if (reason == Why.REFUSED) {
+            state.excluded = true;
+            if (state.local) {
                 // All workers use the same engine, so none of them will run the program.
                 for (int number = 0; number < units.length; number++) {
                     giveUp(unit(number), env);
                 }
             }
         }
-        env.out(new OverlayOutput.Send<>(hand.number, new WorkMessage.Thanks(unit.number, hand.credit)));
+        env.out(new OverlayOutput.Send<>(state.number, new WorkMessage.Thanks(unit.number, state.credit)));
     }
 
     /**
      * Counts a failed attempt at a unit. A unit that repeatedly kills its workers' processes is tried on the local
      * worker before it is abandoned.
      */
-    private void inVain(Unit unit, Hand hand, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+    private void onFailedAttempt(WorkUnit unit, WorkerState state, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         unit.tries++;
-        if (hand.own) {
-            unit.ownFailed = true;
+        if (state.local) {
+            unit.localFailed = true;
             unit.disputed = false;
         }
         boolean othersTry =
-                unit.tries < rules.tries() && hands.values().stream().anyMatch(other -> !other.own && !other.out);
+                unit.tries < rules.tries() && workerStates.values().stream().anyMatch(other -> !other.local && !other.excluded);
         if (unit.isOver() || othersTry) {
-            supply.changed(unit);
+            selector.changed(unit);
             return;
         }
-        if (unit.ownFailed || !computesItself()) {
+        if (unit.localFailed || !hasLocalWorker()) {
             giveUp(unit, env);
         } else {
             unit.disputed = true;
         }
-        supply.changed(unit);
+        selector.changed(unit);
     }
 
-    private void giveUp(Unit unit, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+    private void giveUp(WorkUnit unit, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         if (!unit.isOver()) {
             unit.givenUp = true;
             unit.disputed = false;
-            left--;
-            takeBack(unit, env);
-            supply.changed(unit);
+            unitsLeft--;
+            revokeLeases(unit, env);
+            selector.changed(unit);
             env.out(new OverlayOutput.Notify<>(new WorkEvent.GivenUp(unit.number)));
         }
     }
 
     // ---- leases
 
-    private void takeBack(Unit unit, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
-        for (LentUnit lease : List.copyOf(unit.leases)) {
-            end(lease);
-            env.out(new OverlayOutput.Send<>(lease.hand.number, new WorkMessage.Drop(unit.number)));
+    private void revokeLeases(WorkUnit unit, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+        for (UnitLease lease : List.copyOf(unit.leases)) {
+            endLease(lease);
+            env.out(new OverlayOutput.Send<>(lease.worker.number, new WorkMessage.Drop(unit.number)));
         }
     }
 
-    private static @Nullable LentUnit leaseOf(Hand hand, Unit unit) {
-        for (LentUnit lease : unit.leases) {
-            if (lease.hand == hand) {
+    private static @Nullable UnitLease leaseOf(WorkerState state, WorkUnit unit) {
+        for (UnitLease lease : unit.leases) {
+            if (lease.worker == state) {
                 return lease;
             }
         }
         return null;
     }
 
-    private void give(Hand hand, Unit unit, long nowNs) {
-        LentUnit lease = new LentUnit(unit, hand, nowNs, nowNs + rules.silence().toNanos(), leases++);
-        unit.late.remove(hand);
+    private void startLease(WorkerState state, WorkUnit unit, long nowNs) {
+        UnitLease lease = new UnitLease(unit, state, nowNs, nowNs + rules.silence().toNanos(), leases++);
+        unit.late.remove(state);
         unit.leases.add(lease);
-        hand.leases.add(lease);
+        state.leases.add(lease);
         expiry.add(lease);
-        lent.add(lease);
-        supply.changed(unit);
+        activeLeases.add(lease);
+        selector.changed(unit);
     }
 
-    private void end(LentUnit lease) {
+    private void endLease(UnitLease lease) {
         lease.unit.leases.remove(lease);
-        lease.hand.leases.remove(lease);
+        lease.worker.leases.remove(lease);
         expiry.remove(lease);
-        lent.remove(lease);
-        supply.changed(lease.unit);
+        activeLeases.remove(lease);
+        selector.changed(lease.unit);
     }
 
-    private void gone(int worker, Env<?> env) {
-        Hand hand = hands.get(worker);
-        if (hand != null) {
-            hand.room = 0;
-            idle.remove(hand);
-            for (LentUnit lease : hand.leases) {
-                expiry.move(lease, Math.min(lease.expiresNs(), env.nowNs() + RETURN_NS));
+    private void onDisconnect(int worker, Env<?> env) {
+        WorkerState state = workerStates.get(worker);
+        if (state != null) {
+            state.capacity = 0;
+            idle.remove(state);
+            for (UnitLease lease : state.leases) {
+                expiry.move(lease, Math.min(lease.expiresNs(), env.nowNs() + RECONNECT_GRACE_NS));
             }
         }
     }
 
     private void expire(Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
-        for (LentUnit lease = expiry.first();
+        for (UnitLease lease = expiry.first();
                 lease != null && lease.expiresNs() <= env.nowNs();
                 lease = expiry.first()) {
-            end(lease);
-            lease.unit.late.add(lease.hand);
+            endLease(lease);
+            lease.unit.late.add(lease.worker);
             // Lease nothing more to the worker until it announces itself again.
-            lease.hand.room = 0;
-            idle.remove(lease.hand);
+            lease.worker.capacity = 0;
+            idle.remove(lease.worker);
             // The local worker times out only if the machine was suspended, which is not the unit's fault.
-            if (!lease.hand.own) {
-                inVain(lease.unit, lease.hand, env);
+            if (!lease.worker.local) {
+                onFailedAttempt(lease.unit, lease.worker, env);
             }
         }
     }
 
-    private void lend(Hand hand, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
-        idle.remove(hand);
-        while (hand.hasRoom() && !finished && !rests(hand, env.nowNs())) {
-            Unit unit = supply.draw(hand, referee.isWary(), env.random());
+    private void leaseUnits(WorkerState state, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+        idle.remove(state);
+        while (state.hasCapacity() && !finished && !inBackoff(state, env.nowNs())) {
+            WorkUnit unit = selector.draw(state, validator.hasCaughtCheater(), env.random());
             if (unit == null) {
-                unit = longestOut(hand, env.nowNs());
+                unit = findStraggler(state, env.nowNs());
             }
             if (unit == null) {
-                idle.add(hand);
+                idle.add(state);
                 return;
             }
-            decide(unit, hand, env);
-            give(hand, unit, env.nowNs());
-            env.out(new OverlayOutput.Send<>(hand.number, new WorkMessage.Lease(unit.number)));
+            chooseQuorum(unit, state, env);
+            startLease(state, unit, env.nowNs());
+            env.out(new OverlayOutput.Send<>(state.number, new WorkMessage.Lease(unit.number)));
         }
     }
 
@@ -532,28 +532,28 @@ public final class JobMachine
      * Returns whether a worker is in backoff after repeated failures. A broken machine fails much faster than others
      * compute, and would otherwise use up the attempts of every unit.
      */
-    private boolean rests(Hand hand, long nowNs) {
-        return !hand.own && hand.failures >= 2L * rules.tries() && nowNs < hand.restsUntilNs;
+    private boolean inBackoff(WorkerState state, long nowNs) {
+        return !state.local && state.failures >= 2L * rules.tries() && nowNs < state.backoffUntilNs;
     }
 
-    private void lendToIdle(Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
-        if (supply.isWaiting() || env.nowNs() >= lookAgainNs) {
+    private void leaseToIdleWorkers(Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+        if (selector.hasAvailableUnits() || env.nowNs() >= rescanNs) {
             // Live workers announce themselves more than twice a minute.
-            idle.removeIf(hand -> env.nowNs() - hand.heardNs > rules.silence().toNanos() * 3 / 4);
-            List.copyOf(idle).forEach(hand -> lend(hand, env));
-            lookAgainNs = Env.NEVER;
+            idle.removeIf(state -> env.nowNs() - state.lastSeenNs > rules.silence().toNanos() * 3 / 4);
+            List.copyOf(idle).forEach(state -> leaseUnits(state, env));
+            rescanNs = Env.NEVER;
         }
-        if (idle.isEmpty() || lent.isEmpty()) {
-            lookAgainNs = Env.NEVER;
-        } else if (lookAgainNs == Env.NEVER) {
-            lookAgainNs = env.nowNs() + Math.max(LOOK_AGAIN_NS, meanNs / 4);
+        if (idle.isEmpty() || activeLeases.isEmpty()) {
+            rescanNs = Env.NEVER;
+        } else if (rescanNs == Env.NEVER) {
+            rescanNs = env.nowNs() + Math.max(RESCAN_NS, meanNs / 4);
         }
     }
 
-    private void decide(Unit unit, Hand hand, Env<?> env) {
+    private void chooseQuorum(WorkUnit unit, WorkerState state, Env<?> env) {
         if (unit.votes.isEmpty() && unit.leases.isEmpty()) {
-            unit.needed = referee.copies(hand, env.random());
-        } else if (!referee.trusts(hand)) {
+            unit.needed = validator.copies(state, env.random());
+        } else if (!validator.trusts(state)) {
             unit.needed = Math.max(unit.needed, rules.copies());
         }
     }
@@ -562,14 +562,14 @@ public final class JobMachine
      * Returns the unit with the oldest overdue lease that this worker may replicate, or null. The limits do not apply
      * to the local worker, so a job completes even if remote workers hold its units forever.
      */
-    private @Nullable Unit longestOut(Hand hand, long nowNs) {
+    private @Nullable WorkUnit findStraggler(WorkerState state, long nowNs) {
         int looks = 0;
-        for (LentUnit lease : lent) {
-            if ((looks++ == COPIES_LOOKED_AT && !hand.own) || nowNs - lease.sinceNs < meanNs) {
+        for (UnitLease lease : activeLeases) {
+            if ((looks++ == LEASES_EXAMINED_MAX && !state.local) || nowNs - lease.sinceNs < meanNs) {
                 return null;
             }
-            Unit unit = lease.unit;
-            if (!unit.isOver() && !unit.disputed && (hand.own || unit.open() > -COPIES_MAX) && !unit.involves(hand)) {
+            WorkUnit unit = lease.unit;
+            if (!unit.isOver() && !unit.disputed && (state.local || unit.leasesNeeded() > -COPIES_MAX) && !unit.involves(state)) {
                 return unit;
             }
         }

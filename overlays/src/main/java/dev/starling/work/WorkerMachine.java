@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkerMachine
         implements Machine<OverlayInput<WorkMessage, WorkCommand>, OverlayOutput<WorkMessage, WorkEvent>> {
-    private static final long EVERY_NS = Duration.ofSeconds(20).toNanos();
+    private static final long HEARTBEAT_NS = Duration.ofSeconds(20).toNanos();
     /** The time for which results are retained for a disconnected submitter. */
-    private static final long KEPT_NS = Duration.ofDays(7).toNanos();
+    private static final long RETENTION_NS = Duration.ofDays(7).toNanos();
     /** The amount of work, in computing time, that is prefetched so that cores do not wait for the network. */
-    private static final long AHEAD_NS = Duration.ofSeconds(2).toNanos();
+    private static final long PREFETCH_NS = Duration.ofSeconds(2).toNanos();
 
     /**
      * The lead in computing time that a submitter may gain before another gets the core. Switching is costly, because
@@ -31,12 +31,12 @@ public final class WorkerMachine
      */
     private static final long TURN_NS = Duration.ofMinutes(1).toNanos();
 
-    private static final int AHEAD_MAX = 256;
+    private static final int PREFETCH_MAX = 256;
     private static final int HELD_MAX = 4096;
     private static final int SUBMITTERS_MAX = 64;
 
     /** A unit that is waiting, running or complete. */
-    private static final class Held {
+    private static final class HeldUnit {
         boolean running;
 
         @Nullable
@@ -46,22 +46,22 @@ public final class WorkerMachine
     }
 
     /** A submitter and the units that this worker holds for it. */
-    private static final class Employer {
+    private static final class Submitter {
         final int number;
-        final Map<Integer, Held> units = new LinkedHashMap<>();
+        final Map<Integer, HeldUnit> units = new LinkedHashMap<>();
         boolean linked;
         long lostNs;
         /** The computing time spent on this submitter, for fair scheduling. */
         long runNs;
 
-        Employer(int number) {
+        Submitter(int number) {
             this.number = number;
         }
     }
 
-    private final Map<Integer, Employer> employers = new TreeMap<>();
+    private final Map<Integer, Submitter> submitters = new TreeMap<>();
     /** The submitter whose program ran last. */
-    private @Nullable Employer last;
+    private @Nullable Submitter last;
 
     private int cores;
     private int running;
@@ -80,49 +80,49 @@ public final class WorkerMachine
     public void handle(
             OverlayInput<WorkMessage, WorkCommand> input, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         switch (input) {
-            case OverlayInput.LinkUp<WorkMessage, WorkCommand> in -> linked(in.peer(), env);
-            case OverlayInput.LinkDown<WorkMessage, WorkCommand> in -> lost(in.peer(), env);
+            case OverlayInput.LinkUp<WorkMessage, WorkCommand> in -> onLinkUp(in.peer(), env);
+            case OverlayInput.LinkDown<WorkMessage, WorkCommand> in -> onLinkDown(in.peer(), env);
             case OverlayInput.Received<WorkMessage, WorkCommand> in -> {
-                Employer employer = employers.get(in.from());
-                if (employer != null) {
-                    received(employer, in.message(), env);
+                Submitter submitter = submitters.get(in.from());
+                if (submitter != null) {
+                    received(submitter, in.message(), env);
                 }
             }
             case OverlayInput.Command<WorkMessage, WorkCommand> in -> command(in.command(), env);
             case OverlayInput.Tick<WorkMessage, WorkCommand> in -> {
                 if (env.nowNs() >= nextNs) {
-                    for (Employer employer : List.copyOf(employers.values())) {
-                        if (!employer.linked && env.nowNs() - employer.lostNs > KEPT_NS) {
-                            leave(employer, env);
+                    for (Submitter submitter : List.copyOf(submitters.values())) {
+                        if (!submitter.linked && env.nowNs() - submitter.lostNs > RETENTION_NS) {
+                            removeSubmitter(submitter, env);
                         }
                     }
-                    employers.values().forEach(employer -> report(employer, env));
+                    submitters.values().forEach(submitter -> report(submitter, env));
                 }
             }
         }
-        begin(env);
-        nextNs = employers.isEmpty() ? Env.NEVER : Math.min(nextNs, env.nowNs() + EVERY_NS);
+        startUnits(env);
+        nextNs = submitters.isEmpty() ? Env.NEVER : Math.min(nextNs, env.nowNs() + HEARTBEAT_NS);
     }
 
-    private void linked(int peer, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
-        Employer employer = employers.get(peer);
-        if (employer == null) {
-            if (employers.size() == SUBMITTERS_MAX) {
+    private void onLinkUp(int peer, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+        Submitter submitter = submitters.get(peer);
+        if (submitter == null) {
+            if (submitters.size() == SUBMITTERS_MAX) {
                 return;
             }
-            employer = new Employer(peer);
+            submitter = new Submitter(peer);
             // Start at the lowest computing time, so that the new submitter is served next but cannot catch up on the
             // past.
-            employer.runNs = employers.values().stream()
+            submitter.runNs = submitters.values().stream()
                     .mapToLong(other -> other.runNs)
                     .min()
                     .orElse(0);
-            employers.put(peer, employer);
+            submitters.put(peer, submitter);
         }
-        employer.linked = true;
+        submitter.linked = true;
         // The reports to the other submitters remain due at the scheduled time.
         long dueNs = nextNs;
-        report(employer, env);
+        report(submitter, env);
         nextNs = Math.min(nextNs, dueNs);
     }
 
@@ -130,44 +130,44 @@ public final class WorkerMachine
      * Handles the loss of a submitter's link. Units that have not started are dropped, because the submitter soon
      * reassigns them; running and completed units are retained.
      */
-    private void lost(int peer, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
-        Employer employer = employers.get(peer);
-        if (employer != null && employer.linked) {
-            employer.linked = false;
-            employer.lostNs = env.nowNs();
+    private void onLinkDown(int peer, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+        Submitter submitter = submitters.get(peer);
+        if (submitter != null && submitter.linked) {
+            submitter.linked = false;
+            submitter.lostNs = env.nowNs();
             List<Integer> waiting = new ArrayList<>();
-            employer.units.forEach((unit, held) -> {
+            submitter.units.forEach((unit, held) -> {
                 if (!held.running && held.answer == null) {
                     waiting.add(unit);
                 }
             });
-            waiting.forEach(unit -> forget(employer, unit, env));
-            if (employer.units.isEmpty()) {
-                leave(employer, env);
+            waiting.forEach(unit -> dropUnit(submitter, unit, env));
+            if (submitter.units.isEmpty()) {
+                removeSubmitter(submitter, env);
             }
         }
     }
 
     private void received(
-            Employer employer, WorkMessage message, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+            Submitter submitter, WorkMessage message, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         switch (message) {
             case WorkMessage.Lease m -> {
-                if (employer.units.containsKey(m.unit())) {
+                if (submitter.units.containsKey(m.unit())) {
                     return;
                 }
-                if (cores == 0 || employer.units.size() == HELD_MAX) {
-                    send(employer, new WorkMessage.Return(m.unit(), WorkMessage.Why.BUSY), env);
-                    env.out(new OverlayOutput.Notify<>(new WorkEvent.Stop(employer.number, m.unit())));
+                if (cores == 0 || submitter.units.size() == HELD_MAX) {
+                    send(submitter, new WorkMessage.Return(m.unit(), WorkMessage.Why.BUSY), env);
+                    env.out(new OverlayOutput.Notify<>(new WorkEvent.Stop(submitter.number, m.unit())));
                 } else {
-                    employer.units.put(m.unit(), new Held());
+                    submitter.units.put(m.unit(), new HeldUnit());
                 }
             }
-            case WorkMessage.Drop m -> forget(employer, m.unit(), env);
+            case WorkMessage.Drop m -> dropUnit(submitter, m.unit(), env);
             case WorkMessage.Thanks m -> {
-                Held held = employer.units.get(m.unit());
+                HeldUnit held = submitter.units.get(m.unit());
                 if (held != null && held.answer != null) {
-                    employer.units.remove(m.unit());
-                    env.out(new OverlayOutput.Notify<>(new WorkEvent.Credited(employer.number, m.unit(), m.credit())));
+                    submitter.units.remove(m.unit());
+                    env.out(new OverlayOutput.Notify<>(new WorkEvent.Credited(submitter.number, m.unit(), m.credit())));
                 }
             }
             // Only a worker sends these messages.
@@ -182,21 +182,21 @@ public final class WorkerMachine
             case WorkCommand.Cores c -> {
                 cores = Math.max(0, c.count());
                 if (cores == 0) {
-                    employers.values().forEach(employer -> giveBack(employer, env));
+                    submitters.values().forEach(submitter -> returnUnits(submitter, env));
                 }
-                employers.values().forEach(employer -> report(employer, env));
+                submitters.values().forEach(submitter -> report(submitter, env));
             }
             case WorkCommand.Computed c -> {
-                Employer employer = employers.get(c.submitter());
-                Held held = employer == null ? null : employer.units.get(c.unit());
-                if (employer != null && held != null && held.running) {
-                    long tookNs = stopped(employer, held, env);
-                    int ahead = ahead();
+                Submitter submitter = submitters.get(c.submitter());
+                HeldUnit held = submitter == null ? null : submitter.units.get(c.unit());
+                if (submitter != null && held != null && held.running) {
+                    long tookNs = stopped(submitter, held, env);
+                    int prefetchBefore = prefetchCount();
                     meanNs = meanNs == 0 ? tookNs : (7 * meanNs + tookNs) / 8;
                     held.answer = c.answer();
-                    send(employer, new WorkMessage.Result(c.unit(), c.answer()), env);
-                    if (ahead != ahead()) {
-                        employers.values().forEach(other -> report(other, env));
+                    send(submitter, new WorkMessage.Result(c.unit(), c.answer()), env);
+                    if (prefetchBefore != prefetchCount()) {
+                        submitters.values().forEach(other -> report(other, env));
                     }
                 } else if (held == null) {
                     // The unit has just been revoked.
@@ -204,19 +204,19 @@ public final class WorkerMachine
                 }
             }
             case WorkCommand.Failed c -> {
-                Employer employer = employers.get(c.submitter());
-                Held held = employer == null ? null : employer.units.remove(c.unit());
-                if (employer != null && held != null) {
+                Submitter submitter = submitters.get(c.submitter());
+                HeldUnit held = submitter == null ? null : submitter.units.remove(c.unit());
+                if (submitter != null && held != null) {
                     if (held.running) {
-                        stopped(employer, held, env);
+                        stopped(submitter, held, env);
                     }
-                    send(employer, new WorkMessage.Return(c.unit(), c.why()), env);
+                    send(submitter, new WorkMessage.Return(c.unit(), c.why()), env);
                 }
             }
             case WorkCommand.Over c -> {
-                Employer employer = employers.get(c.submitter());
-                if (employer != null) {
-                    leave(employer, env);
+                Submitter submitter = submitters.get(c.submitter());
+                if (submitter != null) {
+                    removeSubmitter(submitter, env);
                 }
             }
             case WorkCommand.Recall c -> {}
@@ -226,35 +226,35 @@ public final class WorkerMachine
     }
 
     /** Drops a unit and notifies the application, which can release its input or result. */
-    private void forget(Employer employer, int unit, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
-        Held held = employer.units.remove(unit);
+    private void dropUnit(Submitter submitter, int unit, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+        HeldUnit held = submitter.units.remove(unit);
         if (held != null) {
             if (held.running) {
-                stopped(employer, held, env);
+                stopped(submitter, held, env);
             }
-            env.out(new OverlayOutput.Notify<>(new WorkEvent.Stop(employer.number, unit)));
+            env.out(new OverlayOutput.Notify<>(new WorkEvent.Stop(submitter.number, unit)));
         }
     }
 
-    private void leave(Employer employer, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
-        List.copyOf(employer.units.keySet()).forEach(unit -> forget(employer, unit, env));
-        employers.remove(employer.number);
-        last = last == employer ? null : last;
+    private void removeSubmitter(Submitter submitter, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+        List.copyOf(submitter.units.keySet()).forEach(unit -> dropUnit(submitter, unit, env));
+        submitters.remove(submitter.number);
+        last = last == submitter ? null : last;
     }
 
-    private long stopped(Employer employer, Held held, Env<?> env) {
+    private long stopped(Submitter submitter, HeldUnit held, Env<?> env) {
         running--;
         held.running = false;
-        last = employer;
-        employer.runNs += env.nowNs() - held.sinceNs;
+        last = submitter;
+        submitter.runNs += env.nowNs() - held.sinceNs;
         return env.nowNs() - held.sinceNs;
     }
 
-    private void giveBack(Employer employer, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
-        for (Map.Entry<Integer, Held> next : List.copyOf(employer.units.entrySet())) {
+    private void returnUnits(Submitter submitter, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+        for (Map.Entry<Integer, HeldUnit> next : List.copyOf(submitter.units.entrySet())) {
             if (next.getValue().answer == null) {
-                forget(employer, next.getKey(), env);
-                send(employer, new WorkMessage.Return(next.getKey(), WorkMessage.Why.BUSY), env);
+                dropUnit(submitter, next.getKey(), env);
+                send(submitter, new WorkMessage.Return(next.getKey(), WorkMessage.Why.BUSY), env);
             }
         }
     }
@@ -263,31 +263,31 @@ public final class WorkerMachine
      * Returns the number of units to prefetch. It is rounded down to a power of two, so that small changes cause no
      * messages.
      */
-    private int ahead() {
-        return meanNs == 0 ? 1 : Integer.highestOneBit(Math.clamp(cores * AHEAD_NS / meanNs, 1, AHEAD_MAX));
+    private int prefetchCount() {
+        return meanNs == 0 ? 1 : Integer.highestOneBit(Math.clamp(cores * PREFETCH_NS / meanNs, 1, PREFETCH_MAX));
     }
 
     /** Sends a heartbeat with the held units, and resends the unacknowledged results. */
-    private void report(Employer employer, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
-        nextNs = env.nowNs() + EVERY_NS;
-        if (!employer.linked) {
+    private void report(Submitter submitter, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+        nextNs = env.nowNs() + HEARTBEAT_NS;
+        if (!submitter.linked) {
             return;
         }
         List<Integer> held = new ArrayList<>();
-        employer.units.forEach((unit, one) -> {
+        submitter.units.forEach((unit, one) -> {
             if (one.answer == null) {
                 held.add(unit);
             } else {
-                send(employer, new WorkMessage.Result(unit, one.answer), env);
+                send(submitter, new WorkMessage.Result(unit, one.answer), env);
             }
         });
-        send(employer, new WorkMessage.Here(cores == 0 ? 0 : cores + ahead(), held), env);
+        send(submitter, new WorkMessage.Here(cores == 0 ? 0 : cores + prefetchCount(), held), env);
     }
 
     private static void send(
-            Employer employer, WorkMessage message, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
-        if (employer.linked) {
-            env.out(new OverlayOutput.Send<>(employer.number, message));
+            Submitter submitter, WorkMessage message, Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+        if (submitter.linked) {
+            env.out(new OverlayOutput.Send<>(submitter.number, message));
         }
     }
 
@@ -295,18 +295,18 @@ public final class WorkerMachine
      * Starts units on the free cores. The submitter with the least computing time is served first, unless the last one
      * is still within its turn.
      */
-    private void begin(Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
+    private void startUnits(Env<? super OverlayOutput<WorkMessage, WorkEvent>> env) {
         while (running < cores) {
-            Employer least = null;
-            for (Employer employer : employers.values()) {
-                if ((least == null || employer.runNs < least.runNs) && waiting(employer) != null) {
-                    least = employer;
+            Submitter least = null;
+            for (Submitter submitter : submitters.values()) {
+                if ((least == null || submitter.runNs < least.runNs) && nextWaitingUnit(submitter) != null) {
+                    least = submitter;
                 }
             }
-            if (least != null && last != null && last.runNs - least.runNs < TURN_NS && waiting(last) != null) {
+            if (least != null && last != null && last.runNs - least.runNs < TURN_NS && nextWaitingUnit(last) != null) {
                 least = last;
             }
-            Map.Entry<Integer, Held> next = least == null ? null : waiting(least);
+            Map.Entry<Integer, HeldUnit> next = least == null ? null : nextWaitingUnit(least);
             if (least == null || next == null) {
                 return;
             }
@@ -317,8 +317,8 @@ public final class WorkerMachine
         }
     }
 
-    private static Map.@Nullable Entry<Integer, Held> waiting(Employer employer) {
-        for (Map.Entry<Integer, Held> entry : employer.units.entrySet()) {
+    private static Map.@Nullable Entry<Integer, HeldUnit> nextWaitingUnit(Submitter submitter) {
+        for (Map.Entry<Integer, HeldUnit> entry : submitter.units.entrySet()) {
             if (!entry.getValue().running && entry.getValue().answer == null) {
                 return entry;
             }

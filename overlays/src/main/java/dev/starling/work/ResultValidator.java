@@ -1,6 +1,6 @@
 package dev.starling.work;
 
-import dev.starling.work.Unit.Vote;
+import dev.starling.work.WorkUnit.Vote;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which results are accepted, and penalizes the workers that were wrong. */
-final class Referee {
+final class ResultValidator {
     /**
      * The number of faults at which a worker is excluded. Being outvoted by remote workers counts as one fault, because
      * it can happen to an honest worker; contradicting the local worker counts as all of them.
@@ -20,10 +20,10 @@ final class Referee {
 
     private final WorkRules rules;
     /** Whether the local worker can currently arbitrate disputes. */
-    private final BooleanSupplier decides;
+    private final BooleanSupplier canArbitrate;
 
-    private final Consumer<? super Unit> changed;
-    private final ArrayDeque<Hand> wrong = new ArrayDeque<>();
+    private final Consumer<? super WorkUnit> changed;
+    private final ArrayDeque<WorkerState> wrong = new ArrayDeque<>();
     private int caught;
     private boolean reviewed;
 
@@ -32,144 +32,144 @@ final class Referee {
      *
      * @param changed the callback for each unit whose state has changed
      */
-    Referee(WorkRules rules, BooleanSupplier decides, Consumer<? super Unit> changed) {
+    ResultValidator(WorkRules rules, BooleanSupplier canArbitrate, Consumer<? super WorkUnit> changed) {
         this.rules = rules;
-        this.decides = decides;
+        this.canArbitrate = canArbitrate;
         this.changed = changed;
     }
 
     /** Returns whether any worker has been caught cheating, in which case new workers are tested with known units. */
-    boolean isWary() {
+    boolean hasCaughtCheater() {
         return caught > 0;
     }
 
-    boolean trusts(Hand hand) {
-        return hand.own || (rules.alone() != WorkRules.Alone.NOBODY && hand.confirmed >= rules.trustedAfter());
+    boolean trusts(WorkerState worker) {
+        return worker.local || (rules.alone() != WorkRules.Alone.NOBODY && worker.confirmed >= rules.trustedAfter());
     }
 
     /** Returns the number of agreeing results required for a unit whose first lease goes to this worker. */
-    int copies(Hand hand, RandomGenerator random) {
-        if (hand.own) {
+    int copies(WorkerState worker, RandomGenerator random) {
+        if (worker.local) {
             return 1;
         }
-        if (!trusts(hand)) {
+        if (!trusts(worker)) {
             return rules.copies();
         }
-        double checked = rules.alone() == WorkRules.Alone.STREAK ? 1.0 / hand.confirmed : rules.spotChecks();
+        double checked = rules.alone() == WorkRules.Alone.STREAK ? 1.0 / worker.confirmed : rules.spotChecks();
         return random.nextDouble() < checked ? rules.copies() : 1;
     }
 
     /** Records a worker's result and settles, disputes or reopens units accordingly. */
-    void vote(Unit unit, Hand hand, Answer answer, Consumer<WorkEvent> tell) {
-        unit.votes.add(new Vote(hand, answer));
-        hand.answered.add(unit);
-        if (hand.own) {
+    void vote(WorkUnit unit, WorkerState worker, Answer answer, Consumer<WorkEvent> events) {
+        unit.votes.add(new Vote(worker, answer));
+        worker.answered.add(unit);
+        if (worker.local) {
             unit.certain = true;
-            settle(unit, answer, tell);
+            settle(unit, answer, events);
         } else if (unit.certain) {
-            judge(unit);
+            scoreVotes(unit);
         } else {
-            weigh(unit, hand, answer, tell);
+            tally(unit, worker, answer, events);
         }
-        for (Hand next = wrong.poll(); next != null; next = wrong.poll()) {
-            fall(next, tell);
+        for (WorkerState next = wrong.poll(); next != null; next = wrong.poll()) {
+            penalize(next, events);
         }
         changed.accept(unit);
     }
 
-    private void weigh(Unit unit, Hand hand, Answer answer, Consumer<WorkEvent> tell) {
-        if (!trusts(hand)) {
+    private void tally(WorkUnit unit, WorkerState worker, Answer answer, Consumer<WorkEvent> events) {
+        if (!trusts(worker)) {
             unit.needed = Math.max(unit.needed, rules.copies());
         }
         int same = unit.agreeOn(answer);
         int others = unit.against(answer);
         if (others == 0 || !rules.remembers()) {
             if (same >= (others == 0 ? unit.needed : rules.copies())) {
-                settle(unit, answer, tell);
+                settle(unit, answer, events);
             }
             return;
         }
         if (same + others == 2) {
-            tell.accept(new WorkEvent.Disputed(unit.number));
+            events.accept(new WorkEvent.Disputed(unit.number));
         }
-        if (!unit.ownFailed && decides.getAsBoolean()) {
-            reopen(unit, tell);
+        if (!unit.localFailed && canArbitrate.getAsBoolean()) {
+            reopen(unit, events);
             unit.disputed = true;
         } else if (same - others >= 2) {
-            settle(unit, answer, tell);
+            settle(unit, answer, events);
         } else {
-            reopen(unit, tell);
+            reopen(unit, events);
         }
     }
 
-    private void settle(Unit unit, Answer answer, Consumer<WorkEvent> tell) {
-        boolean news = !answer.equals(unit.settled);
-        if (news && unit.settled != null) {
-            reopen(unit, tell);
+    private void settle(WorkUnit unit, Answer answer, Consumer<WorkEvent> events) {
+        boolean isNew = !answer.equals(unit.settled);
+        if (isNew && unit.settled != null) {
+            reopen(unit, events);
         }
         unit.settled = answer;
         unit.disputed = false;
-        judge(unit);
-        if (news) {
-            tell.accept(new WorkEvent.Settled(
+        scoreVotes(unit);
+        if (isNew) {
+            events.accept(new WorkEvent.Settled(
                     unit.number,
                     answer,
                     unit.votes.stream()
                             .filter(vote -> vote.answer.equals(answer))
-                            .map(vote -> vote.hand.number)
+                            .map(vote -> vote.worker.number)
                             .toList()));
         }
     }
 
     /** Credits or penalizes the workers that reported a result, according to the accepted one. */
-    private void judge(Unit unit) {
+    private void scoreVotes(WorkUnit unit) {
         boolean confirmed = unit.certain || unit.agreeOn(unit.settled) >= 2;
         for (Vote vote : unit.votes) {
             boolean right = vote.answer.equals(unit.settled);
             if (right && !vote.credited) {
                 vote.credited = true;
-                vote.hand.credit += vote.answer.fuel();
+                vote.worker.credit += vote.answer.fuel();
             }
             if (!vote.judged && (!right || confirmed)) {
                 vote.judged = true;
                 if (right) {
-                    vote.hand.confirmed++;
+                    vote.worker.confirmed++;
                 } else {
-                    vote.hand.confirmed = 0;
-                    vote.hand.faults += unit.certain ? FAULTS_MAX : 1;
-                    wrong.add(vote.hand);
+                    vote.worker.confirmed = 0;
+                    vote.worker.faults += unit.certain ? FAULTS_MAX : 1;
+                    wrong.add(vote.worker);
                 }
             }
         }
     }
 
     /** Reopens all units that depend only on a worker that was wrong, and excludes the worker after too many faults. */
-    private void fall(Hand hand, Consumer<WorkEvent> tell) {
+    private void penalize(WorkerState worker, Consumer<WorkEvent> events) {
         if (!rules.remembers()) {
             return;
         }
-        boolean out = hand.faults >= FAULTS_MAX;
-        if (out && !hand.out) {
+        boolean excluded = worker.faults >= FAULTS_MAX;
+        if (excluded && !worker.excluded) {
             caught++;
-            hand.out = true;
-            tell.accept(new WorkEvent.Caught(hand.number));
+            worker.excluded = true;
+            events.accept(new WorkEvent.Caught(worker.number));
         }
-        for (Unit unit : List.copyOf(hand.answered)) {
+        for (WorkUnit unit : List.copyOf(worker.answered)) {
             if (unit.certain) {
                 continue;
             }
             boolean alone = unit.settled != null
-                    && unit.votes.stream().noneMatch(vote -> vote.hand != hand && vote.answer.equals(unit.settled));
-            if (out) {
-                unit.votes.removeIf(vote -> vote.hand == hand);
+                    && unit.votes.stream().noneMatch(vote -> vote.worker != worker && vote.answer.equals(unit.settled));
+            if (excluded) {
+                unit.votes.removeIf(vote -> vote.worker == worker);
             }
             if (alone) {
-                reopen(unit, tell);
+                reopen(unit, events);
             }
             changed.accept(unit);
         }
-        if (out) {
-            hand.answered.clear();
+        if (excluded) {
+            worker.answered.clear();
         }
     }
 
@@ -177,49 +177,49 @@ final class Referee {
      * Reviews the results once if any worker was caught. Two cheaters may have agreed before any was caught and have
      * left since, so each unit that depends only on workers with few confirmations needs one more result.
      */
-    void review(@Nullable Unit[] units, Consumer<WorkEvent> tell) {
-        if (!isWary() || reviewed) {
+    void review(@Nullable WorkUnit[] units, Consumer<WorkEvent> events) {
+        if (!hasCaughtCheater() || reviewed) {
             return;
         }
         reviewed = true;
-        for (Unit unit : units) {
+        for (WorkUnit unit : units) {
             if (unit != null
                     && unit.settled != null
                     && !unit.certain
                     && unit.votes.stream().noneMatch(this::isKnown)) {
                 unit.needed = unit.votes.size() + 1;
-                reopen(unit, tell);
+                reopen(unit, events);
                 changed.accept(unit);
             }
         }
     }
 
     private boolean isKnown(Vote vote) {
-        return vote.hand.confirmed >= Math.min(KNOWN_AFTER, rules.trustedAfter());
+        return vote.worker.confirmed >= Math.min(KNOWN_AFTER, rules.trustedAfter());
     }
 
-    private void reopen(Unit unit, Consumer<WorkEvent> tell) {
+    private void reopen(WorkUnit unit, Consumer<WorkEvent> events) {
         unit.needed = Math.max(unit.needed, rules.copies());
         if (unit.settled != null) {
             unit.settled = null;
-            tell.accept(new WorkEvent.Reopened(unit.number));
+            events.accept(new WorkEvent.Reopened(unit.number));
         }
     }
 
     /** Restores a unit that was settled before a restart. */
-    void recall(Unit unit, Answer answer, List<Hand> workers) {
+    void recall(WorkUnit unit, Answer answer, List<WorkerState> workers) {
         unit.settled = answer;
-        for (Hand hand : workers) {
-            unit.votes.add(new Vote(hand, answer));
-            hand.answered.add(unit);
-            unit.certain |= hand.own;
+        for (WorkerState worker : workers) {
+            unit.votes.add(new Vote(worker, answer));
+            worker.answered.add(unit);
+            unit.certain |= worker.local;
         }
-        judge(unit);
+        scoreVotes(unit);
     }
 
     /** Restores the exclusion of a worker that was caught before a restart. */
-    void distrust(Hand hand, Consumer<WorkEvent> tell) {
-        hand.faults = FAULTS_MAX;
-        fall(hand, tell);
+    void distrust(WorkerState worker, Consumer<WorkEvent> events) {
+        worker.faults = FAULTS_MAX;
+        penalize(worker, events);
     }
 }

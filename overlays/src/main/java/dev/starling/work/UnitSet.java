@@ -3,9 +3,9 @@ package dev.starling.work;
 import java.util.Arrays;
 
 /** A set of unit numbers with constant-time insertion, removal and access by index. */
-final class UnitBag {
+final class UnitSet {
     private final int[] units;
-    private final int[] places;
+    private final int[] positions;
     private int size;
 
     /**
@@ -13,15 +13,15 @@ final class UnitBag {
      *
      * @param full whether the set initially contains all of them
      */
-    UnitBag(int count, boolean full) {
+    UnitSet(int count, boolean full) {
         units = new int[count];
-        places = new int[count];
+        positions = new int[count];
         if (full) {
             size = count;
             Arrays.setAll(units, i -> i);
-            Arrays.setAll(places, i -> i);
+            Arrays.setAll(positions, i -> i);
         } else {
-            Arrays.fill(places, -1);
+            Arrays.fill(positions, -1);
         }
     }
 
@@ -29,24 +29,24 @@ final class UnitBag {
         return size;
     }
 
-    int at(int place) {
-        return units[place];
+    int at(int position) {
+        return units[position];
     }
 
     void add(int unit) {
-        if (places[unit] < 0) {
-            places[unit] = size;
+        if (positions[unit] < 0) {
+            positions[unit] = size;
             units[size++] = unit;
         }
     }
 
     void remove(int unit) {
-        int place = places[unit];
-        if (place >= 0) {
+        int position = positions[unit];
+        if (position >= 0) {
             int last = units[--size];
-            units[place] = last;
-            places[last] = place;
-            places[unit] = -1;
+            units[position] = last;
+            positions[last] = position;
+            positions[unit] = -1;
         }
     }
 }

@@ -6,27 +6,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The submitter's state of a work unit that is or was leased. */
-final class Unit {
+final class WorkUnit {
     /** The result that one worker has reported. */
     static final class Vote {
-        final Hand hand;
+        final WorkerState worker;
         final Answer answer;
         /** Whether this result has been counted for or against the worker. */
         boolean judged;
 
         boolean credited;
 
-        Vote(Hand hand, Answer answer) {
-            this.hand = hand;
+        Vote(WorkerState worker, Answer answer) {
+            this.worker = worker;
             this.answer = answer;
         }
     }
 
     final int number;
     final List<Vote> votes = new ArrayList<>(2);
-    final List<LentUnit> leases = new ArrayList<>(2);
+    final List<UnitLease> leases = new ArrayList<>(2);
     /** The workers whose lease timed out. Their results still count if they arrive later. */
-    final List<Hand> late = new ArrayList<>(0);
+    final List<WorkerState> late = new ArrayList<>(0);
 
     /** The number of agreeing results required, which is chosen at the first lease. */
     int needed;
@@ -44,9 +44,9 @@ final class Unit {
     /** Whether the unit is reserved for the local worker. */
     boolean disputed;
     /** Whether the local worker has also failed to compute the unit. */
-    boolean ownFailed;
+    boolean localFailed;
 
-    Unit(int number) {
+    WorkUnit(int number) {
         this.number = number;
     }
 
@@ -82,7 +82,7 @@ final class Unit {
     }
 
     /** Returns the number of further leases that the unit needs, which is negative if it has surplus leases. */
-    int open() {
+    int leasesNeeded() {
         if (isOver() || disputed) {
             return 0;
         }
@@ -94,14 +94,14 @@ final class Unit {
     /**
      * Returns whether the worker, or another one at the same location, holds a lease on the unit or has voted on it.
      */
-    boolean involves(Hand hand) {
+    boolean involves(WorkerState worker) {
         for (Vote vote : votes) {
-            if (vote.hand == hand || vote.hand.place == hand.place) {
+            if (vote.worker == worker || vote.worker.location == worker.location) {
                 return true;
             }
         }
-        for (LentUnit lease : leases) {
-            if (lease.hand == hand || lease.hand.place == hand.place) {
+        for (UnitLease lease : leases) {
+            if (lease.worker == worker || lease.worker.location == worker.location) {
                 return true;
             }
         }
