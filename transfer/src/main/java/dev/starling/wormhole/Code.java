@@ -41,7 +41,7 @@ public record Code(String text) {
 
     /** Returns a code with this nameplate and one word for each random byte. */
     public static Code at(String nameplate, byte[] random) {
-        return new Code(nameplate + "-" + Words.of(random));
+        return new Code(nameplate + "-" + PgpWordList.of(random));
     }
 
     /**
@@ -76,7 +76,7 @@ public record Code(String text) {
     }
 
     private static String rest(String beginning, int place) {
-        List<String> fitting = Words.at(place).stream()
+        List<String> fitting = PgpWordList.at(place).stream()
                 .filter(word -> word.startsWith(beginning))
                 .toList();
         if (fitting.contains(beginning)) {
@@ -102,7 +102,7 @@ public record Code(String text) {
 
     /** Returns the words that generated codes use at a position, counted from 0, for completion. */
     public static List<String> wordsAt(int place) {
-        return Words.at(place);
+        return PgpWordList.at(place);
     }
 
     /** Returns the positions of the words that are not in the word list. */
@@ -110,7 +110,7 @@ public record Code(String text) {
         List<String> words = words(code);
         List<Integer> places = new ArrayList<>();
         for (int place = 0; place < words.size(); place++) {
-            if (!Words.fits(words.get(place), place)) {
+            if (!PgpWordList.fits(words.get(place), place)) {
                 places.add(place);
             }
         }
@@ -128,7 +128,7 @@ public record Code(String text) {
             return Optional.empty();
         }
         int place = unknown.getFirst();
-        return Words.near(words.get(place).toLowerCase(Locale.ROOT), place).map(word -> {
+        return PgpWordList.near(words.get(place).toLowerCase(Locale.ROOT), place).map(word -> {
             words.set(place, word);
             return new Code(nameplate() + "-" + String.join("-", words));
         });

@@ -26,7 +26,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     private static final long FIRST_WAIT_NS = SECOND;
     private static final long WAIT_MAX_NS = 60 * SECOND;
     /** The interval for polling the nameplate of a code that is being reused. */
-    private static final long LOOK_NS = SECOND / 5;
+    private static final long POLL_NS = SECOND / 5;
     /**
      * The previous receiver releases the nameplate at once. If it is still claimed after this time, the other side is
      * waiting there.
@@ -36,7 +36,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     private static final long CROWDED_NS_MAX = 120 * SECOND;
 
     /** A client that was refused retries within half the time that it has waited, but at most after this delay. */
-    private static final long SCATTER_NS_MAX = 8 * SECOND;
+    private static final long RETRY_JITTER_NS_MAX = 8 * SECOND;
     /**
      * The first interval for reconnecting. If a third client arrives between the second one's claim and open,
      * magic-wormhole's server locks the mailbox, and a waiting client learns that only by reconnecting.
@@ -55,17 +55,17 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     private String side = "";
     private Optional<Code> code;
     private @Nullable String mailbox;
-    private @Nullable Conversation talk;
+    private @Nullable PhaseExchange exchange;
 
     private boolean connected;
     private boolean welcomed;
     /** Whether the server was reached at least once. Only then does the machine retry after a failure. */
-    private boolean known;
+    private boolean serverReached;
 
     private boolean released;
     private boolean closing;
-    private boolean over;
-    private boolean crowdTold;
+    private boolean finished;
+    private boolean crowdingReported;
     private long waitNs = FIRST_WAIT_NS;
     private long checkNs = FIRST_CHECK_NS;
     private long deadlineNs = Env.NEVER;
@@ -79,17 +79,17 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     public WormholeMachine(WormholePlan plan) {
         this.plan = plan;
         code = plan.code();
-        known = plan.again();
+        serverReached = plan.again();
     }
 
     @Override
     public long deadlineNs() {
-        return over ? Env.NEVER : Math.min(deadlineNs, confirmedByNs);
+        return finished ? Env.NEVER : Math.min(deadlineNs, confirmedByNs);
     }
 
     @Override
     public void handle(WormholeInput input, Env<? super WormholeOutput> env) {
-        if (over) {
+        if (finished) {
             return;
         }
         switch (input) {
@@ -101,10 +101,10 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             case WormholeInput.Disconnected(String reason) -> disconnected(reason, env);
             case WormholeInput.Tick t -> tick(env);
             case WormholeInput.Say(Map<String, @Nullable Object> message) -> {
-                if (talk == null) {
+                if (exchange == null) {
                     early.add(message);
                 } else {
-                    talk.say(message, env);
+                    exchange.send(message, env);
                     flush(env);
                 }
             }
@@ -119,7 +119,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
         welcomed = false;
         // The key confirmation may arrive while this client is disconnected.
         confirmedByNs = Env.NEVER;
-        if (!known) {
+        if (!serverReached) {
             fail(WormholeFailure.UNREACHABLE, reason, env);
         } else {
             // Add 25 % jitter, so that the clients of a restarted server do not all reconnect at once.
@@ -143,7 +143,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
         if (!connected) {
             env.out(new WormholeOutput.Connect());
         } else if (welcomed && mailbox == null) {
-            ask("list", Map.of(), env);
+            request("list", Map.of(), env);
         } else if (welcomed && !closing && !released) {
             checkNs = Math.min(CHECK_NS_MAX, checkNs * 3 / 2);
             connected = false;
@@ -158,13 +158,13 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
         deadlineNs = checks ? env.nowNs() + (plan.shared() ? checkNs : CHECK_NS_MAX) : Env.NEVER;
     }
 
-    private long scatterNs(Env<? super WormholeOutput> env) {
+    private long retryJitterNs(Env<? super WormholeOutput> env) {
         return crowdedSinceNs != Env.NEVER
-                ? env.random().nextLong(1 + Math.min(SCATTER_NS_MAX, (env.nowNs() - crowdedSinceNs) / 2))
+                ? env.random().nextLong(1 + Math.min(RETRY_JITTER_NS_MAX, (env.nowNs() - crowdedSinceNs) / 2))
                 : 0;
     }
 
-    private void ask(String type, Map<String, ?> fields, Env<? super WormholeOutput> env) {
+    private void request(String type, Map<String, ?> fields, Env<? super WormholeOutput> env) {
         Map<String, Object> message = new LinkedHashMap<>();
         message.put("type", type);
         byte[] id = new byte[ID_BYTES];
@@ -177,11 +177,11 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
     private void fail(WormholeFailure why, String reason, Env<? super WormholeOutput> env) {
         if (connected) {
             if (welcomed && mailbox != null) {
-                ask("close", Map.of("mailbox", mailbox, "mood", mood(why)), env);
+                request("close", Map.of("mailbox", mailbox, "mood", mood(why)), env);
             }
             env.out(new WormholeOutput.Disconnect());
         }
-        over = true;
+        finished = true;
         deadlineNs = Env.NEVER;
         env.out(new WormholeOutput.Failed(why, reason));
     }
@@ -202,19 +202,19 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             return;
         }
         switch (type) {
-            case "welcome" -> welcome(message.get("welcome") instanceof Map<?, ?> told ? told : Map.of(), env);
+            case "welcome" -> welcome(message.get("welcome") instanceof Map<?, ?> fields ? fields : Map.of(), env);
             case "nameplates" -> nameplates(message, env);
             case "allocated" -> allocated(message, env);
             case "claimed" -> claimed(message, env);
             case "message" -> message(message, env);
             case "pong" -> {
-                if (talk != null && !closing) {
-                    talk.replayed();
+                if (exchange != null && !closing) {
+                    exchange.replayed();
                     flush(env);
                 }
             }
             case "closed" -> {
-                over = true;
+                finished = true;
                 env.out(new WormholeOutput.Disconnect());
                 env.out(new WormholeOutput.Closed());
             }
@@ -225,24 +225,24 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
         }
     }
 
-    private void welcome(Map<?, ?> told, Env<? super WormholeOutput> env) {
-        if (told.get("error") instanceof String error) {
+    private void welcome(Map<?, ?> fields, Env<? super WormholeOutput> env) {
+        if (fields.get("error") instanceof String error) {
             fail(WormholeFailure.REFUSED, "the mailbox server says: " + error, env);
             return;
         }
-        if (told.get("motd") instanceof String notice && !known) {
+        if (fields.get("motd") instanceof String notice && !serverReached) {
             env.out(new WormholeOutput.Notice("the mailbox server says: " + notice));
         }
-        if (told.get("permission-required") instanceof Map<?, ?> wanted && !permitted(wanted, env)) {
+        if (fields.get("permission-required") instanceof Map<?, ?> wanted && !permitted(wanted, env)) {
             return;
         }
-        known = true;
+        serverReached = true;
         welcomed = true;
         waitNs = FIRST_WAIT_NS;
         if (side.isEmpty()) {
             side = newSide(env);
         }
-        ask("bind", Map.of("appid", WormholeKeys.APPLICATION, "side", side, "client_version", CLIENT), env);
+        request("bind", Map.of("appid", WormholeKeys.APPLICATION, "side", side, "client_version", CLIENT), env);
         resume(env);
     }
 
@@ -261,7 +261,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
                 && cost.get("resource") instanceof String resource
                 && bits <= Hashcash.BITS_MAX) {
             String stamp = Hashcash.mint(bits.intValue(), resource, env.epochMs(), env.random());
-            ask("submit-permissions", Map.of("method", "hashcash", "stamp", stamp), env);
+            request("submit-permissions", Map.of("method", "hashcash", "stamp", stamp), env);
             return true;
         }
         fail(
@@ -277,22 +277,22 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             // The server may have forgotten the nameplate.
             claim(env);
         } else if (mailbox != null) {
-            enter(mailbox, env);
+            openMailbox(mailbox, env);
         } else if (closing) {
-            over = true;
+            finished = true;
             env.out(new WormholeOutput.Disconnect());
             env.out(new WormholeOutput.Closed());
         } else if (code.isEmpty()) {
-            ask(plan.lasting() ? "list" : "allocate", Map.of(), env);
+            request(plan.lasting() ? "list" : "allocate", Map.of(), env);
         } else if (plan.again() || plan.expects()) {
-            ask("list", Map.of(), env);
+            request("list", Map.of(), env);
         } else {
             claim(env);
         }
     }
 
     private void claim(Env<? super WormholeOutput> env) {
-        ask("claim", Map.of("nameplate", code.orElseThrow().nameplate()), env);
+        request("claim", Map.of("nameplate", code.orElseThrow().nameplate()), env);
     }
 
     private void nameplates(Map<?, ?> message, Env<? super WormholeOutput> env) {
@@ -312,7 +312,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
         if (plan.again() && taken && !plan.expects()) {
             takenSinceNs = Math.min(takenSinceNs, env.nowNs());
             if (env.nowNs() - takenSinceNs < TAKEN_NS_MAX) {
-                deadlineNs = env.nowNs() + LOOK_NS;
+                deadlineNs = env.nowNs() + POLL_NS;
                 return;
             }
         }
@@ -322,7 +322,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             if (others && env.nowNs() - freeSinceNs < 2 * TAKEN_NS_MAX) {
                 // The sender is about to return. A receiver that claims the nameplate first would meet other waiting
                 // receivers.
-                deadlineNs = env.nowNs() + Math.max(LOOK_NS, (env.nowNs() - freeSinceNs) / 2) + scatterNs(env);
+                deadlineNs = env.nowNs() + Math.max(POLL_NS, (env.nowNs() - freeSinceNs) / 2) + retryJitterNs(env);
                 return;
             }
             env.out(new WormholeOutput.NobodyYet());
@@ -364,46 +364,46 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
         if (released || !(message.get("mailbox") instanceof String given)) {
             return;
         }
-        Conversation present = talk;
+        PhaseExchange present = exchange;
         if (present == null) {
-            Conversation made = new Conversation(code.orElseThrow(), side, plan.versions(), env);
-            early.forEach(said -> made.say(said, env));
+            PhaseExchange made = new PhaseExchange(code.orElseThrow(), side, plan.versions(), env);
+            early.forEach(queued -> made.send(queued, env));
             early.clear();
-            talk = made;
+            exchange = made;
         } else if (!given.equals(mailbox)) {
-            present.greet();
+            present.queuePake();
         }
         mailbox = given;
-        enter(given, env);
+        openMailbox(given, env);
     }
 
-    private void enter(String where, Env<? super WormholeOutput> env) {
-        ask("open", Map.of("mailbox", where), env);
+    private void openMailbox(String where, Env<? super WormholeOutput> env) {
+        request("open", Map.of("mailbox", where), env);
         checkLater(env);
-        Conversation present = talk;
+        PhaseExchange present = exchange;
         if (present != null) {
             confirmedByNs = released && !present.isAgreed() ? env.nowNs() + CONFIRMED_NS_MAX : Env.NEVER;
-            present.again();
+            present.onReconnect();
             flush(env);
             if (present.isInDoubt() && !closing) {
                 // The server answers in order, so the pong marks the end of the messages that it has stored.
-                ask("ping", Map.of("ping", 0L), env);
+                request("ping", Map.of("ping", 0L), env);
             }
         }
         if (closing) {
-            leave(env);
+            closeMailbox(env);
         }
     }
 
     private void flush(Env<? super WormholeOutput> env) {
-        Conversation present = talk;
+        PhaseExchange present = exchange;
         if (welcomed && present != null) {
-            present.unsent().forEach((phase, body) -> ask("add", Map.of("phase", phase, "body", body), env));
+            present.unsent().forEach((phase, body) -> request("add", Map.of("phase", phase, "body", body), env));
         }
     }
 
     private void message(Map<?, ?> message, Env<? super WormholeOutput> env) {
-        Conversation present = talk;
+        PhaseExchange present = exchange;
         if (present == null
                 || !(message.get("side") instanceof String by)
                 || !(message.get("phase") instanceof String phase)
@@ -419,7 +419,7 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             released = true;
             deadlineNs = Env.NEVER;
             confirmedByNs = env.nowNs() + CONFIRMED_NS_MAX;
-            ask("release", Map.of("nameplate", code.orElseThrow().nameplate()), env);
+            request("release", Map.of("nameplate", code.orElseThrow().nameplate()), env);
         }
         Optional<WormholeFailure> wrong = present.received(by, phase, body, env);
         if (present.isAgreed()) {
@@ -447,21 +447,21 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
                     && (plan.code().isPresent() || plan.shared() || plan.lasting())
                     && env.nowNs() - crowdedSinceNs < CROWDED_NS_MAX) {
                 // Two other clients are using the code and will release it.
-                if (!crowdTold && env.nowNs() - crowdedSinceNs >= 2 * TAKEN_NS_MAX) {
-                    crowdTold = true;
+                if (!crowdingReported && env.nowNs() - crowdedSinceNs >= 2 * TAKEN_NS_MAX) {
+                    crowdingReported = true;
                     env.out(new WormholeOutput.Notice(
                             "others are using this code; waiting for a turn, two minutes at most"));
                 }
                 // magic-wormhole's server counts a refused claim, so without this release the nameplate would never be
                 // free again.
-                ask("release", Map.of("nameplate", code.orElseThrow().nameplate()), env);
+                request("release", Map.of("nameplate", code.orElseThrow().nameplate()), env);
                 mailbox = null;
-                talk = null;
+                exchange = null;
                 checkNs = FIRST_CHECK_NS;
                 side = newSide(env);
                 env.out(new WormholeOutput.Disconnect());
                 disconnected(error, env);
-                deadlineNs += scatterNs(env);
+                deadlineNs += retryJitterNs(env);
                 return;
             }
             fail(WormholeFailure.CROWDED, "more than two clients have used this code; create a new one", env);
@@ -477,23 +477,23 @@ public final class WormholeMachine implements Machine<WormholeInput, WormholeOut
             return;
         }
         closing = true;
-        if (mailbox == null || !known) {
-            over = true;
+        if (mailbox == null || !serverReached) {
+            finished = true;
             deadlineNs = Env.NEVER;
             env.out(new WormholeOutput.Disconnect());
             env.out(new WormholeOutput.Closed());
         } else if (welcomed) {
-            leave(env);
+            closeMailbox(env);
         }
     }
 
-    private void leave(Env<? super WormholeOutput> env) {
+    private void closeMailbox(Env<? super WormholeOutput> env) {
         if (!released) {
             released = true;
-            ask("release", Map.of("nameplate", code.orElseThrow().nameplate()), env);
+            request("release", Map.of("nameplate", code.orElseThrow().nameplate()), env);
         }
-        Conversation present = talk;
+        PhaseExchange present = exchange;
         String mood = present != null && present.isAgreed() ? "happy" : "lonely";
-        ask("close", Map.of("mailbox", Objects.requireNonNull(mailbox), "mood", mood), env);
+        request("close", Map.of("mailbox", Objects.requireNonNull(mailbox), "mood", mood), env);
     }
 }

@@ -12,14 +12,14 @@ class CodeTest {
     @Test
     void words_are_those_of_the_pgp_list() {
         Vectors.of("words")
-                .forEach(vector -> assertThat(Words.of(Vectors.bytes(vector.get("bytes"))))
+                .forEach(vector -> assertThat(PgpWordList.of(Vectors.bytes(vector.get("bytes"))))
                         .isEqualTo(vector.get("words").asString()));
     }
 
     @Test
     void what_is_typed_is_completed() {
         Vectors.of("completions").forEach(vector -> {
-            List<String> found = Words.completions(
+            List<String> found = PgpWordList.completions(
                     vector.get("typed").asString(), vector.get("words").asInt());
             assertThat(found).hasSize(vector.get("count").asInt());
             int listed = vector.get("completions").size();

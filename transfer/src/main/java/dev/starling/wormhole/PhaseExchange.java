@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The phases that two sides exchange in a mailbox: the SPAKE2 message, the version message, and then the numbered
  * application messages. The server may reorder and repeat them.
  */
-final class Conversation {
+final class PhaseExchange {
     private static final String PAKE = "pake";
     private static final String VERSION = "version";
     private static final int PHASES_MAX = 1_000;
@@ -44,14 +44,14 @@ final class Conversation {
 
     private final Map<String, String> confirmedNow = new LinkedHashMap<>();
     private final List<Map<String, @Nullable Object>> waiting = new ArrayList<>();
-    private long said;
+    private long nextOutgoingPhase;
     /** The messages that arrived out of order, by phase. */
-    private final Map<String, String> early = new HashMap<>();
+    private final Map<String, String> outOfOrder = new HashMap<>();
 
     private final Set<String> seen = new HashSet<>();
-    private long heard;
+    private long nextIncomingPhase;
 
-    Conversation(Code code, String side, Map<String, @Nullable Object> versions, Env<?> env) {
+    PhaseExchange(Code code, String side, Map<String, @Nullable Object> versions, Env<?> env) {
         this.side = side;
         this.versions = versions;
         byte[] random = new byte[Spake2.RANDOM_BYTES];
@@ -60,11 +60,11 @@ final class Conversation {
                 WormholeKeys.ascii(Normalizer.normalize(code.text(), Normalizer.Form.NFC)),
                 WormholeKeys.ascii(WormholeKeys.APPLICATION),
                 random);
-        greet();
+        queuePake();
     }
 
     /** Queues the SPAKE2 message. It is called again for a new mailbox. */
-    void greet() {
+    void queuePake() {
         unconfirmed.put(
                 PAKE,
                 Bytes.utf8(JsonValues.write(
@@ -77,7 +77,7 @@ final class Conversation {
     }
 
     /** Prepares for a new connection, on which all unconfirmed messages are sent again. */
-    void again() {
+    void onReconnect() {
         sent.clear();
         confirmedEarlier.putAll(confirmedNow);
         confirmedNow.clear();
@@ -114,9 +114,9 @@ final class Conversation {
         }
     }
 
-    void say(Map<String, @Nullable Object> message, Env<?> env) {
+    void send(Map<String, @Nullable Object> message, Env<?> env) {
         if (agreed) {
-            seal(String.valueOf(said++), message, env);
+            seal(String.valueOf(nextOutgoingPhase++), message, env);
         } else {
             waiting.add(message);
         }
@@ -142,9 +142,9 @@ final class Conversation {
         if (seen.size() > PHASES_MAX) {
             return Optional.of(WormholeFailure.NONSENSE);
         }
-        early.put(phase, body);
+        outOfOrder.put(phase, body);
         if (keys == null) {
-            String first = early.remove(PAKE);
+            String first = outOfOrder.remove(PAKE);
             if (first == null) {
                 return Optional.empty();
             }
@@ -154,27 +154,27 @@ final class Conversation {
             seal(VERSION, Map.of("app_versions", versions), env);
         }
         if (!agreed) {
-            String second = early.remove(VERSION);
+            String second = outOfOrder.remove(VERSION);
             if (second == null) {
                 return Optional.empty();
             }
-            Optional<Map<?, ?>> told = open(by, VERSION, second);
-            if (told.isEmpty()) {
+            Optional<Map<?, ?>> versionMessage = open(by, VERSION, second);
+            if (versionMessage.isEmpty()) {
                 return Optional.of(WormholeFailure.WRONG_CODE);
             }
             agreed = true;
-            Map<?, ?> theirs = told.get().get("app_versions") instanceof Map<?, ?> of ? of : Map.of();
+            Map<?, ?> theirs = versionMessage.get().get("app_versions") instanceof Map<?, ?> of ? of : Map.of();
             env.out(new WormholeOutput.Agreed(Objects.requireNonNull(keys), theirs));
-            waiting.forEach(message -> seal(String.valueOf(said++), message, env));
+            waiting.forEach(message -> seal(String.valueOf(nextOutgoingPhase++), message, env));
             waiting.clear();
         }
-        return further(by, env);
+        return deliverInOrder(by, env);
     }
 
-    private Optional<WormholeFailure> further(String by, Env<? super WormholeOutput> env) {
+    private Optional<WormholeFailure> deliverInOrder(String by, Env<? super WormholeOutput> env) {
         while (true) {
-            String phase = String.valueOf(heard);
-            String next = early.remove(phase);
+            String phase = String.valueOf(nextIncomingPhase);
+            String next = outOfOrder.remove(phase);
             if (next == null) {
                 return Optional.empty();
             }
@@ -182,7 +182,7 @@ final class Conversation {
             if (message.isEmpty()) {
                 return Optional.of(WormholeFailure.WRONG_CODE);
             }
-            heard++;
+            nextIncomingPhase++;
             env.out(new WormholeOutput.Heard(message.get()));
         }
     }
@@ -205,7 +205,7 @@ final class Conversation {
     }
 
     private static @Nullable Object parse(String body) {
-        return hex(body).map(Conversation::json).orElse(null);
+        return hex(body).map(PhaseExchange::json).orElse(null);
     }
 
     private static @Nullable Object json(byte[] text) {

@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
  * The PGP word list of Patrick Juola and Philip Zimmermann (1995). Words of three and two syllables alternate, so that
  * a missing or misplaced word is noticed.
  */
-final class Words {
+final class PgpWordList {
     private static final int COUNT = 256;
 
     private static final List<String> THREE_SYLLABLES = list("""
@@ -63,15 +63,15 @@ final class Words {
             virus vulcan waffle wallet watchword wayside willow woodlark zulu
             """);
 
-    private Words() {}
+    private PgpWordList() {}
 
     private static List<String> list(String text) {
         return List.of(text.strip().split("\\s+"));
     }
 
     /** Returns the words for a position, counted from 0, in the order of their byte values. */
-    static List<String> at(int place) {
-        return place % 2 == 0 ? THREE_SYLLABLES : TWO_SYLLABLES;
+    static List<String> at(int position) {
+        return position % 2 == 0 ? THREE_SYLLABLES : TWO_SYLLABLES;
     }
 
     /** Returns the words for these bytes, joined by dashes. */
@@ -79,16 +79,16 @@ final class Words {
         return String.join(
                 "-",
                 IntStream.range(0, bytes.length)
-                        .mapToObj(place -> at(place).get(bytes[place] & COUNT - 1))
+                        .mapToObj(position -> at(position).get(bytes[position] & COUNT - 1))
                         .toList());
     }
 
     /** Returns the completions of a code's partly typed words. */
     static List<String> completions(String typed, int words) {
         int last = typed.lastIndexOf('-') + 1;
-        int place = (int) typed.chars().filter(c -> c == '-').count();
-        String end = place + 1 < words ? "-" : "";
-        return at(place).stream()
+        int position = (int) typed.chars().filter(c -> c == '-').count();
+        String end = position + 1 < words ? "-" : "";
+        return at(position).stream()
                 .filter(word -> word.startsWith(typed.substring(last)))
                 .sorted()
                 .map(word -> typed.substring(0, last) + word + end)
@@ -96,15 +96,15 @@ final class Words {
     }
 
     /** Returns whether a word is valid at a position. */
-    static boolean fits(String word, int place) {
-        return at(place).contains(word);
+    static boolean fits(String word, int position) {
+        return at(position).contains(word);
     }
 
     /** Returns the closest word to an unknown one, if it is close enough to be a typing error. */
-    static Optional<String> near(String typed, int place) {
+    static Optional<String> near(String typed, int position) {
         int best = Math.max(1, typed.length() / 3) + 1;
         String nearest = null;
-        for (String word : at(place)) {
+        for (String word : at(position)) {
             int distance = distance(typed, word);
             if (distance < best) {
                 best = distance;
