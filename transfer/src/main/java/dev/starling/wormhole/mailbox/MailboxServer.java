@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 public final class MailboxServer implements Machine<MailboxInput, MailboxOutput> {
     private static final int NAME_CHARS_MAX = 200;
     private static final int ID_BYTES = 8;
-    private static final int PLACES_MAX = 999_999;
+    private static final int NAMEPLATE_MAX = 999_999;
     private static final double MS = 1_000;
     private static final char[] BASE_32 = "abcdefghijklmnopqrstuvwxyz234567".toCharArray();
 
     /** The state of one client connection. */
-    private static final class Visitor {
+    private static final class Client {
         @Nullable
         String space;
 
@@ -43,12 +43,12 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
 
     private final MailboxLimits limits;
     private final String notice;
-    private final Map<Long, Visitor> visitors = new HashMap<>();
+    private final Map<Long, Client> visitors = new HashMap<>();
     /** The mailboxes, by application id and then by mailbox id. */
     private final Map<String, Map<String, Mailbox>> spaces = new LinkedHashMap<>();
 
     private long bytes;
-    private long lookNs = Env.NEVER;
+    private long pruneNs = Env.NEVER;
 
     /**
      * Creates a server.
@@ -68,24 +68,24 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
 
     @Override
     public long deadlineNs() {
-        return lookNs;
+        return pruneNs;
     }
 
     @Override
     public void handle(MailboxInput input, Env<? super MailboxOutput> env) {
         switch (input) {
             case MailboxInput.Joined(long number) -> {
-                visitors.put(number, new Visitor());
+                visitors.put(number, new Client());
                 answer(number, "welcome", Map.of("welcome", notice.isEmpty() ? Map.of() : Map.of("motd", notice)), env);
             }
             case MailboxInput.Said(long number, String text) -> {
-                Visitor visitor = visitors.get(number);
+                Client visitor = visitors.get(number);
                 if (visitor != null) {
-                    said(number, visitor, text, env);
+                    onMessage(number, visitor, text, env);
                 }
             }
             case MailboxInput.Left(long number) -> {
-                Visitor visitor = visitors.remove(number);
+                Client visitor = visitors.remove(number);
                 if (visitor != null && visitor.open != null) {
                     visitor.open.listeners.remove(number);
                     visitor.open.usedNs = env.nowNs();
@@ -93,8 +93,8 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
             }
             case MailboxInput.Tick t -> prune(env);
         }
-        if (lookNs == Env.NEVER && !spaces.isEmpty()) {
-            lookNs = env.nowNs() + limits.idle().toNanos() / 2;
+        if (pruneNs == Env.NEVER && !spaces.isEmpty()) {
+            pruneNs = env.nowNs() + limits.idle().toNanos() / 2;
         }
     }
 
@@ -109,15 +109,15 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
     }
 
     /** A request that is answered with an error. The connection stays open. */
-    private static final class Wrong extends Exception {
+    private static final class RequestException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        Wrong(String error) {
+        RequestException(String error) {
             super(error, null, false, false);
         }
     }
 
-    private void said(long number, Visitor visitor, String text, Env<? super MailboxOutput> env) {
+    private void onMessage(long number, Client visitor, String text, Env<? super MailboxOutput> env) {
         Object parsed = JsonValues.parse(text);
         if (!(parsed instanceof Map<?, ?> message)) {
             env.out(new MailboxOutput.Dismiss(number, "a message is a JSON object"));
@@ -125,13 +125,13 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         }
         try {
             if (!(message.get("type") instanceof String type)) {
-                throw new Wrong("missing 'type'");
+                throw new RequestException("missing 'type'");
             }
             Map<String, @Nullable Object> confirmed = new LinkedHashMap<>();
             confirmed.put("id", message.get("id"));
             answer(number, "ack", confirmed, env);
-            obey(number, visitor, type, message, env);
-        } catch (Wrong wrong) {
+            dispatch(number, visitor, type, message, env);
+        } catch (RequestException wrong) {
             Map<String, Object> error = new LinkedHashMap<>();
             error.put("error", String.valueOf(wrong.getMessage()));
             error.put("orig", message);
@@ -139,12 +139,12 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         }
     }
 
-    private void obey(long number, Visitor visitor, String type, Map<?, ?> message, Env<? super MailboxOutput> env)
-            throws Wrong {
+    private void dispatch(long number, Client visitor, String type, Map<?, ?> message, Env<? super MailboxOutput> env)
+            throws RequestException {
         if (type.equals("ping")) {
             Object ping = message.get("ping");
             if (ping == null) {
-                throw new Wrong("ping requires 'ping'");
+                throw new RequestException("ping requires 'ping'");
             }
             answer(number, "pong", Map.of("pong", ping), env);
             return;
@@ -155,7 +155,7 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         }
         String space = visitor.space;
         if (space == null) {
-            throw new Wrong("must bind first");
+            throw new RequestException("must bind first");
         }
         switch (type) {
             case "list" -> {
@@ -171,25 +171,25 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
             case "open" -> open(number, visitor, space, message, env);
             case "add" -> add(visitor, message, env);
             case "close" -> close(number, visitor, space, message, env);
-            default -> throw new Wrong("unknown type");
+            default -> throw new RequestException("unknown type");
         }
     }
 
-    private static void bind(Visitor visitor, Map<?, ?> message) throws Wrong {
+    private static void bind(Client visitor, Map<?, ?> message) throws RequestException {
         if (visitor.space != null) {
-            throw new Wrong("already bound");
+            throw new RequestException("already bound");
         }
         String space = name(message, "appid", "bind requires 'appid'");
         visitor.side = name(message, "side", "bind requires 'side'");
         visitor.space = space;
     }
 
-    private static String name(Map<?, ?> message, String field, String missing) throws Wrong {
+    private static String name(Map<?, ?> message, String field, String missing) throws RequestException {
         if (!(message.get(field) instanceof String name)) {
-            throw new Wrong(missing);
+            throw new RequestException(missing);
         }
         if (name.isEmpty() || name.length() > NAME_CHARS_MAX) {
-            throw new Wrong("'" + field + "' has 1 to " + NAME_CHARS_MAX + " characters");
+            throw new RequestException("'" + field + "' has 1 to " + NAME_CHARS_MAX + " characters");
         }
         return name;
     }
@@ -206,9 +206,9 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
                 .findFirst();
     }
 
-    private void allocate(long number, Visitor visitor, String space, Env<? super MailboxOutput> env) throws Wrong {
+    private void allocate(long number, Client visitor, String space, Env<? super MailboxOutput> env) throws RequestException {
         if (visitor.allocated) {
-            throw new Wrong("you already allocated one, don't be greedy");
+            throw new RequestException("you already allocated one, don't be greedy");
         }
         String free = free(space, env);
         hold(space, free, visitor.side, env);
@@ -219,8 +219,8 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
     /**
      * Returns a free nameplate. It prefers short ones, and chooses at random so that the next one cannot be guessed.
      */
-    private String free(String space, Env<?> env) throws Wrong {
-        for (int from = 1; from <= PLACES_MAX; from *= 10) {
+    private String free(String space, Env<?> env) throws RequestException {
+        for (int from = 1; from <= NAMEPLATE_MAX; from *= 10) {
             List<String> free = new ArrayList<>();
             int until = from * 10;
             if (from < 1_000) {
@@ -239,17 +239,17 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
                 return free.get(env.random().nextInt(free.size()));
             }
         }
-        throw new Wrong("no nameplate is free; try again later");
+        throw new RequestException("no nameplate is free; try again later");
     }
 
-    private Mailbox hold(String space, String nameplate, String side, Env<? super MailboxOutput> env) throws Wrong {
+    private Mailbox hold(String space, String nameplate, String side, Env<? super MailboxOutput> env) throws RequestException {
         Optional<Mailbox> present = named(space, nameplate);
         Mailbox box = present.isPresent() ? present.get() : make(space, newId(env), nameplate, env);
         if (Boolean.FALSE.equals(box.claims.get(side))) {
-            throw new Wrong("reclaimed");
+            throw new RequestException("reclaimed");
         }
         if (!box.admits(side)) {
-            throw new Wrong("crowded");
+            throw new RequestException("crowded");
         }
         box.claims.put(side, true);
         box.sides.put(side, true);
@@ -275,20 +275,20 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         return text.append(BASE_32[(int) ((left << (5 - bits)) & 31)]).toString();
     }
 
-    private Mailbox make(String space, String id, String nameplate, Env<?> env) throws Wrong {
+    private Mailbox make(String space, String id, String nameplate, Env<?> env) throws RequestException {
         if (mailboxes() >= limits.mailboxes() || bytes >= limits.bytes()) {
-            throw new Wrong("this server is full; try again in some minutes");
+            throw new RequestException("this server is full; try again in some minutes");
         }
         Mailbox made = new Mailbox(id, nameplate, env.nowNs());
         spaces.computeIfAbsent(space, name -> new LinkedHashMap<>()).put(id, made);
         return made;
     }
 
-    private void claim(long number, Visitor visitor, String space, Map<?, ?> message, Env<? super MailboxOutput> env)
-            throws Wrong {
+    private void claim(long number, Client visitor, String space, Map<?, ?> message, Env<? super MailboxOutput> env)
+            throws RequestException {
         String nameplate = name(message, "nameplate", "claim requires 'nameplate'");
         if (!visitor.claimed.isEmpty()) {
-            throw new Wrong("only one claim per connection");
+            throw new RequestException("only one claim per connection");
         }
         if (!Code.isValid(nameplate) || nameplate.contains("-")) {
             env.out(new MailboxOutput.Dismiss(number, "a nameplate is a number"));
@@ -299,19 +299,19 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         answer(number, "claimed", Map.of("mailbox", box.id), env);
     }
 
-    private void release(long number, Visitor visitor, String space, Map<?, ?> message, Env<? super MailboxOutput> env)
-            throws Wrong {
+    private void release(long number, Client visitor, String space, Map<?, ?> message, Env<? super MailboxOutput> env)
+            throws RequestException {
         if (visitor.released) {
-            throw new Wrong("only one release per connection");
+            throw new RequestException("only one release per connection");
         }
         String nameplate = visitor.claimed;
         if (message.get("nameplate") instanceof String given) {
             if (!nameplate.isEmpty() && !nameplate.equals(given)) {
-                throw new Wrong("release and claim must use same nameplate");
+                throw new RequestException("release and claim must use same nameplate");
             }
             nameplate = given;
         } else if (nameplate.isEmpty()) {
-            throw new Wrong("release without nameplate must follow claim");
+            throw new RequestException("release without nameplate must follow claim");
         }
         visitor.released = true;
         named(space, nameplate).ifPresent(box -> {
@@ -328,16 +328,16 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
 
     // ---- mailboxes
 
-    private void open(long number, Visitor visitor, String space, Map<?, ?> message, Env<? super MailboxOutput> env)
-            throws Wrong {
+    private void open(long number, Client visitor, String space, Map<?, ?> message, Env<? super MailboxOutput> env)
+            throws RequestException {
         String id = name(message, "mailbox", "open requires 'mailbox'");
         if (visitor.open != null || visitor.closed) {
-            throw new Wrong("only one open per connection");
+            throw new RequestException("only one open per connection");
         }
         Mailbox present = boxes(space).get(id);
         Mailbox box = present == null ? make(space, id, "", env) : present;
         if (!box.admits(visitor.side)) {
-            throw new Wrong("crowded");
+            throw new RequestException("crowded");
         }
         box.sides.put(visitor.side, true);
         box.listeners.add(number);
@@ -348,16 +348,16 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         box.messages.forEach(stored -> answer(number, "message", stored, env));
     }
 
-    private void add(Visitor visitor, Map<?, ?> message, Env<? super MailboxOutput> env) throws Wrong {
+    private void add(Client visitor, Map<?, ?> message, Env<? super MailboxOutput> env) throws RequestException {
         Mailbox box = visitor.open;
         if (box == null) {
-            throw new Wrong("must open mailbox before adding");
+            throw new RequestException("must open mailbox before adding");
         }
         if (!message.containsKey("phase")) {
-            throw new Wrong("missing 'phase'");
+            throw new RequestException("missing 'phase'");
         }
         if (!message.containsKey("body")) {
-            throw new Wrong("missing 'body'");
+            throw new RequestException("missing 'body'");
         }
         Map<String, @Nullable Object> stored = new LinkedHashMap<>();
         stored.put("side", visitor.side);
@@ -366,7 +366,7 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         stored.put("id", message.get("id"));
         int length = JsonValues.write(stored).length();
         if (box.bytes + length > limits.mailboxBytes() || bytes + length > limits.bytes()) {
-            throw new Wrong("the message is too large for this server; shorten it, or send it as a file");
+            throw new RequestException("the message is too large for this server; shorten it, or send it as a file");
         }
         stored.put("server_rx", env.epochMs() / MS);
         box.messages.add(stored);
@@ -377,19 +377,19 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
         box.listeners.forEach(listener -> answer(listener, "message", stored, env));
     }
 
-    private void close(long number, Visitor visitor, String space, Map<?, ?> message, Env<? super MailboxOutput> env)
-            throws Wrong {
+    private void close(long number, Client visitor, String space, Map<?, ?> message, Env<? super MailboxOutput> env)
+            throws RequestException {
         if (visitor.closed) {
-            throw new Wrong("only one close per connection");
+            throw new RequestException("only one close per connection");
         }
         String id = visitor.opened;
         if (message.get("mailbox") instanceof String given) {
             if (!id.isEmpty() && !id.equals(given)) {
-                throw new Wrong("open and close must use same mailbox");
+                throw new RequestException("open and close must use same mailbox");
             }
             id = given;
         } else if (id.isEmpty()) {
-            throw new Wrong("close without mailbox must follow open");
+            throw new RequestException("close without mailbox must follow open");
         }
         visitor.closed = true;
         visitor.open = null;
@@ -421,10 +421,10 @@ public final class MailboxServer implements Machine<MailboxInput, MailboxOutput>
     }
 
     private void prune(Env<? super MailboxOutput> env) {
-        if (env.nowNs() < lookNs) {
+        if (env.nowNs() < pruneNs) {
             return;
         }
-        lookNs = Env.NEVER;
+        pruneNs = Env.NEVER;
         long latest = env.nowNs() - limits.idle().toNanos();
         List.copyOf(spaces.entrySet())
                 .forEach(space -> List.copyOf(space.getValue().values()).stream()
