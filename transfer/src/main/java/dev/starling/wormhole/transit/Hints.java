@@ -19,17 +19,17 @@ public record Hints(List<Place> direct, List<Place> relays) {
 
     /** A TCP endpoint. The host is an IP address or a name. */
     public record Place(String host, int port) {
-        private Map<String, @Nullable Object> told() {
-            Map<String, @Nullable Object> told = new LinkedHashMap<>();
-            told.put("type", "direct-tcp-v1");
-            told.put("priority", 0.0);
-            told.put("hostname", host);
-            told.put("port", (long) port);
-            return told;
+        private Map<String, @Nullable Object> toJson() {
+            Map<String, @Nullable Object> json = new LinkedHashMap<>();
+            json.put("type", "direct-tcp-v1");
+            json.put("priority", 0.0);
+            json.put("hostname", host);
+            json.put("port", (long) port);
+            return json;
         }
 
-        private static Optional<Place> of(@Nullable Object told) {
-            return told instanceof Map<?, ?> hint
+        private static Optional<Place> of(@Nullable Object json) {
+            return json instanceof Map<?, ?> hint
                             && "direct-tcp-v1".equals(hint.get("type"))
                             && hint.get("hostname") instanceof String host
                             && !host.isEmpty()
@@ -55,8 +55,8 @@ public record Hints(List<Place> direct, List<Place> relays) {
 
     /** Returns the transit message that contains these hints. */
     public Map<String, @Nullable Object> message() {
-        List<Object> hints = new ArrayList<>(direct.stream().map(Place::told).toList());
-        relays.forEach(relay -> hints.add(Map.of("type", "relay-v1", "hints", List.of(relay.told()))));
+        List<Object> hints = new ArrayList<>(direct.stream().map(Place::toJson).toList());
+        relays.forEach(relay -> hints.add(Map.of("type", "relay-v1", "hints", List.of(relay.toJson()))));
         Map<String, @Nullable Object> transit = new LinkedHashMap<>();
         transit.put("abilities-v1", List.of(Map.of("type", "direct-tcp-v1"), Map.of("type", "relay-v1")));
         transit.put("hints-v1", hints);
