@@ -74,7 +74,7 @@ final class DhtService implements HostProtocol {
     private final DhtOptions options;
     private final AddressPolicy addressPolicy;
     private final KadMachine machine;
-    private final TrafficCounter said = new TrafficCounter();
+    private final TrafficCounter traffic = new TrafficCounter();
     private final DhtClient client;
     private final DhtServer server;
     private final LoopEnv<KadOutput> env;
@@ -102,8 +102,8 @@ final class DhtService implements HostProtocol {
         addressPolicy = new AddressPolicy(options.withPrivateAddresses());
         machine = new KadMachine(
                 host.identity().peerId(), options.config(), options.validators(), addressPolicy::mayBeDialed, addressPolicy::isSubnetLimited);
-        client = new DhtClient(host, addressPolicy, options.protocols(), this::feed, said);
-        server = new DhtServer(host, options.protocols(), this::feed, said);
+        client = new DhtClient(host, addressPolicy, options.protocols(), this::feed, traffic);
+        server = new DhtServer(host, options.protocols(), this::feed, traffic);
         LinkLoop home = host.home();
         env = new LoopEnv<>(home, this::out);
         timer = home.timer(() -> feed(new KadInput.Tick()));
@@ -172,7 +172,7 @@ final class DhtService implements HostProtocol {
     }
 
     Dht.Traffic traffic() {
-        return said.traffic();
+        return traffic.traffic();
     }
 
     /** Returns the addresses that this node advertises. May be called from any thread. */
