@@ -56,7 +56,7 @@ final class HostedStream implements Stream, StreamListener {
     private boolean writeClosed;
     private boolean finishSent;
     private boolean pumping;
-    private boolean told;
+    private boolean closeReported;
     private final InFlightWrites writes = new InFlightWrites();
     private @Nullable PeerException failure;
 
@@ -225,8 +225,8 @@ final class HostedStream implements Stream, StreamListener {
     /** Returns true only the first time, so that the end of the stream is reported once. */
     boolean claimCloseReport() {
         synchronized (lock) {
-            boolean first = !told;
-            told = true;
+            boolean first = !closeReported;
+            closeReported = true;
             return first;
         }
     }
