@@ -66,8 +66,8 @@ final class DatagramPort implements AutoCloseable {
         run.begin();
     }
 
-    private void onEvent(TorrentPort.Event news) {
-        switch (news) {
+    private void onEvent(TorrentPort.Event portEvent) {
+        switch (portEvent) {
             case TorrentPort.Event.Table(DhtEvent.Found(Bytes infoHash, List<Endpoint> peers)) ->
                 found.accept(infoHash, peers);
             case TorrentPort.Event.Table(DhtEvent.LookupDone over) -> answers.set(over.responded());
