@@ -47,7 +47,7 @@ final class HolePuncher implements HostProtocol {
     private static final int ADDRESSES_MAX = 8;
     private static final int PORT_MIN = 1024;
 
-    private final DialRateLimit places = new DialRateLimit();
+    private final DialRateLimit dialRateLimit = new DialRateLimit();
     private final ObservedAddresses observed;
     private final Paths paths;
     private volatile @Nullable ProtocolHost host;
@@ -153,7 +153,7 @@ final class HolePuncher implements HostProtocol {
     /** Filters and rate-limits the addresses to dial. May be called from any thread. */
     private List<Multiaddr> toBeDialed(List<Multiaddr> claimed, HostConnection by) {
         List<Multiaddr> worth = safeToDial(claimed, by);
-        List<Multiaddr> may = places.take(worth, by.loop().nowNs());
+        List<Multiaddr> may = dialRateLimit.take(worth, by.loop().nowNs());
         if (may.size() < worth.size()) {
             host().count("punch-place-spared");
         }
@@ -164,7 +164,7 @@ final class HolePuncher implements HostProtocol {
     @Override
     public void opened(HostConnection connection) {
         if (!connection.relayed()) {
-            places.answered(connection.remoteAddress());
+            dialRateLimit.answered(connection.remoteAddress());
         }
     }
 
