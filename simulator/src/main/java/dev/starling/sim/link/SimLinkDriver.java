@@ -39,7 +39,7 @@ public final class SimLinkDriver implements LinkDriver {
     private static final int LOOPS = 3;
     private static final int MDNS_PORT = 5353;
 
-    private final LinkEnvironment place;
+    private final LinkEnvironment environment;
     private final VirtualTime time;
     private final TcpStack tcp;
     private final @Nullable TcpStack quic;
@@ -56,7 +56,7 @@ public final class SimLinkDriver implements LinkDriver {
     private boolean closed;
 
     public SimLinkDriver(LinkEnvironment environment) {
-        this.place = environment;
+        this.environment = environment;
         time = environment.time();
         tcp = environment.tcp();
         quic = environment.quic();
@@ -73,8 +73,8 @@ public final class SimLinkDriver implements LinkDriver {
     }
 
     private LongSupplier lag() {
-        long mostNs = place.loopLagNs();
-        SplittableRandom random = place.random("loop lag " + lags++, place.number());
+        long mostNs = environment.loopLagNs();
+        SplittableRandom random = environment.random("loop lag " + lags++, environment.number());
         return () -> {
             double u2 = square(random.nextDouble());
             return (long) (mostNs * square(square(u2)));
@@ -110,7 +110,7 @@ public final class SimLinkDriver implements LinkDriver {
         if (to.kind() == TransportAddress.Kind.QUIC) {
             return ownPort(to);
         }
-        if (to.webSocket() || ip.isLoopback() || ip.isPrivate() || !place.ip().isPrivate()) {
+        if (to.webSocket() || ip.isLoopback() || ip.isPrivate() || !environment.ip().isPrivate()) {
             return 0;
         }
         return ownPort(to);
@@ -139,7 +139,7 @@ public final class SimLinkDriver implements LinkDriver {
 
     @Override
     public TextLink converse(URI server, TextLink.Handler handler) {
-        return place.texts().converse(loop, server, handler);
+        return environment.texts().converse(loop, server, handler);
     }
 
     @Override
@@ -157,15 +157,15 @@ public final class SimLinkDriver implements LinkDriver {
                         PeerException.Code.BAD_ADDRESS, "cannot listen on " + address + ": " + unsupportedReason(address)));
         IpAddress ip = wanted.endpoint().ip();
         boolean all = ip.isAny() || ip.equals(IpAddress.parse("::"));
-        if (!all && !ip.isLoopback() && !ip.equals(place.ip())) {
-            throw cannotBind(address, "the host's address is " + place.ip());
+        if (!all && !ip.isLoopback() && !ip.equals(environment.ip())) {
+            throw cannotBind(address, "the host's address is " + environment.ip());
         }
         SimListener made = new SimListener(this, acceptor, host(wanted.kind()), wanted.kind());
         int port = host(wanted.kind()).listen(all ? null : ip, wanted.endpoint().port(), made);
         if (port < 0) {
             throw cannotBind(address, "the port is taken");
         }
-        made.bound(new Endpoint(all ? place.ip() : ip, port));
+        made.bound(new Endpoint(all ? environment.ip() : ip, port));
         listening.add(made);
         return made;
     }
@@ -205,7 +205,7 @@ public final class SimLinkDriver implements LinkDriver {
         return from.isEmpty()
                 ? dialFromOwnPort(address, connected, failure)
                 : new SimUdpPunch(
-                        time, () -> place.sendDummy(ownPort(from.get()), from.get().endpoint()));
+                        time, () -> environment.sendDummy(ownPort(from.get()), from.get().endpoint()));
     }
 
     @Override
@@ -223,12 +223,12 @@ public final class SimLinkDriver implements LinkDriver {
 
     @Override
     public Resolving resolve(Multiaddr address, Consumer<? super DnsaddrOutput.Done> answer) {
-        return place.resolve(address, loop, answer);
+        return environment.resolve(address, loop, answer);
     }
 
     @Override
     public LocalDiscovery discover(PeerId self, Consumer<? super MdnsEvent> events) {
-        LinkEnvironment.Datagrams datagrams = place.datagrams();
+        LinkEnvironment.Datagrams datagrams = environment.datagrams();
         discovery = datagrams;
         return MdnsDiscovery.open(
                 datagrams,
@@ -252,7 +252,7 @@ public final class SimLinkDriver implements LinkDriver {
         if (served) {
             counts.closed(code);
         }
-        place.linkClosed();
+        environment.linkClosed();
     }
 
     @Override
