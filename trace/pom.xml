@@ -29,7 +29,7 @@
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-exporter-otlp</artifactId>
       <exclusions>
-        <!-- Posting is ours: SpanPost. -->
+        <!-- CollectorClient posts the spans. -->
         <exclusion>
           <groupId>io.opentelemetry</groupId>
           <artifactId>opentelemetry-exporter-sender-okhttp</artifactId>

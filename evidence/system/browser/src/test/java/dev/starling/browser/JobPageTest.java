@@ -145,7 +145,7 @@ final class JobPageTest {
                     .contains("0.txt", "done");
             assertThat(page.textContent("#incidents"))
                     .as("what is said stays text")
-                    .contains("Nobody came to an end with 13.txt.");
+                    .contains("No worker could complete 13.txt.");
             Chromium.screenshot(page, "job-over");
             assertThat(chromium.complaints()).isEmpty();
         }

@@ -52,9 +52,9 @@ final class Weights {
 
     private static boolean isShared(Object object) {
         String name = object.getClass().getName();
-        return name.endsWith(".StreamHost")
-                || name.endsWith(".SwarmRun")
-                || name.endsWith(".SocketLinks")
+        return name.endsWith(".Libp2pHost")
+                || name.endsWith(".SwarmDriver")
+                || name.endsWith(".SocketLinkDriver")
                 || name.endsWith(".DriverLoop")
                 || name.endsWith(".RealPeerDriver")
                 || name.endsWith(".Waits");

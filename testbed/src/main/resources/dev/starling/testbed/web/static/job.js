@@ -178,7 +178,7 @@ const TOLD = {
   DISPUTED: (unit, worker) => `Two differ about ${unit}.`,
   CAUGHT: (unit, worker) => `${whom(worker)} was wrong, and gets nothing more.`,
   REOPENED: unit => `The answer to ${unit} does not count any more.`,
-  GIVEN_UP: unit => `Nobody came to an end with ${unit}.`,
+  GIVEN_UP: unit => `No worker could complete ${unit}.`,
 };
 
 function incidents() {
